@@ -3,12 +3,13 @@ package io.ottla.benchmarks;
 import io.ottla.benchmarks.failover.BrokerLossCommand;
 import io.ottla.benchmarks.failover.FailoverCommand;
 import io.ottla.benchmarks.scale.ScaleCommand;
-import picocli.CommandLine.Command;
+import io.ottla.benchmarks.scale.TopicsCommand;
 import picocli.CommandLine;
+import picocli.CommandLine.Command;
 
 /** Entry point; the scripts beside this module call it. */
 @Command(name = "benchmarks", mixinStandardHelpOptions = true, subcommands = {FailoverCommand.class, ScaleCommand.class,
-    BrokerLossCommand.class})
+    BrokerLossCommand.class, TopicsCommand.class})
 public final class Benchmarks {
   private Benchmarks() {
   }

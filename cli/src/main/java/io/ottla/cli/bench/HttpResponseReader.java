@@ -18,12 +18,16 @@ final class HttpResponseReader {
 
   private static final byte[] OFFSET = "\"offset\":".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] STEPS = steps();
+  /** Room for blanks between a label and its number. */
+  private static final int LOOK_AHEAD = 16;
 
   private State state = State.HEAD;
   private byte[] line = new byte[1024];
   private int lineLength;
-  private byte[] body = new byte[16 * 1024];
+  private byte[] body = new byte[64 * 1024];
   private int bodyLength;
+  /** In the part of the body that is not kept. */
+  private int offsetsBefore;
   private long remaining;
   private boolean firstLine = true;
   private boolean chunked;
@@ -97,10 +101,14 @@ final class HttpResponseReader {
   }
 
   private void takeBody(ByteBuffer bytes) {
-    int count = (int) Math.min(remaining, bytes.remaining());
-    if (bodyLength + count > body.length) {
-      body = Arrays.copyOf(body, Math.max(body.length * 2, bodyLength + count));
+    if (bodyLength == body.length) {
+      // Counted as it comes: to keep megabytes would take processors from the servers.
+      offsetsBefore += offsets(bodyLength - LOOK_AHEAD);
+      int kept = LOOK_AHEAD + OFFSET.length - 1;
+      System.arraycopy(body, bodyLength - kept, body, 0, kept);
+      bodyLength = kept;
     }
+    int count = (int) Math.min(remaining, Math.min(bytes.remaining(), body.length - bodyLength));
     bytes.get(body, bodyLength, count);
     bodyLength += count;
     remaining -= count;
@@ -114,6 +122,7 @@ final class HttpResponseReader {
     state = State.HEAD;
     lineLength = 0;
     bodyLength = 0;
+    offsetsBefore = 0;
     remaining = 0;
     firstLine = true;
     chunked = false;
@@ -132,9 +141,14 @@ final class HttpResponseReader {
 
   /** How many offsets the body names: the records that were written, or read. */
   int offsets() {
+    return offsetsBefore + offsets(bodyLength - 1);
+  }
+
+  /** Those whose label ends before this index. */
+  private int offsets(int limit) {
     int count = 0;
     int end = OFFSET.length - 1;
-    while (end < bodyLength - 1) {
+    while (end < limit) {
       // Most bytes tell that the label cannot end at one of the next few, which are skipped: bodies are long.
       int step = STEPS[body[end] & 0xff];
       if (step == 0) {
@@ -165,6 +179,7 @@ final class HttpResponseReader {
     return body[at] >= '0' && body[at] <= '9';
   }
 
+  /** The body, or the end of a long one. */
   String bodyText() {
     return new String(body, 0, bodyLength, StandardCharsets.UTF_8);
   }

@@ -58,4 +58,13 @@ class HttpResponseReaderTest {
   private static ByteBuffer bytes(String text) {
     return ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII));
   }
+
+  @Test
+  void eachOffsetOfALongBodyIsCountedOnceWhereverTheBufferEnds() {
+    for (int shift = 0; shift < 30; shift++) {
+      String body = " ".repeat(shift) + "{\"offset\": 1},{\"offset\":null},".repeat(7_000);
+      readInTwo("HTTP/1.1 200 \r\nContent-Length: " + body.length() + "\r\n\r\n" + body, 100);
+      assertThat(reader.offsets()).isEqualTo(7_000);
+    }
+  }
 }

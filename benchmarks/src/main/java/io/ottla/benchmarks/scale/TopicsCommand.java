@@ -1,0 +1,98 @@
+package io.ottla.benchmarks.scale;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.benchmarks.Api;
+import io.ottla.benchmarks.BenchmarkFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** How long new partitions take, on a cluster that runs. */
+@Command(name = "topics", mixinStandardHelpOptions = true, description = "Creates 100 topics of 10 partitions, then one of 1,000 and writes to each of these.")
+public final class TopicsCommand implements Callable<Integer> {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final int SMALL_TOPICS = 100;
+  private static final int SMALL = 10;
+  private static final int LARGE = 1_000;
+
+  @Option(names = "--url", required = true, description = "A broker.")
+  private String url = "";
+
+  @Option(names = "--rounds", defaultValue = "3", description = "How often (default: ${DEFAULT-VALUE}).")
+  private int rounds;
+
+  private final Api api = new Api();
+  private final List<String> made = new ArrayList<>();
+
+  @Override
+  public Integer call() throws IOException {
+    String cluster = api.clusterId(url);
+    System.out
+        .println("| topics of 10 partitions a second | 1,000 partitions created, s | each has taken a write, s |");
+    System.out.println("|---|---|---|");
+    for (int round = 0; round < rounds; round++) {
+      String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
+      long begun = System.nanoTime();
+      for (int i = 0; i < SMALL_TOPICS; i++) {
+        create(cluster, name + "-" + i, SMALL);
+      }
+      double rate = SMALL_TOPICS / secondsSince(begun);
+      deleteAll(cluster);
+      begun = System.nanoTime();
+      create(cluster, name, LARGE);
+      double created = secondsSince(begun);
+      writeToEach(name);
+      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f |%n", rate, created, secondsSince(begun));
+      deleteAll(cluster);
+    }
+    return 0;
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
+  private void create(String cluster, String topic, int partitions) throws IOException {
+    require(201, api.createTopic(url, cluster, topic, partitions, 3, LIMIT));
+    made.add(topic);
+  }
+
+  private void deleteAll(String cluster) throws IOException {
+    while (!made.isEmpty()) {
+      require(204, api.delete(url + "/v3/clusters/" + cluster + "/topics/" + made.removeLast(), LIMIT));
+    }
+  }
+
+  /** One request with a record for each partition, and another for those that were not acknowledged. */
+  private void writeToEach(String topic) throws IOException {
+    Set<Integer> left = IntStream.range(0, LARGE).boxed().collect(Collectors.toCollection(TreeSet::new));
+    long begun = System.nanoTime();
+    while (!left.isEmpty()) {
+      if (secondsSince(begun) > LIMIT.toSeconds()) {
+        throw new BenchmarkFailure(left.size() + " partitions take no write");
+      }
+      String body = left.stream().map(partition -> "{\"partition\":" + partition + ",\"value\":1}")
+          .collect(Collectors.joining(",", "{\"records\":[", "]}"));
+      for (JsonNode one : api.post(url + "/topics/" + topic, "application/json", body, LIMIT).json().path("offsets")) {
+        if (one.path("offset").isNumber()) {
+          left.remove(one.path("partition").asInt());
+        }
+      }
+    }
+  }
+
+  private static void require(int status, Api.Answer answer) {
+    if (answer.status() != status) {
+      throw new BenchmarkFailure("expected status " + status + ": " + answer);
+    }
+  }
+}
