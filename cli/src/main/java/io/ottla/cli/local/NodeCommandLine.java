@@ -8,6 +8,17 @@ import java.util.TreeMap;
 
 /** The command that starts a node: the JVM with flags sized for several nodes on one machine, the packaged application, its settings. */
 public final class NodeCommandLine {
+  /**
+   * The optimising compiler shares the processors with the load: with less inlining it is through sooner. The JVM would also keep from it for
+   * minutes all that was not hot in the short training of the AOT cache. Not every system and version knows each of these flags.
+   */
+  private static final List<String> BROKER_FLAGS = List.of("-XX:+IgnoreUnrecognizedVMOptions",
+      "-XX:InlineSmallCode=500",
+      "-XX:FreqInlineSize=100", "-XX:MaxInlineLevel=9", "-XX:Tier4InvocationThreshold=2000",
+      "-XX:+UnlockDiagnosticVMOptions",
+      "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=10", "-XX:+SegmentedCodeCache",
+      "-XX:+UseTransparentHugePages");
+
   private final String java;
 
   public NodeCommandLine(String java) {
@@ -51,6 +62,8 @@ public final class NodeCommandLine {
         "--sun-misc-unsafe-memory-access=allow", "-Dfile.encoding=UTF-8"));
     if (app == App.CONTROLLER) {
       flags.add("-XX:TieredStopAtLevel=1");
+    } else {
+      flags.addAll(BROKER_FLAGS);
     }
     return flags;
   }
