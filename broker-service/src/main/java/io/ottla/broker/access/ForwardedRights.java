@@ -40,8 +40,7 @@ public final class ForwardedRights {
    */
   public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
     ErrorCode uncertain = operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER;
-    require(clients, uncertain, needed -> view.image().topic(topicId)
-        .ifPresent(topic -> needed.require(operation, ResourceType.TOPIC, topic.name())));
+    require(clients, uncertain, onTopic(operation, topicId));
   }
 
   /**
@@ -65,6 +64,16 @@ public final class ForwardedRights {
     SecurityImage lists = view.image().security();
     clients.forEach(client -> needs
         .accept((operation, type, name) -> rights.require(lists, client, operation, type, name)));
+  }
+
+  /** Whether all of these clients may do this to a topic by what this broker knows now. Never blocks. */
+  public boolean allowNow(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
+    return clients == null || allow(clients, onTopic(operation, topicId));
+  }
+
+  private Consumer<Requirement> onTopic(AclOperation operation, UUID topicId) {
+    return needed -> view.image().topic(topicId)
+        .ifPresent(topic -> needed.require(operation, ResourceType.TOPIC, topic.name()));
   }
 
   private boolean allow(List<Caller> clients, Consumer<Requirement> needs) {

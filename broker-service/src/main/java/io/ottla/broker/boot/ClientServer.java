@@ -8,6 +8,7 @@ import io.ottla.common.memory.MemoryBudget;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadFactory;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.ProtocolHandler;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
@@ -29,6 +30,9 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_CONNECTIONS = 100;
   private static final long LEAVE_MS = 1_000;
+  /** Tomcat's own executor starts its virtual threads by reflection, and makes a name for each. */
+  private static final ThreadFactory REQUEST_THREADS = Thread.ofVirtual().name("tomcat-handler")
+      .inheritInheritableThreadLocals(false).factory();
   /** Behind the broker, which clients reach until it has handed over, and before the web server. */
   private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 1;
 
@@ -81,7 +85,11 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
   }
 
   private long open() {
-    return protocols.stream().mapToLong(http -> Math.max(0, http.getConnectionCount())).sum();
+    long open = 0;
+    for (AbstractHttp11Protocol<?> http : protocols) {
+      open += Math.max(0, http.getConnectionCount());
+    }
+    return open;
   }
 
   /** Spring Boot prepares only the main connector; whatever it does there is done to the others as well. */
@@ -113,7 +121,8 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     connector.setEncodedReverseSolidusHandling("passthrough");
     if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
       http.setMaxConnections(maxConnections / listeners.size());
-      http.setExecutor(new RequestGate(http.getExecutor(), beginning(heapBytes) / listeners.size()));
+      http.setExecutor(new RequestGate(request -> REQUEST_THREADS.newThread(request).start(),
+          beginning(heapBytes) / listeners.size()));
       // A client that asks before it sends a body gets a refusal at once, instead of the permission.
       http.setContinueResponseTiming("onRead");
       protocols.add(http);

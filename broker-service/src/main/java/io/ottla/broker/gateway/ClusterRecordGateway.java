@@ -1,18 +1,5 @@
 package io.ottla.broker.gateway;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -27,11 +14,23 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import io.ottla.common.record.RecordCursor;
 import io.ottla.common.time.MonotonicClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Produce and read from this broker: records are placed ({@link ProduceRequest}), joined into batches per partition ({@link PartitionBatcher})
- * and sent to the leader ({@link LeaderRouter}), here or elsewhere. Any thread that may block.
+ * and sent to the leader ({@link InFlightBatch}), here or elsewhere. Any thread that may block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
   private static final long BEYOND_END_POLL_MS = 50;
@@ -39,6 +38,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final BrokerView view;
   private final LeaderRouter router;
   private final LeaderNews news = new LeaderNews();
+  private final BatchSender sender = new BatchSender();
+  private final Map<UUID, ProduceRules> rules = new ConcurrentHashMap<>();
   private final MonotonicClock clock;
   private final GatewayLimits limits;
   private final ProducerIdSource producerIds;
@@ -72,7 +73,20 @@ public final class ClusterRecordGateway implements RecordGateway {
     MetadataImage image = view.image();
     TopicImage topic = image.topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
     requireOwn(image, topic);
-    return new ProduceRequest(command, topic, image.settings(topic), clock, this::batcher).run(memory);
+    return new ProduceRequest(command, topic, rules(image, topic), clock, this::batcher).run(memory);
+  }
+
+  private ProduceRules rules(MetadataImage image, TopicImage topic) {
+    ProduceRules known = rules.get(topic.id());
+    if (known == null) {
+      // A new topic is rare, and the moment to let go of those that are gone.
+      forgetDeleted(view.image());
+    }
+    if (known == null || known.imageIndex() != image.index()) {
+      known = ProduceRules.of(image, topic);
+      rules.put(topic.id(), known);
+    }
+    return known;
   }
 
   /** What clients write to, or delete from, is their own. */
@@ -190,7 +204,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
       case ReadOutcome.Ok found -> {
         List<Record> records = new ArrayList<>(1);
-        visit(found, one -> !records.add(one));
+        visit(found, one -> !records.add(one.record()));
         yield new OffsetLookup(new PartitionOffsets(found.logStartOffset(), found.highWatermark()), found.startOffset(),
             records.isEmpty() ? null : records.getFirst().timestamp());
       }
@@ -226,11 +240,11 @@ public final class ClusterRecordGateway implements RecordGateway {
     visit(found, page::add);
     memory.hold(before + page.sizeInMemory());
     List<Record> records = page.records();
-    long next = records.isEmpty() ? found.startOffset() : records.getLast().offset() + 1;
+    long next = records.isEmpty() ? found.startOffset() : page.lastOffset() + 1;
     return new ReadResult(records, next, found.highWatermark(), found.logStartOffset(), topicId);
   }
 
-  static void visit(ReadOutcome.Ok found, Predicate<Record> visitor) {
+  static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
     try {
       RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
     } catch (MalformedBatchException e) {
@@ -241,15 +255,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   private PartitionBatcher batcher(TopicIdPartition partition) {
-    PartitionBatcher batcher = batchers.get(partition);
-    if (batcher != null) {
-      return batcher;
-    }
-    // A new partition is rare, and the moment to let go of those whose topic is gone.
-    forgetDeleted(view.image());
     return batchers.computeIfAbsent(partition,
-        key -> new PartitionBatcher((batch, acks, deadlineMs) -> router.append(key, batch, acks, deadlineMs),
-            producerIds, limits.batchesInFlightPerPartition(), limits.maxBatchBytes(), queued));
+        key -> new PartitionBatcher(key, router, sender, producerIds, limits, queued));
   }
 
   /** Whether at least that many requests wait for a batch to one partition; for tests. */
@@ -259,6 +266,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   private void forgetDeleted(MetadataImage image) {
-    batchers.keySet().removeIf(partition -> image.topic(partition.topicId()).isEmpty());
+    if (rules.keySet().removeIf(topic -> image.topic(topic).isEmpty())) {
+      batchers.keySet().removeIf(partition -> image.topic(partition.topicId()).isEmpty());
+    }
   }
 }

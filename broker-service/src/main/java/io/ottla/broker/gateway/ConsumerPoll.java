@@ -11,7 +11,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.record.Record;
+import io.ottla.common.record.PackedRecords;
 import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiPredicate;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -334,16 +334,10 @@ public final class ConsumerPoll implements AutoCloseable {
     long size = 0;
     for (TopicRecords topic : topics) {
       for (PartitionRecords part : topic.parts()) {
-        for (Record one : part.records()) {
-          size += length(one.key()) + length(one.value()) + 1L; // a record without both counts as well
-        }
+        size += part.records().payloadBytes() + part.records().size(); // a record without key and value counts as well
       }
     }
     return size;
-  }
-
-  private static int length(byte @Nullable [] bytes) {
-    return bytes == null ? 0 : bytes.length;
   }
 
   // ---- answering
@@ -360,12 +354,13 @@ public final class ConsumerPoll implements AutoCloseable {
     places.forEach((id, place) -> next.put(id, place.reached));
     if (shown < count(found)) {
       int[] left = {shown};
-      found = select(found, (id, one) -> {
-        left[0]--;
-        if (left[0] < 0) {
-          next.merge(id, one.offset(), Math::min);
+      found = select(found, (id, all) -> {
+        int kept = Math.min(left[0], all.size());
+        left[0] -= kept;
+        if (kept < all.size()) {
+          next.merge(id, all.offset(kept), Math::min);
         }
-        return left[0] >= 0;
+        return kept;
       });
     }
     List<GroupCall.Read> read = new ArrayList<>();
@@ -380,7 +375,7 @@ public final class ConsumerPoll implements AutoCloseable {
     requireClient(); // that may have taken long
     boolean whole = allowed.size() == read.size();
     if (!whole) {
-      found = select(found, (id, _) -> allowed.contains(id));
+      found = select(found, (id, all) -> allowed.contains(id) ? all.size() : 0);
     }
     return whole;
   }
@@ -404,10 +399,12 @@ public final class ConsumerPoll implements AutoCloseable {
     return topics.stream().flatMap(topic -> topic.parts().stream()).mapToInt(part -> part.records().size()).sum();
   }
 
-  private static List<TopicRecords> select(List<TopicRecords> topics, BiPredicate<TopicIdPartition, Record> wanted) {
+  /** @param kept how many of a partition's first records stay */
+  private static List<TopicRecords> select(List<TopicRecords> topics,
+      BiFunction<TopicIdPartition, PackedRecords, Integer> kept) {
     return topics.stream().map(topic -> new TopicRecords(topic.topic(), topic.topicId(), topic.parts().stream()
-        .map(part -> new PartitionRecords(part.partition(), part.records().stream()
-            .filter(one -> wanted.test(new TopicIdPartition(topic.topicId(), part.partition()), one)).toList()))
+        .map(part -> new PartitionRecords(part.partition(), part.records().subList(0,
+            kept.apply(new TopicIdPartition(topic.topicId(), part.partition()), part.records()))))
         .toList())).toList();
   }
 

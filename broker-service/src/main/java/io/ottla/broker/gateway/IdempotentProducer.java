@@ -25,6 +25,11 @@ final class IdempotentProducer {
     this.ids = ids;
   }
 
+  /** Whether {@link #next} may have to wait for the controllers. */
+  boolean needsId() {
+    return producerId == NO_ID || epoch == Short.MAX_VALUE;
+  }
+
   /** The identity of the next batch; null if there are no ids at the moment. */
   @Nullable
   Identity next() {

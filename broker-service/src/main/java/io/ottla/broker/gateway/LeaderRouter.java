@@ -1,24 +1,9 @@
 package io.ottla.broker.gateway;
 
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-
-import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
@@ -28,24 +13,27 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.record.BatchFormat;
 import io.ottla.common.time.MonotonicClock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the partition's leader and tries again, within the caller's time, what certainly had no effect: during a failover a client then
- * sees latency, not an error. A batch of an idempotent producer is also sent again when its outcome is unknown, or when the leadership moves
- * before the answer: the new leader recognises it. Any other batch is not, since its records might be written twice. Once an attempt's
- * outcome was unknown, only an acknowledgement makes it known. Blocks the calling virtual thread.
+ * sees latency, not an error. Appends are repeated by {@link InFlightBatch}. Blocks the calling virtual thread.
  */
 final class LeaderRouter {
   /** A new leader may learn of its role a moment after this broker does, so the first waits are short. */
   private static final long FIRST_RETRY_WAIT_MS = 5;
   private static final long MAX_RETRY_WAIT_MS = 50;
-  private static final long ANSWER_GRACE_MS = 1_000;
-  /** What may be sent again is, after this much time without an answer: the connection may be dead without saying so. */
-  private static final long ATTEMPT_MS = 5_000;
-  /** How often a thread that waits for an answer looks whether the leadership has moved meanwhile. */
-  private static final long LOOK_MS = 50;
+  static final long ANSWER_GRACE_MS = 1_000;
 
   private final BrokerView view;
   private final Supplier<@Nullable PartitionService> local;
@@ -59,70 +47,6 @@ final class LeaderRouter {
     this.local = local;
     this.peers = peers;
     this.clock = clock;
-  }
-
-  AppendOutcome append(TopicIdPartition partition, ByteBuffer batch, Acks acks, long deadlineMs) {
-    boolean repeatable = BatchFormat.isIdempotent(batch, batch.position(), batch.limit());
-    AppendOutcome.Failed unknown = null;
-    for (int tries = 0;; tries++) {
-      MetadataImage image = view.image();
-      AppendOutcome outcome = attempt(partition, image, batch, acks, deadlineMs, repeatable);
-      if (!(outcome instanceof AppendOutcome.Failed failed)) {
-        return outcome;
-      }
-      if (failed.code().outcome() != Outcome.REFUSED) {
-        unknown = failed;
-        // It may be written: who has lost the right meanwhile must not keep the others from learning that.
-        if (Clients.current().size() > 1) {
-          Clients.workFor(List.of());
-        }
-      }
-      boolean again = mayTryAgain(failed.code())
-          || (repeatable && isWorthRepeating(failed.code(), unknown != null));
-      again &= !Thread.currentThread().isInterrupted();
-      if (!again || !waitForChange(image, tries, deadlineMs)) {
-        return unknown == null ? failed : unknown;
-      }
-    }
-  }
-
-  private AppendOutcome attempt(TopicIdPartition partition, MetadataImage image, ByteBuffer batch, Acks acks,
-      long deadlineMs, boolean repeatable) {
-    return switch (target(image, partition)) {
-      case Target.None none -> new AppendOutcome.Failed(none.code(), none.message());
-      case Target.At at -> {
-        long untilMs = repeatable ? Math.min(deadlineMs, clock.millis() + ATTEMPT_MS) : deadlineMs;
-        CompletableFuture<AppendOutcome> answer = at.access().append(partition, batch.duplicate(), acks.wireValue(),
-            remaining(untilMs));
-        yield repeatable && leadershipMovesFirst(answer, partition, image, untilMs)
-            ? new AppendOutcome.Failed(ErrorCode.INDETERMINATE,
-                "The leadership moved before the answer; the records may have been written.")
-            : await(answer, untilMs, AppendOutcome.Failed::new);
-      }
-    };
-  }
-
-  /** Waits for an answer; true if another leadership begins first. The old leader may stand still, and not say so for long. */
-  private boolean leadershipMovesFirst(CompletableFuture<AppendOutcome> answer, TopicIdPartition partition,
-      MetadataImage image, long deadlineMs) {
-    Optional<PartitionState> sentUnder = image.partition(partition.topicId(), partition.partition());
-    while (remaining(deadlineMs) > 0) {
-      try {
-        answer.get(Math.min(LOOK_MS, remaining(deadlineMs)), TimeUnit.MILLISECONDS);
-        return false;
-      } catch (TimeoutException e) {
-        Optional<PartitionState> now = view.image().partition(partition.topicId(), partition.partition());
-        if (!now.map(PartitionState::leaderEpoch).equals(sentUnder.map(PartitionState::leaderEpoch))) {
-          return true;
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return false;
-      } catch (ExecutionException e) {
-        return false; // seen again when the answer is taken
-      }
-    }
-    return false;
   }
 
   /** Reads wait for records no longer, from now on and those that do so now. */
@@ -186,7 +110,7 @@ final class LeaderRouter {
           if (wait > 0 && !comesBeforePollsEnd(answer, deadlineMs)) {
             answer = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
           }
-          yield await(answer, deadlineMs, ReadOutcome.Failed::new);
+          yield outcome(answer, deadlineMs);
         }
       };
       // Reading changes nothing, so an unknown outcome may be asked again as well.
@@ -233,7 +157,7 @@ final class LeaderRouter {
    * Whatever is unknown, but for what a bug of this system may do again. A gap in the sequence is only what a broker sees that does not know yet
    * that it was deposed and elected again: it lacks what came in between.
    */
-  private static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
+  static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)
         || (wasUnknown && code == ErrorCode.OUT_OF_ORDER_SEQUENCE);
   }
@@ -257,22 +181,21 @@ final class LeaderRouter {
         .orElseGet(() -> new Target.None(ErrorCode.LEADER_NOT_AVAILABLE, "The partition has no leader at the moment."));
   }
 
-  private <T> T await(CompletableFuture<T> answer, long deadlineMs, FailureMaker<T> failure) {
+  private ReadOutcome outcome(CompletableFuture<ReadOutcome> answer, long deadlineMs) {
     try {
       return answer.get(remaining(deadlineMs) + ANSWER_GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return failure.make(ErrorCode.REQUEST_TIMED_OUT,
-          "The leader did not answer in time; the records may have been written.");
+      return new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not answer in time.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return failure.make(ErrorCode.INDETERMINATE, "The broker is stopping; the records may have been written.");
+      return new ReadOutcome.Failed(ErrorCode.INDETERMINATE, "The broker is stopping.");
     } catch (ExecutionException e) {
       throw new IllegalStateException("a partition access completed exceptionally, against its contract", e.getCause());
     }
   }
 
   /** Until there is newer metadata than that image, but not for long; false when no time is left to try again. */
-  private boolean waitForChange(MetadataImage image, int tries, long deadlineMs) {
+  boolean waitForChange(MetadataImage image, int tries, long deadlineMs) {
     return waitForChange(view, image, tries, remaining(deadlineMs));
   }
 
@@ -293,10 +216,6 @@ final class LeaderRouter {
 
   private long remaining(long deadlineMs) {
     return Math.max(0, deadlineMs - clock.millis());
-  }
-
-  private interface FailureMaker<T> {
-    T make(ErrorCode code, String message);
   }
 
   /** Where a partition's leader is. */

@@ -1,8 +1,13 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.common.record.PackedRecords;
+import io.ottla.common.record.Record;
 import java.util.List;
 
-import io.ottla.common.record.Record;
-
 /** Records of one partition, in offset order. */
-public record PartitionRecords(int partition, List<Record> records) {}
+public record PartitionRecords(int partition, PackedRecords records) {
+  /** Packs them, unless they are packed. */
+  public PartitionRecords(int partition, List<Record> records) {
+    this(partition, PackedRecords.of(records));
+  }
+}

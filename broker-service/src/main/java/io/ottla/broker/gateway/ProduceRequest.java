@@ -1,226 +1,146 @@
 package io.ottla.broker.gateway;
 
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.TopicSettings;
+import io.ottla.common.process.Cork;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.record.Compression;
-import io.ottla.common.record.RefusedRecord;
-import io.ottla.common.record.TimestampRules;
 import io.ottla.common.time.MonotonicClock;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** A client's produce under way: its records are placed and written partition by partition, and each gets its result. One use. */
+/**
+ * A client's produce under way: its records are placed, written to all their partitions at once, and each gets its result. The request's thread
+ * does that alone, and sleeps until all outcomes are there or a partition has more to send. One use.
+ */
 final class ProduceRequest {
-  private static final int BATCH_OVERHEAD = 128;
   /** A batch that is sent to its leader exists as it is built, as it is stored, as it is sent, and in the network's buffers. */
   private static final int COPIES = 4;
 
   private final ProduceCommand command;
   private final TopicImage topic;
-  private final MonotonicClock clock;
+  private final ProduceRules rules;
   private final Function<TopicIdPartition, PartitionBatcher> batchers;
   private final long deadlineMs;
-  private final int maxBatchBytes;
-  private final boolean compacted;
-  private final Compression compression;
   private final RecordResult[] results;
+  private final Thread thread = Thread.currentThread();
+  private final Queue<Answered> answered = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unanswered = new AtomicInteger();
+  private int unsettled;
+  private long sizeInBytes;
 
-  ProduceRequest(ProduceCommand command, TopicImage topic, TopicSettings settings, MonotonicClock clock,
+  private record Answered(PartitionWrite write, AppendOutcome outcome) {}
+
+  ProduceRequest(ProduceCommand command, TopicImage topic, ProduceRules rules, MonotonicClock clock,
       Function<TopicIdPartition, PartitionBatcher> batchers) {
     this.command = command;
     this.topic = topic;
-    this.clock = clock;
+    this.rules = rules;
     this.batchers = batchers;
     this.deadlineMs = clock.millis() + command.timeoutMs();
-    this.compression = Compression.ofTopicSetting(settings.compressionType()).orElse(Compression.NONE);
-    this.compacted = settings.compacts();
-    this.maxBatchBytes = settings.maxMessageBytes();
     this.results = new RecordResult[command.records().size()];
   }
 
   List<RecordResult> run(HeldMemory memory) {
-    Map<Integer, List<Integer>> placed = place();
-    long batches = COPIES * Math.min(sizeInBytes(), (long) maxBatchBytes * placed.size());
+    Collection<PartitionWrite> writes = place();
+    long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
     memory.hold(Math.min(memory.bytes() + batches, memory.largest())); // the largest requests go alone
-    List<Thread> helpers = new ArrayList<>();
-    int left = placed.size();
-    for (Map.Entry<Integer, List<Integer>> one : placed.entrySet()) {
-      left--;
-      if (left == 0) {
-        write(one.getKey(), one.getValue());
+    if (writes.size() > 1) {
+      Cork.around(() -> writes.forEach(this::sendNext));
+    } else {
+      writes.forEach(this::sendNext);
+    }
+    while (unsettled > 0) {
+      Answered next = answered.poll();
+      if (next != null) {
+        unsettled--;
+        next.write().settle(next.outcome());
+        sendNext(next.write());
+      } else if (thread.isInterrupted()) {
+        abandon();
       } else {
-        helpers.add(Thread.ofVirtual().start(() -> write(one.getKey(), one.getValue())));
+        LockSupport.park(this);
       }
     }
-    join(helpers);
-    return finished();
+    return Arrays.asList(results);
   }
 
-  private long sizeInBytes() {
-    long size = 0;
-    for (ProducerRecord record : command.records()) {
-      size += BATCH_OVERHEAD + BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
+  private void sendNext(PartitionWrite write) {
+    PendingProduce produce = write.next();
+    if (produce == null) {
+      return;
     }
-    return size;
-  }
-
-  private void join(List<Thread> helpers) {
-    try {
-      for (Thread helper : helpers) {
-        helper.join();
+    unsettled++;
+    unanswered.incrementAndGet();
+    produce.outcome().thenAccept(outcome -> {
+      boolean hasMore = !write.endsWith(outcome);
+      answered.add(new Answered(write, outcome));
+      if (unanswered.decrementAndGet() == 0 || hasMore) {
+        LockSupport.unpark(thread);
       }
-    } catch (InterruptedException e) {
-      helpers.forEach(Thread::interrupt);
-      Thread.currentThread().interrupt();
-    }
+    });
+    batchers.apply(new TopicIdPartition(topic.id(), write.partition())).add(produce);
   }
 
-  private synchronized List<RecordResult> finished() {
+  private void abandon() {
+    unsettled = 0;
     for (int i = 0; i < results.length; i++) {
       if (results[i] == null) {
         results[i] = new RecordResult.Failed(null, ErrorCode.INDETERMINATE,
             "The broker is stopping; the record may be written.");
       }
     }
-    return Arrays.asList(results);
   }
 
-  private synchronized void settle(int index, RecordResult result) {
-    results[index] = result;
-  }
-
-  /** Indexes of the records by partition, in request order; records that cannot be placed are settled here. */
-  private Map<Integer, List<Integer>> place() {
+  /** The records by partition, in request order; those that cannot be placed get their results here. */
+  private Collection<PartitionWrite> place() {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
-    Map<Integer, List<Integer>> placed = new LinkedHashMap<>();
+    Map<Integer, PartitionWrite> placed = new LinkedHashMap<>();
+    Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, command, rules, deadlineMs, results);
     for (int i = 0; i < results.length; i++) {
       ProducerRecord record = command.records().get(i);
+      long size = PartitionWrite.BATCH_OVERHEAD
+          + BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
+      sizeInBytes += size;
       Integer partition = chooser.choose(record);
-      if (partition == null) {
-        settle(i, new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
-            "Partition " + record.partition() + " not found."));
-      } else if (acceptable(i, partition, record)) {
-        placed.computeIfAbsent(partition, key -> new ArrayList<>()).add(i);
+      RecordResult.Failed refusal = refusal(partition, record, size);
+      if (refusal == null) {
+        placed.computeIfAbsent(partition, begin).add(i);
+      } else {
+        results[i] = refusal;
       }
     }
-    return placed;
+    return placed.values();
   }
 
-  private boolean acceptable(int index, int partition, ProducerRecord record) {
-    long size = BATCH_OVERHEAD + BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
-    if (size > maxBatchBytes) {
-      settle(index, new RecordResult.Failed(partition, ErrorCode.RECORD_TOO_LARGE,
-          "The record takes up to " + size + " bytes in a batch; max.message.bytes is " + maxBatchBytes + "."));
-      return false;
+  private RecordResult.@Nullable Failed refusal(@Nullable Integer partition, ProducerRecord record, long size) {
+    if (partition == null) {
+      return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
+          "Partition " + record.partition() + " not found.");
     }
-    if (compacted && record.key() == null) {
-      settle(index, new RecordResult.Failed(partition, ErrorCode.INVALID_REQUEST,
-          "The topic is compacted, so every record needs a key."));
-      return false;
+    if (size > rules.maxBatchBytes()) {
+      return new RecordResult.Failed(partition, ErrorCode.RECORD_TOO_LARGE,
+          "The record takes up to " + size + " bytes in a batch; max.message.bytes is " + rules.maxBatchBytes() + ".");
+    }
+    if (rules.compacted() && record.key() == null) {
+      return new RecordResult.Failed(partition, ErrorCode.INVALID_REQUEST,
+          "The topic is compacted, so every record needs a key.");
     }
     Long timestamp = record.timestamp();
-    if (timestamp != null && timestamp < 0) {
-      // What else is wrong with a time, the leader says by its own clock.
-      settle(index, new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP,
-          "Timestamp " + timestamp + " is negative."));
-      return false;
-    }
-    return true;
-  }
-
-  /** Writes one partition's records in order, in as many batches as the size limit asks for. */
-  private void write(int partition, List<Integer> indexes) {
-    PartitionBatcher batcher = batchers.apply(new TopicIdPartition(topic.id(), partition));
-    int from = 0;
-    while (from < indexes.size()) {
-      int to = from;
-      long size = BATCH_OVERHEAD;
-      while (to < indexes.size()) {
-        ProducerRecord record = command.records().get(indexes.get(to));
-        size += BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
-        if (to > from && size > maxBatchBytes) {
-          break;
-        }
-        to++;
-      }
-      boolean written = writeAcceptable(batcher, partition, indexes.subList(from, to), size);
-      from = to;
-      if (!written) {
-        // Later records must not overtake earlier ones that failed.
-        skip(partition, indexes.subList(from, indexes.size()));
-        return;
-      }
-    }
-  }
-
-  private void skip(int partition, List<Integer> indexes) {
-    for (int index : indexes) {
-      settle(index, new RecordResult.Failed(partition, ErrorCode.LEADER_NOT_AVAILABLE,
-          "Not sent, because earlier records of the request for this partition failed."));
-    }
-  }
-
-  /** Writes records without those that the leader refuses: the others are not at fault. */
-  private boolean writeAcceptable(PartitionBatcher batcher, int partition, List<Integer> indexes, long size) {
-    List<Integer> left = indexes;
-    while (!left.isEmpty()) {
-      AppendOutcome outcome = writeTogether(batcher, left, size);
-      if (!(outcome instanceof AppendOutcome.Failed failed) || failed.records().isEmpty()) {
-        settle(partition, left, outcome);
-        return outcome instanceof AppendOutcome.Ok;
-      }
-      List<Integer> accepted = new ArrayList<>(left);
-      for (RefusedRecord one : failed.records()) {
-        Integer index = left.get(one.index());
-        settle(index, new RecordResult.Failed(partition, one.code(), one.message()));
-        accepted.remove(/* element */ index);
-      }
-      left = accepted;
-    }
-    return true;
-  }
-
-  private AppendOutcome writeTogether(PartitionBatcher batcher, List<Integer> indexes, long size) {
-    List<ProducerRecord> records = new ArrayList<>(indexes.size());
-    long[] timestamps = new long[indexes.size()];
-    for (int i = 0; i < timestamps.length; i++) {
-      ProducerRecord record = command.records().get(indexes.get(i));
-      Long timestamp = record.timestamp();
-      timestamps[i] = timestamp == null ? TimestampRules.NONE : timestamp;
-      records.add(record);
-    }
-    return batcher.write(
-        new PendingProduce(records, timestamps, size, maxBatchBytes, compression, command.acks(),
-            deadlineMs),
-        Math.max(0, deadlineMs - clock.millis()));
-  }
-
-  private static long storedTime(@Nullable Long own, @Nullable GivenTime given) {
-    return own != null && (given == null || !given.toAll()) ? own : given == null ? TimestampRules.NONE : given.ms();
-  }
-
-  private void settle(int partition, List<Integer> indexes, AppendOutcome outcome) {
-    for (int i = 0; i < indexes.size(); i++) {
-      settle(indexes.get(i), switch (outcome) {
-        case AppendOutcome.Failed failed -> new RecordResult.Failed(partition, failed.code(), failed.message());
-        case AppendOutcome.Ok written -> new RecordResult.Written(partition,
-            written.baseOffset() < 0 ? -1 : written.baseOffset() + i,
-            storedTime(command.records().get(indexes.get(i)).timestamp(), written.time()));
-      });
-    }
+    // What else is wrong with a time, the leader says by its own clock.
+    return timestamp == null || timestamp >= 0 ? null
+        : new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP, "Timestamp " + timestamp + " is negative.");
   }
 }

@@ -1,11 +1,11 @@
 package io.ottla.broker.gateway;
 
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
-import io.ottla.common.record.Record;
-import java.util.ArrayList;
+import io.ottla.common.record.PackedRecords;
+import io.ottla.common.record.RecordCursor;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The records of one answer: as many as were asked for, or as there is memory for, but at least one. One thread. */
 final class RecordPage {
@@ -15,7 +15,8 @@ final class RecordPage {
   private final int maxBytes;
   private final int maxRecords;
   private final HeldMemory memory;
-  private final List<Record> records = new ArrayList<>();
+  private final PackedRecords.Builder records = new PackedRecords.Builder();
+  private long lastOffset;
   private long bytes;
   private long size;
   private long taken;
@@ -32,25 +33,27 @@ final class RecordPage {
    *
    * @throws io.ottla.common.error.OttlaException BUSY when there is no memory even for the first
    */
-  boolean add(Record record) {
-    long more = length(record.key()) + length(record.value());
-    boolean first = records.isEmpty();
-    if (!first && (records.size() == maxRecords || bytes + more > maxBytes)) {
+  boolean add(RecordCursor record) {
+    long more = (long) Math.max(0, record.keySize()) + Math.max(0, record.valueSize());
+    boolean first = count() == 0;
+    if (!first && (count() == maxRecords || bytes + more > maxBytes)) {
       full = true;
       return false;
     }
-    long larger = size + ObjectSize.of(record.key(), record.value(), record.headers());
+    List<Header> headers = record.headers();
+    long larger = size + ObjectSize.of(more, headers);
     if (larger > taken && !take(larger + STEP, first)) {
       full = true;
       return false;
     }
     size = larger;
     bytes += more;
-    records.add(record);
+    records.add(record, headers);
+    lastOffset = record.offset();
     return true;
   }
 
-  /** The answer that is made of the records needs room as well, so the page ends while there is as much left as it has. */
+  /** The page ends while there is still twice as much room as it has, so that many readers get smaller pages before one gets none. */
   private boolean take(long wanted, boolean first) {
     if (first) {
       memory.add(wanted);
@@ -61,16 +64,16 @@ final class RecordPage {
     return true;
   }
 
-  List<Record> records() {
-    return List.copyOf(records);
+  PackedRecords records() {
+    return records.build();
   }
 
   int count() {
-    return records.size();
+    return records.count();
   }
 
-  Record last() {
-    return records.getLast();
+  long lastOffset() {
+    return lastOffset;
   }
 
   /** Bytes of keys and values. */
@@ -80,7 +83,7 @@ final class RecordPage {
 
   /** Whether a record found no room. */
   boolean isFull() {
-    return full || records.size() == maxRecords;
+    return full || count() == maxRecords;
   }
 
   /** Memory held for the records so far. */
@@ -88,12 +91,9 @@ final class RecordPage {
     return taken;
   }
 
-  /** Bytes of the records as objects. */
+  /** Bytes that the records take, about. */
   long sizeInMemory() {
-    return size;
+    return Math.min(taken, size + records.spareBytes());
   }
 
-  private static long length(byte @Nullable [] bytes) {
-    return bytes == null ? 0 : bytes.length;
-  }
 }

@@ -1,18 +1,5 @@
 package io.ottla.broker.gateway;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -24,6 +11,17 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request for records of all partitions of a topic: a call to each leader, and another where one partition had more and the others left room.
@@ -253,7 +251,7 @@ final class TopicRead {
       turn.served = true;
       batchBytes += found.batches().remaining();
     }
-    long next = cut[0] >= 0 ? cut[0] : added > 0 ? page.last().offset() + 1 : behind(found);
+    long next = cut[0] >= 0 ? cut[0] : added > 0 ? page.lastOffset() + 1 : behind(found);
     turn.next = new OffsetSpec.At(next);
     turn.highWatermark = found.highWatermark();
     turn.hasMore = next < found.highWatermark() && found.batches().hasRemaining();

@@ -3,7 +3,6 @@ package io.ottla.broker.log;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Sequence;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,8 +68,12 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     if (newEpoch != epoch) {
       return new ProducerEntry(newEpoch, List.of(batch));
     }
-    List<ProducerBatch> next = new ArrayList<>(batches);
-    next.add(batch);
-    return new ProducerEntry(epoch, next.size() > REMEMBERED ? next.subList(1, next.size()) : next);
+    ProducerBatch[] next = new ProducerBatch[Math.min(REMEMBERED, batches.size() + 1)];
+    int kept = next.length - 1;
+    for (int i = 0; i < kept; i++) {
+      next[i] = batches.get(batches.size() - kept + i);
+    }
+    next[kept] = batch;
+    return new ProducerEntry(epoch, List.of(next));
   }
 }

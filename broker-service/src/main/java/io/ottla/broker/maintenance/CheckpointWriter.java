@@ -1,5 +1,13 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.LogDir;
+import io.ottla.common.config.Durability;
+import io.ottla.common.config.NodeConfig.BrokerSettings;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.process.NodeThreads;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -8,18 +16,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.broker.log.LogFailedException;
-import io.ottla.broker.partition.LogDir;
-import io.ottla.broker.partition.LocalReplica;
-import io.ottla.common.config.Durability;
-import io.ottla.common.config.NodeConfig.BrokerSettings;
-import io.ottla.common.error.OttlaException;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.process.NodeThreads;
 
 /**
  * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, high watermarks and the time; in
@@ -87,8 +85,10 @@ public final class CheckpointWriter implements AutoCloseable {
     }
     dir.noteSpace();
     try {
-      checkpointHighWatermarks(dir);
-      dir.store().checkpointRecoveryPoints();
+      if (dir.takeOffsetsMoved() || dir.isFull()) {
+        checkpointHighWatermarks(dir);
+        dir.store().checkpointRecoveryPoints();
+      }
       forgetFailures(dir);
       dir.manifest().noteTime(time.getAsLong());
       dir.full(false);

@@ -1,9 +1,12 @@
 package io.ottla.broker.partition;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
+import io.ottla.common.process.Cork;
+import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,54 +14,101 @@ import org.jspecify.annotations.Nullable;
  * another role, or, after a short while that lets records travel along, a high watermark the follower does not know. Any thread.
  */
 public final class FollowerNews {
-  private static final long SOON_NANOS = 10_000_000L;
+  private static final long SOON_NANOS = 50_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
+  private static final long NOW = Long.MIN_VALUE;
+  private static final ScheduledThreadPoolExecutor TIMER = NodeThreads.timer("ottla-fetch-timer");
 
-  private Set<DelayedFetch> fetches = new LinkedHashSet<>();
+  private final Runnable wakeSleeper = this::wakeSleeper;
+  private List<DelayedFetch> fetches = new ArrayList<>();
   private long dueNanos = NEVER;
-  private @Nullable Thread sleeper;
+  /** When the timer looks next. Nearly all waits end before their time, so it is not set and cancelled for each. */
+  private long alarmNanos = NEVER;
+  private volatile @Nullable Thread sleeper;
+  private volatile long heardMs;
+
+  /** The follower has asked again, so it still waits for all that it was not told yet. */
+  public void heard(long nowMs) {
+    heardMs = nowMs;
+  }
+
+  long heardMs() {
+    return heardMs;
+  }
 
   synchronized void add(DelayedFetch fetch, boolean now) {
-    fetches.add(fetch);
-    long due = now ? Long.MIN_VALUE : System.nanoTime() + SOON_NANOS;
-    if (due < dueNanos) {
-      tellBy(due);
+    if (!fetch.isNews) {
+      fetch.isNews = true;
+      fetches.add(fetch);
     }
+    tellBy(now ? NOW : System.nanoTime() + SOON_NANOS);
   }
 
   /** Wakes the sleeper, and lets nobody sleep before the next {@link #take}. */
   public synchronized void wake() {
-    tellBy(Long.MIN_VALUE);
+    tellBy(NOW);
   }
 
-  private void tellBy(long due) {
-    dueNanos = due;
+  private void tellBy(long nanos) {
+    dueNanos = Math.min(dueNanos, nanos);
+    if (sleeper == null) {
+      return;
+    }
+    if (dueNanos == NOW) {
+      Cork.defer(wakeSleeper); // batches that are appended together go in one answer
+    } else {
+      setAlarm();
+    }
+  }
+
+  private void setAlarm() {
+    long due = dueNanos;
+    if (due < alarmNanos) {
+      alarmNanos = due;
+      TIMER.schedule(() -> ring(due), due - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private synchronized void ring(long alarm) {
+    if (alarm == alarmNanos) {
+      alarmNanos = NEVER;
+      tellBy(isDue() ? NOW : NEVER);
+    }
+  }
+
+  private boolean isDue() {
+    return dueNanos <= System.nanoTime();
+  }
+
+  private void wakeSleeper() {
     LockSupport.unpark(sleeper);
   }
 
   /** Sleeps until there is a reason to answer, or the time is up. One thread at a time. */
   public void await(long deadlineNanos) throws InterruptedException {
-    Thread me = Thread.currentThread();
-    while (true) {
-      long left;
-      synchronized (this) {
-        left = dueNanos == Long.MIN_VALUE ? 0 : Math.min(dueNanos, deadlineNanos) - System.nanoTime();
-        sleeper = left > 0 ? me : null;
-      }
-      if (left <= 0) {
-        return;
-      }
-      LockSupport.parkNanos(this, left);
+    while (mustSleep(deadlineNanos)) {
+      LockSupport.park(this);
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
     }
   }
 
+  private synchronized boolean mustSleep(long deadlineNanos) {
+    dueNanos = Math.min(dueNanos, deadlineNanos);
+    if (isDue()) {
+      sleeper = null;
+      return false;
+    }
+    sleeper = Thread.currentThread();
+    setAlarm();
+    return true;
+  }
+
   /** What there was so far. */
-  public synchronized Set<DelayedFetch> take() {
-    Set<DelayedFetch> taken = fetches;
-    fetches = new LinkedHashSet<>();
+  public synchronized List<DelayedFetch> take() {
+    List<DelayedFetch> taken = fetches;
+    fetches = new ArrayList<>();
     dueNanos = NEVER;
     return taken;
   }

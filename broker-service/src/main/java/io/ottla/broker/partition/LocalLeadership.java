@@ -58,7 +58,7 @@ final class LocalLeadership implements Leadership {
           throw over();
         }
         RecordBatches.visit(batches, offset, start, record -> {
-          reader.accept(record);
+          reader.accept(record.record());
           return true;
         });
         offset = found.getLast().nextOffset();

@@ -1,15 +1,5 @@
 package io.ottla.broker.partition;
 
-import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.replica.FollowerAnswer;
@@ -26,6 +16,14 @@ import io.ottla.broker.replica.Transition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers and forces. The requests
@@ -61,6 +59,8 @@ public final class LocalReplica {
   private volatile boolean leads;
   /** How far the last follower was behind at the last look; 0 where this replica does not lead. */
   private volatile long followerLag;
+  /** Whether the last look found nothing that time could change, and nothing has happened since. Written under the lock. */
+  private volatile boolean atRest;
 
   /** It has no role until {@link #apply} gives it one. */
   public LocalReplica(TopicIdPartition id, String topic, LogDir dir, PartitionLog log, PartitionReplica core,
@@ -168,6 +168,8 @@ public final class LocalReplica {
         LOG.error("event=fetched_records_refused partition={} epoch={} offset={} code={} reason=\"{}\"", id,
             answer.leaderEpoch(), answer.fetchOffset(), e.code(), e.getMessage());
         return FollowerStep.BACK_OFF;
+      } finally {
+        dir.offsetsMoved();
       }
     });
   }
@@ -177,9 +179,13 @@ public final class LocalReplica {
   /** Proposes an ISR change if one is due. */
   public void checkIsr() {
     followerLag = 0;
+    if (!leads || atRest) {
+      return;
+    }
     asLeader(leader -> {
       propose(leader);
       followerLag = leader.followerLag();
+      atRest = leader.isAtRest();
     });
   }
 
@@ -212,6 +218,7 @@ public final class LocalReplica {
       long durable = log.durableOffset();
       long begunNanos = System.nanoTime();
       if (log.force() > durable) {
+        dir.offsetsMoved();
         context.observer().forced(dir.name(), System.nanoTime() - begunNanos);
       }
       asLeader(leader -> {
@@ -427,6 +434,8 @@ public final class LocalReplica {
 
   /** A change may have ended the wait of some requests. */
   void settle() {
+    atRest = false;
+    dir.offsetsMoved();
     waiters.settle(log.logStartOffset(), log.logEndOffset());
   }
 

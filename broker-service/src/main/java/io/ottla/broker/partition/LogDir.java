@@ -1,13 +1,13 @@
 package io.ottla.broker.partition;
 
-import java.io.File;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.atomic.AtomicInteger;
-
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.LogStore;
 import io.ottla.common.id.TopicIdPartition;
+import java.io.File;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One log directory, open and recovered, with what belongs to it alone: logs, manifest, force loop. Once it has failed it stays offline until
@@ -21,6 +21,7 @@ public final class LogDir {
   private final List<TopicIdPartition> found;
   private final ForceLoop forces;
   private final AtomicInteger replicas = new AtomicInteger();
+  private final AtomicBoolean offsetsMoved = new AtomicBoolean(true);
   private volatile boolean online = true;
   private volatile boolean full;
   private volatile long totalBytes;
@@ -92,6 +93,18 @@ public final class LogDir {
     full = now;
   }
 
+  /** A high watermark or durable offset here may not be what the checkpoints say. */
+  public void offsetsMoved() {
+    if (!offsetsMoved.get()) {
+      offsetsMoved.set(true);
+    }
+  }
+
+  /** Whether that was said since the last call. */
+  public boolean takeOffsetsMoved() {
+    return offsetsMoved.getAndSet(false);
+  }
+
   /** Notes how large the disk is, and how much of it is free. */
   public void noteSpace() {
     File disk = new File(name);
@@ -122,6 +135,7 @@ public final class LogDir {
   /** A replica's log is here no longer. */
   public void lost() {
     replicas.decrementAndGet();
+    offsetsMoved();
   }
 
   @Override

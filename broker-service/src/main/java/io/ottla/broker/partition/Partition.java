@@ -1,13 +1,5 @@
 package io.ottla.broker.partition;
 
-import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogSlice;
@@ -26,6 +18,12 @@ import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.RecordsRefusedException;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.ForwardReadRequest;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What clients and followers ask of one partition: appends, reads, deletions and fetches. What cannot be answered yet waits at the replica,
@@ -114,6 +112,7 @@ public final class Partition {
   <T> T appending(Supplier<T> append) {
     return replica.locked(() -> {
       try {
+        replica.waiters().beforeAppend();
         return append.get();
       } catch (LogFailedException e) {
         replica.failed(e);

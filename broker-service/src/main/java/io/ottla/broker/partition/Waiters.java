@@ -1,16 +1,15 @@
 package io.ottla.broker.partition;
 
+import io.ottla.broker.replica.AckState;
+import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.process.NodeThreads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
-
-import io.ottla.broker.replica.AckState;
-import io.ottla.broker.replica.PartitionReplica;
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.process.NodeThreads;
 
 /**
  * The requests that wait on one partition: produces for their acks, followers and consumers for news. Used under the partition's lock; answers
@@ -51,7 +50,15 @@ final class Waiters {
   }
 
   void remove(DelayedFetch fetch) {
+    fetch.noteWait(replica.leader());
     fetches.remove(fetch);
+  }
+
+  /** The log is about to grow: the lag of followers that wait here counts from when they last asked. */
+  void beforeAppend() {
+    for (DelayedFetch fetch : fetches) {
+      fetch.noteWait(replica.leader());
+    }
   }
 
   void add(DelayedRead read) {

@@ -47,7 +47,7 @@ final class FollowerProgress {
     return !wentBack;
   }
 
-  /** Forgives a pause of the leader itself. */
+  /** The time until then does not count as lag. */
   void forgiveUntil(long nowMs) {
     caughtUpAtMs = Math.max(caughtUpAtMs, nowMs);
   }

@@ -1,5 +1,6 @@
 package io.ottla.broker.replica;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,10 +17,9 @@ sealed interface IsrState {
   SortedSet<Integer> maximal();
 
   /** Nothing is proposed. */
-  record Committed(List<Integer> committed) implements IsrState {
-    @Override
-    public SortedSet<Integer> maximal() {
-      return new TreeSet<>(committed);
+  record Committed(List<Integer> committed, SortedSet<Integer> maximal) implements IsrState {
+    Committed(List<Integer> committed) {
+      this(committed, Collections.unmodifiableSortedSet(new TreeSet<>(committed)));
     }
   }
 

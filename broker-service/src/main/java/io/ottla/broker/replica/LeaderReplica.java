@@ -1,17 +1,5 @@
 package io.ottla.broker.replica;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.SortedSet;
-import java.util.TreeMap;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ProducerBatch;
@@ -22,6 +10,16 @@ import io.ottla.broker.replica.FetchDecision.Serve;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one replica that takes writes in a leader epoch. Decides what followers get, how far the high watermark goes, and which ISR to
@@ -194,6 +192,22 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       context.alarms().raise(Kind.FOLLOWER_WENT_BACK, "follower " + fetch.brokerId() + " now at " + fetch);
     }
     advanceHighWatermark();
+  }
+
+  /** A follower's fetch was still waiting here at that time. If it has the whole log it was caught up then, however long ago it said so. */
+  public void onFetchWaited(int follower, long atMs) {
+    FollowerProgress progress = followers.get(follower);
+    if (progress != null && progress.fetchOffset() >= context.log().logEndOffset()) {
+      progress.forgiveUntil(atMs);
+    }
+  }
+
+  /** Whether all replicas are in sync and have the whole log: time alone brings no ISR change then. */
+  public boolean isAtRest() {
+    List<Integer> replicas = view.state().replicas();
+    return isr instanceof IsrState.Committed && !view.recovering() && isr.committed().size() == replicas.size()
+        && replicas.stream().allMatch(replica -> replica == context.brokerId() || followers.containsKey(replica))
+        && followerLag() == 0;
   }
 
   /** This broker itself stood still: what followers could not say meanwhile must not count against them. */

@@ -1,31 +1,24 @@
 package io.ottla.broker.runtime;
 
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Serves followers, each in its session. Any thread that may block. */
 final class FetchHandler {
-  private static final long MAX_REFRESH_MS = 500;
-
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
-  private final long refreshMs;
   private final Map<Integer, Session> sessions = new HashMap<>();
 
   private record Session(long id, FetchSession waits) {}
 
-  /** @param lagMaxMs after which a follower leaves the ISR */
-  FetchHandler(HostedPartitions partitions, MonotonicClock clock, long lagMaxMs) {
+  FetchHandler(HostedPartitions partitions, MonotonicClock clock) {
     this.partitions = partitions;
     this.clock = clock;
-    this.refreshMs = Math.min(MAX_REFRESH_MS, lagMaxMs / 4);
   }
 
   FetchReply handle(FetchRequest request, HeldMemory memory) throws InterruptedException {
@@ -57,7 +50,7 @@ final class FetchHandler {
   }
 
   private FetchSession create() {
-    return new FetchSession(partitions, clock, refreshMs);
+    return new FetchSession(partitions, clock);
   }
 
   /** The session of a request; null when it goes on with one that is not here, or missed a request. */

@@ -1,11 +1,10 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.broker.partition.FetchedPartition;
+import io.ottla.common.wire.FetchResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.ottla.common.wire.FetchResponse;
 
 /** The answer to a follower: a header, and the records of all partitions. Immutable; any thread. */
 public final class FetchReply {
@@ -19,7 +18,11 @@ public final class FetchReply {
 
   /** What to say per partition. */
   public FetchResponse header() {
-    return new FetchResponse(parts.stream().map(FetchedPartition::wire).toList(), sessionGoesOn);
+    List<FetchResponse.Partition> partitions = new ArrayList<>(parts.size());
+    for (FetchedPartition part : parts) {
+      partitions.add(part.wire());
+    }
+    return new FetchResponse(partitions, sessionGoesOn);
   }
 
   /** The records in the order of the header. */

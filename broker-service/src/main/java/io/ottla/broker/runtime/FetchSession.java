@@ -1,13 +1,5 @@
 package io.ottla.broker.runtime;
 
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.partition.DelayedFetch;
 import io.ottla.broker.partition.FetchedPartition;
 import io.ottla.broker.partition.FollowerNews;
@@ -15,28 +7,37 @@ import io.ottla.broker.partition.Partition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.process.Cork;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one follower has asked for and was not told yet. Its requests name only what has changed for it, and answers only what has changed here:
  * many partitions without traffic cost a busy one nothing. One request at a time; it may be closed meanwhile.
  */
 final class FetchSession {
+  private static final long REFRESH_MS = 30_000;
+
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
-  private final long refreshMs;
   private final Map<TopicIdPartition, DelayedFetch> waiting = new HashMap<>();
   private final FollowerNews news = new FollowerNews();
   private long refreshedMs;
+  private long brokerEpoch;
   private int nextRound = 1;
   private boolean closed;
 
-  /** @param refreshMs how often a follower that goes on asking is believed to stand where it stood, in all partitions */
-  FetchSession(HostedPartitions partitions, MonotonicClock clock, long refreshMs) {
+  private record Answer(FetchRequest.Partition asked, FetchedPartition part) {}
+
+  FetchSession(HostedPartitions partitions, MonotonicClock clock) {
     this.partitions = partitions;
     this.clock = clock;
-    this.refreshMs = refreshMs;
     this.refreshedMs = clock.millis();
   }
 
@@ -49,15 +50,8 @@ final class FetchSession {
   @Nullable
   FetchReply answer(FetchRequest request, boolean goesOn, HeldMemory memory) throws InterruptedException {
     long deadlineNanos = System.nanoTime() + request.maxWaitMs() * 1_000_000L;
-    Map<FetchRequest.Partition, FetchedPartition> answers = new LinkedHashMap<>();
-    synchronized (this) {
-      for (FetchRequest.Partition asked : asked(request)) {
-        FetchedPartition part = begin(request, asked);
-        if (part != null) {
-          answers.put(asked, part);
-        }
-      }
-    }
+    List<Answer> answers = new ArrayList<>();
+    Cork.around(() -> begin(request, answers)); // the acks that this request completes leave together
     if (answers.isEmpty()) {
       news.await(deadlineNanos);
     }
@@ -67,24 +61,38 @@ final class FetchSession {
       }
       for (DelayedFetch fetch : news.take()) {
         if (waiting.remove(id(fetch.asked()), fetch)) {
-          answers.put(fetch.asked(), collect(fetch));
+          answers.add(new Answer(fetch.asked(), collect(fetch)));
         }
       }
     }
     return reply(request, answers, goesOn, memory);
   }
 
-  /** A follower that goes on asking has, in all partitions, what it had: from time to time that is noted as if it had said so. */
+  /** What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any more. */
   private List<FetchRequest.Partition> asked(FetchRequest request) {
     long nowMs = clock.millis();
-    if (nowMs - refreshedMs < refreshMs) {
+    if (nowMs - refreshedMs < REFRESH_MS && request.brokerEpoch() == brokerEpoch) {
       return request.partitions();
     }
     refreshedMs = nowMs;
+    brokerEpoch = request.brokerEpoch();
+    if (waiting.isEmpty()) {
+      return request.partitions();
+    }
     Map<TopicIdPartition, FetchRequest.Partition> all = new LinkedHashMap<>();
     waiting.forEach((id, fetch) -> all.put(id, fetch.asked()));
     request.partitions().forEach(asked -> all.put(id(asked), asked));
     return new ArrayList<>(all.values());
+  }
+
+  private synchronized void begin(FetchRequest request, List<Answer> answers) {
+    news.heard(clock.millis());
+    for (FetchRequest.Partition asked : asked(request)) {
+      FetchedPartition part = begin(request, asked);
+      if (part != null) {
+        answers.add(new Answer(asked, part));
+      }
+    }
   }
 
   private @Nullable FetchedPartition begin(FetchRequest request, FetchRequest.Partition asked) {
@@ -99,7 +107,7 @@ final class FetchSession {
     if (before != null) {
       hosted.remove(before);
     }
-    DelayedFetch fetch = new DelayedFetch(asked, news);
+    DelayedFetch fetch = new DelayedFetch(request.brokerId(), asked, news);
     FetchedPartition part = closed ? unknown(asked) : hosted.fetch(request, asked, fetch);
     if (part == null) {
       waiting.put(id(asked), fetch);
@@ -116,13 +124,13 @@ final class FetchSession {
     return hosted.collect(fetch.asked());
   }
 
-  private FetchReply reply(FetchRequest request, Map<FetchRequest.Partition, FetchedPartition> answers, boolean goesOn,
+  private FetchReply reply(FetchRequest request, List<Answer> answers, boolean goesOn,
       HeldMemory memory) {
     List<FetchedPartition> parts = new ArrayList<>(answers.size());
     int room = memory.page(request.maxBytes());
-    for (Map.Entry<FetchRequest.Partition, FetchedPartition> answer : answers.entrySet()) {
-      FetchRequest.Partition asked = answer.getKey();
-      FetchedPartition part = answer.getValue();
+    for (Answer answer : answers) {
+      FetchRequest.Partition asked = answer.asked();
+      FetchedPartition part = answer.part();
       Partition hosted = part.error() == null ? hosted(asked) : null;
       if (hosted != null && room > 0) {
         part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room, asked.maxBytes()));

@@ -1,23 +1,5 @@
 package io.ottla.broker.runtime;
 
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.replica.FollowerAnswer;
@@ -31,6 +13,26 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Copies all partitions that one broker leads, with one request at a time: ask, append, force, ask again; the next request tells the leader
@@ -47,7 +49,10 @@ final class FetcherLoop implements AutoCloseable {
 
   private final int leaderId;
   private final FetchServices services;
-  private final Map<TopicIdPartition, Followed> partitions = new ConcurrentSkipListMap<>();
+  private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
+  /** Those that a request of this session still has to name. A round looks at no others, so idle partitions cost it nothing. Of the loop's thread. */
+  private final SortedSet<TopicIdPartition> toAsk = new TreeSet<>();
+  private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
   private final Backoff leaderBackoff = new Backoff();
   private final Thread thread;
   private final Semaphore wakeups = new Semaphore(0);
@@ -73,12 +78,16 @@ final class FetcherLoop implements AutoCloseable {
 
   /** Begins to copy partitions, which do not wait for the request under way. */
   void add(Collection<LocalReplica> replicas) {
-    replicas.forEach(replica -> partitions.put(replica.id(), new Followed(replica)));
+    for (LocalReplica replica : replicas) {
+      partitions.put(replica.id(), new Followed(replica));
+      added.add(replica.id());
+    }
     wake();
   }
 
   void remove(TopicIdPartition id) {
     partitions.remove(id);
+    wakeups.release(); // the loop may just have counted it, and found nothing else to wait for
   }
 
   private void wake() {
@@ -186,29 +195,36 @@ final class FetcherLoop implements AutoCloseable {
     boolean anew = !sessionGoesOn;
     if (anew) {
       partitions.values().forEach(one -> one.asked = null);
+      toAsk.addAll(partitions.keySet());
     }
-    boolean waits = false;
-    List<Followed> gone = new ArrayList<>();
+    for (TopicIdPartition id = added.poll(); id != null; id = added.poll()) {
+      toAsk.add(id);
+    }
     List<FetchRequest.Partition> parts = new ArrayList<>();
-    for (Followed followed : partitions.values()) {
-      boolean leaderKnows = followed.isKnownToBeDurable();
-      if (leaderKnows || followed.dueMs > nowMs) {
-        waits |= leaderKnows;
-        continue;
-      }
-      TopicIdPartition id = followed.replica.id();
-      FollowerReplica.Position at = followed.replica.positionFor(leaderId);
-      if (at == null) {
-        gone.add(followed);
-      } else {
-        followed.asked = at;
-        parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
-            at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
-            services.settings().maxPartitionBytes()));
-      }
-    }
-    gone.forEach(followed -> partitions.remove(followed.replica.id(), followed));
+    toAsk.removeIf(id -> ask(id, nowMs, parts));
+    boolean waits = !anew && partitions.size() > toAsk.size();
     return parts.isEmpty() && !waits ? null : request(parts, anew, nowMs);
+  }
+
+  /** Names a partition if it is due; true when there is nothing more to say of it until the leader has answered. */
+  private boolean ask(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
+    Followed followed = partitions.get(id);
+    if (followed == null || followed.isKnownToBeDurable()) {
+      return true;
+    }
+    if (followed.dueMs > nowMs) {
+      return false;
+    }
+    FollowerReplica.Position at = followed.replica.positionFor(leaderId);
+    if (at == null) {
+      partitions.remove(id, followed);
+      return true;
+    }
+    followed.asked = at;
+    parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
+        at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
+        services.settings().maxPartitionBytes()));
+    return followed.isKnownToBeDurable();
   }
 
   private FetchRequest request(List<FetchRequest.Partition> parts, boolean anew, long nowMs) {
@@ -227,8 +243,9 @@ final class FetcherLoop implements AutoCloseable {
   /** When the next partition is due that is left out now. */
   private long nextDueMs(long nowMs) {
     long due = nowMs + MAX_BACKOFF_MS;
-    for (Followed followed : partitions.values()) {
-      due = followed.dueMs > nowMs ? Math.min(due, followed.dueMs) : due;
+    for (TopicIdPartition id : toAsk) {
+      Followed followed = partitions.get(id);
+      due = followed != null && followed.dueMs > nowMs ? Math.min(due, followed.dueMs) : due;
     }
     return due;
   }
@@ -281,6 +298,7 @@ final class FetcherLoop implements AutoCloseable {
       FollowerReplica.Position asked = followed == null ? null : followed.asked;
       if (followed != null && asked != null) {
         followed.asked = null;
+        toAsk.add(followed.replica.id());
         if (applyPart(followed, asked, part, records) == FollowerStep.APPENDED) {
           appended.add(followed.replica);
         }

@@ -1,23 +1,5 @@
 package io.ottla.broker.runtime;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.UUID;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
@@ -32,18 +14,18 @@ import io.ottla.broker.maintenance.MisplacedReplicas;
 import io.ottla.broker.maintenance.OfflineReplicas;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.DelayedNews;
+import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.OffsetSpec;
-import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.Partition;
 import io.ottla.broker.partition.PartitionContext;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.PartitionService;
-import io.ottla.broker.partition.ReadPosition;
-import io.ottla.broker.partition.DelayedNews;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
@@ -58,6 +40,22 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.ReplicaStatusResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them stand. Any thread. */
 public final class ReplicaManager implements PartitionService, BrokerStates, AutoCloseable {
@@ -115,7 +113,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         parts.random(), problems);
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         workers.together());
-    this.fetchHandler = new FetchHandler(partitions, parts.clock(), settings.replicaLagMs());
+    this.fetchHandler = new FetchHandler(partitions, parts.clock());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
         metadata::retryUndone,
         parts.fatal());

@@ -50,6 +50,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -679,5 +680,63 @@ class ClusterRecordGatewayTest {
         () -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, new UUID(6, 6))))
         .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID))
         .hasMessageContaining(TOPIC.toString());
+  }
+
+  /** One thread sends for all partitions of a request. */
+  @Test
+  @Timeout(30)
+  void aPartitionThatWaitsHoldsUpNoLaterBatchOfAnother() throws Exception {
+    local.hold = true;
+    peer.hold = true;
+    String large = "x".repeat(700_000);
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<List<RecordResult>> request = threads
+          .submit(() -> produce(60_000, record(1, null, "waits"), record(0, null, large), record(0, null, large)));
+      peer.awaitHeld(1);
+      local.awaitHeld(1);
+      local.held.getFirst().run();
+      local.awaitHeld(2);
+      assertThat(peer.clients).as("attempts at the other partition").hasSize(1);
+      local.release();
+      peer.release();
+      assertThat(request.get()).containsExactly(new RecordResult.Written(1, 0, 1_000_000L),
+          new RecordResult.Written(0, 0, 1_000_000L), new RecordResult.Written(0, 1, 1_000_000L));
+    }
+  }
+
+  @Test
+  void laterRecordsDoNotOvertakeABatchThatFailed() {
+    local.refusals.add(new AppendOutcome.Failed(ErrorCode.STORAGE_FULL, "no room"));
+    String large = "x".repeat(700_000);
+    assertThat(produce(5_000, record(0, null, large), record(0, null, large)))
+        .extracting(result -> ((RecordResult.Failed) result).code())
+        .containsExactly(ErrorCode.STORAGE_FULL, ErrorCode.LEADER_NOT_AVAILABLE);
+    assertThat(values(local, 0)).isEmpty();
+  }
+
+  /** No thread waits with a time limit: the sender's checks end it. */
+  @Test
+  @Timeout(30)
+  void aLeaderThatNeverAnswersLeavesAnUnknownOutcome() {
+    peer.silent = true;
+    assertThat(produce(500, record(1, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
+        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.REQUEST_TIMED_OUT));
+  }
+
+  /** Both batches are in one turn of the sender, the one for the local log first. */
+  @Test
+  @Timeout(30)
+  void aLocalLogThatHangsHoldsUpNoOtherPartition() throws Exception {
+    produce(5_000, record(0, null, "a"), record(1, null, "a"));
+    peer.hold = true;
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      Future<List<RecordResult>> request;
+      synchronized (local) {
+        request = threads.submit(() -> produce(60_000, record(0, null, "b"), record(1, null, "b")));
+        peer.awaitHeld(1);
+      }
+      peer.release();
+      assertThat(request.get()).hasOnlyElementsOfType(RecordResult.Written.class);
+    }
   }
 }

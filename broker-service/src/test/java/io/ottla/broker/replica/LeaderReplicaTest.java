@@ -347,4 +347,31 @@ class LeaderReplicaTest {
     assertThat(leader.propose(fixture.brokers, 60_000 + ReplicaFixture.LAG_MS)).isEmpty();
     assertThat(proposal(leader, 60_001 + ReplicaFixture.LAG_MS).memberIds()).containsExactly(1);
   }
+
+  /** P22: only a follower that has the whole log is excused for the time it has waited. */
+  @Test
+  void lagCountsFromWhenAFetchWasLastKnownToWait() {
+    LeaderReplica leader = fixture.lead(1, 1, 1, 2, 3);
+    fixture.write(leader, 1);
+    fixture.fetched(leader, 2, 1, 1);
+    fixture.fetched(leader, 3, 0, 0);
+    leader.onFetchWaited(2, 60_000);
+    leader.onFetchWaited(3, 60_000);
+    fixture.write(leader, 1);
+    assertThat(proposal(leader, 60_001).newIsr()).extracting(IsrProposal.Member::brokerId).containsExactly(1, 2);
+  }
+
+  @Test
+  void isAtRestOnlyWhileTimeCanChangeNothing() {
+    LeaderReplica leader = fixture.lead(1, 1, 1, 2, 3);
+    fixture.fetched(leader, 2, 0, 0);
+    assertThat(leader.isAtRest()).as("one follower was never heard").isFalse();
+    fixture.fetched(leader, 3, 0, 0);
+    assertThat(leader.isAtRest()).isTrue();
+    fixture.lead(1, 2, 1, 2);
+    assertThat(leader.isAtRest()).as("one may join").isFalse();
+    fixture.lead(1, 3, 1, 2, 3);
+    fixture.write(leader, 1);
+    assertThat(leader.isAtRest()).as("both lag").isFalse();
+  }
 }

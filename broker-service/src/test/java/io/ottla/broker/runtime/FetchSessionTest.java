@@ -180,4 +180,13 @@ class FetchSessionTest {
     }
     assertThat(old.get().sessionGoesOn()).isFalse();
   }
+
+  @Test
+  @Timeout(30)
+  void aRequestWithoutNewsIsAnsweredWhenItsTimeIsUp() throws Exception {
+    fetch(0, round(0), 0, 1);
+    for (int round = 1; round <= 3; round++) {
+      assertThat(partitions(fetch(20, round(round)))).isEmpty();
+    }
+  }
 }

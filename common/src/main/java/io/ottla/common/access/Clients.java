@@ -17,11 +17,7 @@ public final class Clients {
 
   /** From now on this thread works for these. */
   public static void workFor(List<Caller> clients) {
-    if (clients.isEmpty()) {
-      CURRENT.remove();
-    } else {
-      CURRENT.set(clients);
-    }
+    CURRENT.set(clients);
   }
 
   /** Those for whom this thread works; none when it does so for the node itself. */

@@ -1,7 +1,7 @@
 package io.ottla.common.id;
 
-import java.util.Comparator;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition named by its topic's id, which is never reused, unlike the name.
@@ -10,9 +10,6 @@ import java.util.UUID;
  * @param partition number within the topic, from 0
  */
 public record TopicIdPartition(UUID topicId, int partition) implements Comparable<TopicIdPartition> {
-  private static final Comparator<TopicIdPartition> ORDER = Comparator.comparing(TopicIdPartition::topicId)
-      .thenComparingInt(TopicIdPartition::partition);
-
   /** Rejects negative partition numbers: they are a caller's bug, not input. */
   public TopicIdPartition {
     if (partition < 0) {
@@ -22,7 +19,19 @@ public record TopicIdPartition(UUID topicId, int partition) implements Comparabl
 
   @Override
   public int compareTo(TopicIdPartition other) {
-    return ORDER.compare(this, other);
+    int byTopic = topicId.compareTo(other.topicId);
+    return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
+  }
+
+  /** Written out: every batch is looked up by it, and a record's own is slow until the JVM has optimised its caller. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof TopicIdPartition that && partition == that.partition && topicId.equals(that.topicId);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * topicId.hashCode() + partition;
   }
 
   @Override

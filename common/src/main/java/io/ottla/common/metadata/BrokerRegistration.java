@@ -42,7 +42,12 @@ public record BrokerRegistration(int brokerId, long brokerEpoch, UUID incarnatio
 
   /** The address of a listener. */
   public Optional<Endpoint> endpoint(String name) {
-    return endpoints.stream().filter(e -> e.name().equals(name)).findFirst();
+    for (Endpoint one : endpoints) {
+      if (one.name().equals(name)) {
+        return Optional.of(one);
+      }
+    }
+    return Optional.empty();
   }
 
   /** The directory a new replica goes to: the only one, or the broker's choice among several. */

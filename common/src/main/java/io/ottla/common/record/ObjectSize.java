@@ -13,8 +13,14 @@ public final class ObjectSize {
 
   /** Bytes of a record with these parts. */
   public static long of(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
-    long size = RECORD + length(key) + length(value);
-    for (Header header : headers) {
+    return of(length(key) + length(value), headers);
+  }
+
+  /** Bytes of a record with so many in key and value. */
+  public static long of(long payloadBytes, List<Header> headers) {
+    long size = RECORD + payloadBytes;
+    for (int i = 0; i < headers.size(); i++) {
+      Header header = headers.get(i);
       size += HEADER + 2L * header.key().length() + length(header.value());
     }
     return size;

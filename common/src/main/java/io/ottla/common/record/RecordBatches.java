@@ -53,12 +53,12 @@ public final class RecordBatches {
    */
   public static List<Record> records(ByteBuffer buffer, long fromOffset, long toOffset) {
     List<Record> records = new ArrayList<>();
-    visit(buffer, fromOffset, toOffset, records::add);
+    visit(buffer, fromOffset, toOffset, cursor -> records.add(cursor.record()));
     return records;
   }
 
   /** Shows the same records one after another, for as long as the visitor wants more. */
-  public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, Predicate<Record> visitor) {
+  public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, Predicate<RecordCursor> visitor) {
     for (RecordBatch batch : verified(buffer)) {
       if (batch.isControl()) {
         continue;
@@ -66,7 +66,7 @@ public final class RecordBatches {
       RecordCursor cursor = batch.cursor();
       while (cursor.next()) {
         boolean wanted = cursor.offset() >= fromOffset && cursor.offset() < toOffset;
-        if (wanted && !visitor.test(cursor.record())) {
+        if (wanted && !visitor.test(cursor)) {
           return;
         }
       }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordCursor {
   private static final int NULL_SIZE = -1;
 
-  private final ByteBuffer records;
+  private final Varint.Reader records;
   private final long baseOffset;
   private final long baseTimestamp;
   /** Set when the broker gave all records the batch's largest timestamp. */
@@ -37,8 +37,8 @@ public final class RecordCursor {
     Compression compression = Compression.ofAttributes(BatchFormat.attributes(buffer, at));
     ByteBuffer stored = buffer.slice(at + BatchFormat.RECORDS,
         BatchFormat.sizeInBytes(buffer, at) - BatchFormat.RECORDS);
-    records = compression == Compression.NONE ? stored
-        : RecordCodec.decompress(compression, stored, Compression.MAX_UNCOMPRESSED_BYTES);
+    records = new Varint.Reader(compression == Compression.NONE ? stored
+        : RecordCodec.decompress(compression, stored, Compression.MAX_UNCOMPRESSED_BYTES));
     baseOffset = BatchFormat.baseOffset(buffer, at);
     baseTimestamp = buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
     appendTime = (BatchFormat.attributes(buffer, at) & BatchFormat.LOG_APPEND_TIME_BIT) != 0;
@@ -49,24 +49,24 @@ public final class RecordCursor {
   /** Moves to the next record; false after the last. The last call also checks that no bytes are left over. */
   public boolean next() {
     if (index + 1 >= count) {
-      require(!records.hasRemaining(), "bytes follow the last record");
+      require(records.remaining() == 0, "bytes follow the last record");
       return false;
     }
     index++;
-    int size = Varint.readInt(records);
+    int size = records.readInt();
     require(size >= 0 && size <= records.remaining(), "record size runs past the batch");
-    end = records.position() + size;
+    end = records.position + size;
     require(size > 0, "record is empty");
-    records.get();
-    timestampDelta = Varint.readLong(records);
-    offsetDelta = Varint.readInt(records);
-    restAt = records.position();
+    records.position++; // attributes, unused
+    timestampDelta = records.readLong();
+    offsetDelta = records.readInt();
+    restAt = records.position;
     keySize = readSize();
     keyAt = skip(keySize);
     valueSize = readSize();
     valueAt = skip(valueSize);
-    headerCount = Varint.readInt(records);
-    headersAt = records.position();
+    headerCount = records.readInt();
+    headersAt = records.position;
     require(headerCount >= 0, "header count is negative");
     for (int i = 0; i < headerCount; i++) {
       int headerKeySize = readSize();
@@ -74,7 +74,7 @@ public final class RecordCursor {
       skip(headerKeySize);
       skip(readSize());
     }
-    require(records.position() == end, "record does not end where its size says");
+    require(records.position == end, "record does not end where its size says");
     return true;
   }
 
@@ -119,16 +119,12 @@ public final class RecordCursor {
       return List.of();
     }
     List<Header> headers = new ArrayList<>(headerCount);
-    ByteBuffer source = records.duplicate().position(headersAt);
+    records.position = headersAt; // the last header ends where the record does
     for (int i = 0; i < headerCount; i++) {
-      byte[] key = new byte[Varint.readInt(source)];
-      source.get(key);
-      int size = Varint.readInt(source);
-      byte[] value = size < 0 ? null : new byte[size];
-      if (value != null) {
-        source.get(value);
-      }
-      headers.add(new Header(new String(key, StandardCharsets.UTF_8), value));
+      int nameSize = readSize();
+      String name = new String(records.bytes, skip(nameSize), nameSize, StandardCharsets.UTF_8);
+      int size = readSize();
+      headers.add(new Header(name, copy(skip(size), size)));
     }
     return headers;
   }
@@ -138,6 +134,13 @@ public final class RecordCursor {
     return new Record(offset(), timestamp(), key(), value(), headers());
   }
 
+  /** Copies key and value, one behind the other. */
+  void copyPayload(byte[] target, int at) {
+    int keyBytes = Math.max(0, keySize);
+    System.arraycopy(records.bytes, keyAt, target, at, keyBytes);
+    System.arraycopy(records.bytes, valueAt, target, at + keyBytes, Math.max(0, valueSize));
+  }
+
   /** Bytes of key, value and headers with their sizes: what does not depend on the record's place and time. */
   int restSize() {
     return end - restAt;
@@ -145,18 +148,18 @@ public final class RecordCursor {
 
   /** Copies those bytes. */
   void copyRest(byte[] target, int at) {
-    records.get(restAt, target, at, restSize());
+    System.arraycopy(records.bytes, restAt, target, at, restSize());
   }
 
   private int readSize() {
-    int size = Varint.readInt(records);
-    require(size >= NULL_SIZE && size <= end - records.position(), "a field runs past its record");
+    int size = records.readInt();
+    require(size >= NULL_SIZE && size <= end - records.position, "a field runs past its record");
     return size;
   }
 
   private int skip(int size) {
-    int at = records.position();
-    records.position(at + Math.max(size, 0));
+    int at = records.position;
+    records.position += Math.max(size, 0);
     return at;
   }
 
@@ -165,7 +168,7 @@ public final class RecordCursor {
       return null;
     }
     byte[] bytes = new byte[size];
-    records.get(at, bytes);
+    System.arraycopy(records.bytes, at, bytes, 0, size);
     return bytes;
   }
 

@@ -46,36 +46,56 @@ final class Varint {
     return position;
   }
 
-  /** Reads at the buffer's position and moves it. Throws {@link MalformedBatchException} on more bytes than an int has. */
-  static int readInt(ByteBuffer source) {
-    int zigzag = 0;
-    for (int shift = 0; shift < 7 * MAX_INT_BYTES; shift += 7) {
-      byte b = nextByte(source);
-      zigzag |= (b & 0x7F) << shift;
-      if (b >= 0) {
-        return (zigzag >>> 1) ^ -(zigzag & 1);
+  /** Reads from an array: a buffer's checks for each byte would be most of the work on a record. One thread. */
+  static final class Reader {
+    final byte[] bytes;
+    private final int limit;
+    int position;
+
+    /** Of the bytes between the buffer's position and limit, which stay. */
+    Reader(ByteBuffer source) {
+      boolean shared = source.hasArray();
+      bytes = shared ? source.array() : new byte[source.remaining()];
+      position = shared ? source.arrayOffset() + source.position() : 0;
+      limit = position + source.remaining();
+      if (!shared) {
+        source.get(source.position(), bytes);
       }
     }
-    throw new MalformedBatchException("a varint is longer than " + MAX_INT_BYTES + " bytes");
-  }
 
-  /** Reads at the buffer's position and moves it. Throws {@link MalformedBatchException} on more bytes than a long has. */
-  static long readLong(ByteBuffer source) {
-    long zigzag = 0;
-    for (int shift = 0; shift < 7 * MAX_LONG_BYTES; shift += 7) {
-      byte b = nextByte(source);
-      zigzag |= (long) (b & 0x7F) << shift;
-      if (b >= 0) {
-        return (zigzag >>> 1) ^ -(zigzag & 1);
+    int remaining() {
+      return limit - position;
+    }
+
+    /** Throws {@link MalformedBatchException} on more bytes than an int has. */
+    int readInt() {
+      int zigzag = (int) read(MAX_INT_BYTES);
+      return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
+    /** Throws {@link MalformedBatchException} on more bytes than a long has. */
+    long readLong() {
+      long zigzag = read(MAX_LONG_BYTES);
+      return (zigzag >>> 1) ^ -(zigzag & 1);
+    }
+
+    private long read(int maxBytes) {
+      return position < limit && bytes[position] >= 0 ? bytes[position++] : readSeveral(maxBytes);
+    }
+
+    private long readSeveral(int maxBytes) {
+      long zigzag = 0;
+      for (int shift = 0; shift < 7 * maxBytes; shift += 7) {
+        if (position >= limit) {
+          throw new MalformedBatchException("a varint runs past the end of its batch");
+        }
+        byte b = bytes[position++];
+        zigzag |= (long) (b & 0x7F) << shift;
+        if (b >= 0) {
+          return zigzag;
+        }
       }
+      throw new MalformedBatchException("a varint is longer than " + maxBytes + " bytes");
     }
-    throw new MalformedBatchException("a varlong is longer than " + MAX_LONG_BYTES + " bytes");
-  }
-
-  private static byte nextByte(ByteBuffer source) {
-    if (!source.hasRemaining()) {
-      throw new MalformedBatchException("a varint runs past the end of its batch");
-    }
-    return source.get();
   }
 }

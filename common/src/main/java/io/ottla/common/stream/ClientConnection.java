@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.ByteChannel;
+import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
@@ -54,6 +55,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   private volatile @Nullable SelectionKey key;
   private volatile long retireMs = Long.MAX_VALUE;
   private volatile long openedByMs;
+  private volatile boolean takesBinary;
 
   ClientConnection(StreamLoop loop, NodeCredentials credentials, String host, int port) {
     this.credentials = credentials;
@@ -70,7 +72,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
     CompletableFuture<PeerResponse> answer = calls.call(kind, loop.nowMs(), timeout.toMillis(), memory, body);
     if (answer != null && key != null) {
-      writer.flush(); // before it is open nothing leaves the queue, so that it is certain that nothing was sent
+      writer.queued(); // before it is open nothing leaves the queue, so that it is certain that nothing was sent
     }
     return answer;
   }
@@ -78,6 +80,11 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   /** Whether the peer has agreed to the upgrade. */
   boolean isOpen() {
     return key != null;
+  }
+
+  /** Whether the peer has said that it reads binary headers. */
+  boolean takesBinary() {
+    return takesBinary;
   }
 
   /** Connects and asks for the upgrade; blocks. */
@@ -137,6 +144,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     if (!answer.startsWith("HTTP/1.1 101 ")) {
       throw new NoStreamException(answer.substring(0, answer.indexOf("\r\n")));
     }
+    takesBinary = answer.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
   }
 
   /** Null when the peer has no secret. */
@@ -215,10 +223,11 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     }
     to.write(bytes);
     if (bytes.hasRemaining()) {
-      if (!registered.isValid()) {
-        throw new ClosedChannelException();
+      try {
+        registered.interestOpsOr(SelectionKey.OP_WRITE);
+      } catch (CancelledKeyException e) {
+        throw new IOException("closed meanwhile", e);
       }
-      registered.interestOpsOr(SelectionKey.OP_WRITE);
       registered.selector().wakeup();
     }
   }

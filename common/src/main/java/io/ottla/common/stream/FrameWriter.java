@@ -1,15 +1,17 @@
 package io.ottla.common.stream;
 
+import io.ottla.common.process.Cork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Writes what waits in a queue: the thread that comes first writes for all that come meanwhile, and none of them waits. Any thread. */
 final class FrameWriter {
-  private static final int BUFFER_BYTES = 64 * 1024;
+  static final int BUFFER_BYTES = 64 * 1024;
 
   private final SendQueue queue;
   private final Output output;
+  private final Runnable flush = this::flush;
   private final AtomicInteger wishes = new AtomicInteger();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
 
@@ -25,6 +27,11 @@ final class FrameWriter {
   FrameWriter(SendQueue queue, Output output) {
     this.queue = queue;
     this.output = output;
+  }
+
+  /** A message was queued. Those of one {@link Cork} leave in one write. */
+  void queued() {
+    Cork.defer(flush);
   }
 
   void flush() {

@@ -5,12 +5,16 @@ import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.process.Cork;
 import jakarta.servlet.http.WebConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.NioChannel;
@@ -23,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's connection at the server. The loop's thread reads, and hands each call to a thread of its own; answers are written by the
+ * A peer's connection at the server. The loop's thread reads, and hands calls to virtual threads; answers are written by the
  * threads that give them, through the container.
  */
 public final class ServerConnection
@@ -39,11 +43,14 @@ public final class ServerConnection
   /** So many buffers, then others have their turn. */
   private static final int MAX_READS = 64;
   private static final long STUCK_MS = 30_000;
+  private static final ThreadFactory THREADS = Thread.ofVirtual().name("internal-stream").factory();
 
   private final SendQueue queue = new SendQueue(MAX_WAITING_BYTES);
   private final FrameReader reader = new FrameReader(this);
   private final FrameWriter writer = new FrameWriter(queue, this);
   private final Map<Long, HeldMemory> incoming = new ConcurrentHashMap<>();
+  /** Calls of the present read that share a thread. Of the loop's thread. */
+  private List<Runnable> together = new ArrayList<>();
   private @Nullable StreamServer server;
   private @Nullable CertifiedNode caller;
   private @Nullable SocketWrapperBase<?> socket;
@@ -92,6 +99,7 @@ public final class ServerConnection
     try {
       NioChannel channel = (NioChannel) socket().getSocket();
       isSecure = channel instanceof SecureNioChannel;
+      socket().getSocketBufferHandler().expand(FrameWriter.BUFFER_BYTES); // else a system call for every 8 KiB
       server().loop().serve(channel.getIOChannel(), this);
     } catch (IOException e) {
       close();
@@ -116,6 +124,16 @@ public final class ServerConnection
 
   @Override
   public boolean read(ByteBuffer buffer) {
+    boolean more = readCalls(buffer);
+    if (!together.isEmpty()) {
+      List<Runnable> calls = together;
+      together = new ArrayList<>();
+      THREADS.newThread(() -> Cork.each(calls)).start();
+    }
+    return more;
+  }
+
+  private boolean readCalls(ByteBuffer buffer) {
     try {
       int most = socket().getSocketBufferHandler().getReadBuffer().capacity();
       for (int turn = 0; turn < MAX_READS; turn++) {
@@ -173,7 +191,12 @@ public final class ServerConnection
     StreamServer.Route route = Objects.requireNonNull(server().route(kind));
     HeldMemory memory = Objects.requireNonNull(incoming.remove(id));
     ServedCall call = servedCall(id, memory::close);
-    Thread.ofVirtual().name("internal-stream").start(() -> route.serve(call, body, memory));
+    Runnable serve = () -> route.serve(call, body, memory);
+    if (route.waits() || body.length > FrameReader.MAX_PART_BYTES) {
+      THREADS.newThread(serve).start();
+    } else {
+      together.add(serve);
+    }
   }
 
   private ServedCall servedCall(long id, Runnable done) {
@@ -183,7 +206,7 @@ public final class ServerConnection
 
   private void send(Message answer) {
     if (queue.offer(answer)) {
-      writer.flush();
+      writer.queued();
     } else {
       answer.gone();
       close();

@@ -38,6 +38,18 @@ public final class StreamClient {
    * @param memory what the answer is taken from
    */
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
+    return call(kind, timeout, memory, _ -> body);
+  }
+
+  /** The body of a call, made when it is known on which connection it goes: the peer may have been replaced by an older one. */
+  @FunctionalInterface
+  public interface Body {
+    /** @param binary whether the peer reads headers as {@link io.ottla.common.wire.BinaryHeaders} writes them, beside JSON */
+    ByteBuffer[] write(boolean binary);
+  }
+
+  /** As the other form, for a body that depends on the peer. */
+  public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, Body body) {
     return faults.isEnabled() ? faulty(() -> send(kind, timeout, memory, body), timeout)
         : send(kind, timeout, memory, body);
   }
@@ -71,20 +83,21 @@ public final class StreamClient {
     }
   }
 
-  private CompletableFuture<PeerResponse> send(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
+  private CompletableFuture<PeerResponse> send(int kind, Duration timeout, HeldMemory memory, Body body) {
     while (true) {
       if (httpUntilMs > loop.nowMs()) {
-        return loop.http().call(host, port, kind, timeout, memory, body);
+        return loop.http().call(host, port, kind, timeout, memory, body.write(false));
       }
       ClientConnection current = connection;
-      CompletableFuture<PeerResponse> answer = current == null ? null : current.call(kind, timeout, memory, body);
+      CompletableFuture<PeerResponse> answer = current == null ? null
+          : current.call(kind, timeout, memory, body.write(current.takesBinary()));
       if (current != null && answer != null) {
         return current.isOpen() ? answer : answer.exceptionallyCompose(failure -> {
           if (!NoStreamException.isCauseOf(failure)) {
             return CompletableFuture.failedFuture(failure);
           }
           httpUntilMs = loop.nowMs() + HTTP_MS;
-          return loop.http().call(host, port, kind, timeout, memory, body);
+          return loop.http().call(host, port, kind, timeout, memory, body.write(false));
         });
       }
       if (loop.isClosed()) {

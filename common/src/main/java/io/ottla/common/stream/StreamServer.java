@@ -9,6 +9,7 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.process.Cork;
 import io.ottla.common.wire.ReplicaCalls;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -16,21 +17,22 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the calls of peers on connections that began as HTTP requests to the internal server. Routes are added before {@link #addTo}. */
 public final class StreamServer implements InternalHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(StreamServer.class);
+
   static final String PATH = "/replica/v1/stream";
   static final String PROTOCOL = "ottla-stream";
+  /** In the answer to the upgrade: what the server reads beside JSON. */
+  static final String HEADERS = "Stream-Headers";
+  static final String BINARY = "binary";
   static final int SEND_BUFFER_BYTES = 256 * 1024;
 
   private final MemoryBudget memory;
   private final StreamLoop loop;
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
 
-  /** Serves calls of one kind, each on a virtual thread of its own. */
+  /** Serves calls of one kind, on a virtual thread. */
   @FunctionalInterface
   public interface Handler {
     /**
@@ -42,18 +44,9 @@ public final class StreamServer implements InternalHandler {
   }
 
   /** What is done with calls of one kind. */
-  record Route(MemoryUse use, int maxBytes, Handler handler) {
+  record Route(MemoryUse use, int maxBytes, boolean waits, Handler handler) {
     void serve(ServedCall call, byte[] body, HeldMemory memory) {
-      try {
-        handler.handle(call, body, memory);
-      } catch (OttlaException e) {
-        call.refuse(e.code(), e.getMessage());
-      } catch (InterruptedException e) {
-        call.refuse(ErrorCode.INDETERMINATE, "this broker is stopping");
-      } catch (IOException | RuntimeException e) {
-        LOG.error("event=internal_call_failed path={}", PATH, e);
-        call.refuse(ErrorCode.INTERNAL, "internal error");
-      }
+      call.serve(() -> handler.handle(call, body, memory));
     }
   }
 
@@ -70,9 +63,15 @@ public final class StreamServer implements InternalHandler {
     return loop;
   }
 
-  /** Serves calls of a kind. */
+  /** Serves calls of a kind, each on a thread of its own. */
   public StreamServer route(int kind, MemoryUse use, int maxBytes, Handler handler) {
-    routes.put(kind, new Route(use, maxBytes, handler));
+    routes.put(kind, new Route(use, maxBytes, true, handler));
+    return this;
+  }
+
+  /** Serves calls whose handler waits for no other node. Small ones that arrive together share a thread and a {@link Cork}. */
+  public StreamServer routeTogether(int kind, MemoryUse use, int maxBytes, Handler handler) {
+    routes.put(kind, new Route(use, maxBytes, false, handler));
     return this;
   }
 
@@ -91,6 +90,7 @@ public final class StreamServer implements InternalHandler {
     CertifiedNode caller = InternalExchange.certified(request);
     response.setHeader("Upgrade", PROTOCOL);
     response.setHeader("Connection", "Upgrade");
+    response.setHeader(HEADERS, BINARY);
     try {
       request.upgrade(ServerConnection.class).serve(this, caller, InternalExchange.isSigned(request));
     } catch (jakarta.servlet.ServletException e) {

@@ -164,14 +164,14 @@ class BatchCodecTest {
     for (int shift = 0; shift < 64; shift++) {
       for (long value : new long[] {1L << shift, -(1L << shift), (1L << shift) - 1, Long.MIN_VALUE >> shift}) {
         assertThat(Varint.putLong(target, 0, value)).isEqualTo(Varint.sizeOfLong(value));
-        assertThat(Varint.readLong(ByteBuffer.wrap(target))).isEqualTo(value);
+        assertThat(new Varint.Reader(ByteBuffer.wrap(target)).readLong()).isEqualTo(value);
         assertThat(Varint.putInt(target, 0, (int) value)).isEqualTo(Varint.sizeOfInt((int) value));
-        assertThat(Varint.readInt(ByteBuffer.wrap(target))).isEqualTo((int) value);
+        assertThat(new Varint.Reader(ByteBuffer.wrap(target)).readInt()).isEqualTo((int) value);
       }
     }
-    assertThatThrownBy(() -> Varint.readInt(ByteBuffer.wrap(new byte[] {-1, -1, -1, -1, -1, 0})))
+    assertThatThrownBy(() -> new Varint.Reader(ByteBuffer.wrap(new byte[] {-1, -1, -1, -1, -1, 0})).readInt())
         .isInstanceOf(MalformedBatchException.class);
-    assertThatThrownBy(() -> Varint.readLong(ByteBuffer.wrap(new byte[] {-1, -1})))
+    assertThatThrownBy(() -> new Varint.Reader(ByteBuffer.wrap(new byte[] {-1, -1})).readLong())
         .isInstanceOf(MalformedBatchException.class);
   }
 

@@ -15,6 +15,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.process.Cork;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -227,5 +228,35 @@ class StreamTest {
   void aStoppedNodeCallsNobody() {
     loop.close();
     assertThatThrownBy(() -> call(ECHO, 1).get()).hasCauseInstanceOf(PeerException.class);
+  }
+
+  @Test
+  void callsOfOneCorkAreAnsweredEachInItsTime() throws Exception {
+    try (InternalServer other = InternalServer.start("127.0.0.1", 0)) {
+      new StreamServer(memory, loop).routeTogether(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
+        if (body.length > 0) {
+          call.answer(ByteBuffer.wrap(body));
+        }
+      }).addTo(other);
+      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", other.port()));
+      to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)).get();
+      List<CompletableFuture<PeerResponse>> calls = new ArrayList<>();
+      Cork.around(() -> {
+        for (int bytes = 0; bytes < 20; bytes++) {
+          calls.add(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(bytes)));
+        }
+      });
+      assertThat(calls.getLast().get().body()).hasSize(19);
+      assertThat(calls.getFirst()).isNotDone();
+
+    }
+  }
+
+  @Test
+  void headersAreBinaryOnceThePeerHasOfferedIt() throws Exception {
+    call(ECHO, 1).get();
+    assertThat(client
+        .call(ECHO, PATIENCE, HeldMemory.unlimited(), binary -> new ByteBuffer[] {ByteBuffer.allocate(binary ? 2 : 1)})
+        .get().body()).hasSize(2);
   }
 }

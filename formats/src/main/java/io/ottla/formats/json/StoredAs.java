@@ -19,10 +19,15 @@ public enum StoredAs {
 
   /** Looks at a key or a value. */
   public static StoredAs of(byte[] stored) {
-    if (!Utf8.isValid(stored)) {
+    return of(stored, 0, stored.length);
+  }
+
+  /** Looks at a key or a value that is a part of an array. */
+  public static StoredAs of(byte[] stored, int from, int to) {
+    if (Utf8.invalidAt(stored, from, to) >= 0) {
       return BASE64;
     }
-    return isOneLineOfJson(stored) ? JSON : TEXT;
+    return isOneLineOfJson(stored, from, to) ? JSON : TEXT;
   }
 
   /** What marks a shown key or value in {@code key_encoding} and {@code value_encoding}; JSON carries no mark. */
@@ -31,20 +36,21 @@ public enum StoredAs {
   }
 
   /** JSON null is excluded, which could not be told from a record without value; so is JSON in blanks, which would be lost. */
-  private static boolean isOneLineOfJson(byte[] stored) {
-    if (stored.length == 0 || isBlank(stored[0]) || isBlank(stored[stored.length - 1])) {
+  private static boolean isOneLineOfJson(byte[] stored, int from, int to) {
+    if (from == to || isBlank(stored[from]) || isBlank(stored[to - 1])) {
       return false;
     }
-    for (byte b : stored) {
+    for (int i = from; i < to; i++) {
+      byte b = stored[i];
       if (b == '\n' || b == '\r') {
         return false;
       }
     }
-    boolean json = JsonSyntax.of(stored) != JsonSyntax.OTHER;
-    if (!json || stored[0] == '"') {
+    boolean json = JsonSyntax.of(stored, from, to) != JsonSyntax.OTHER;
+    if (!json || stored[from] == '"') {
       return json;
     }
-    try (JsonParser parser = PARSERS.createParser(stored)) {
+    try (JsonParser parser = PARSERS.createParser(stored, from, to - from)) {
       if (parser.nextToken() == JsonToken.VALUE_NULL) {
         return false;
       }

@@ -1,6 +1,6 @@
 package io.ottla.formats.text;
 
-/** Which bytes are UTF-8. ASCII costs one comparison a byte. */
+/** Which bytes are UTF-8. */
 public final class Utf8 {
   private Utf8() {
   }
@@ -10,7 +10,7 @@ public final class Utf8 {
     int i = from;
     while (i < to) {
       if (bytes[i] >= 0) {
-        i++;
+        i = ByteScan.nonAscii(bytes, i, to);
         continue;
       }
       int length = length(bytes[i] & 0xFF);

@@ -18,6 +18,8 @@ final class WideText {
 
   /** The encoding, or null if the bytes are none of these. */
   static @Nullable Charset of(byte[] head, int length) {
+    if (ByteScan.zero(head, 0, length) == length)
+      return null;
     int[] zeros = new int[4];
     int controls = 0;
     for (int i = 0; i < length; i++) {
@@ -30,7 +32,7 @@ final class WideText {
     int even = zeros[0] + zeros[2];
     int odd = zeros[1] + zeros[3];
     int units = length / 2;
-    if (even + odd == 0 || units == 0)
+    if (units == 0)
       return null;
     int groups = length / 4;
     if (groups > 0 && zeros[3] >= groups && zeros[2] > groups / 2 && zeros[0] < groups)

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,5 +89,18 @@ class JsonSyntaxTest {
   void leavesTheDeepestToAParser() {
     compare("[".repeat(64) + "]".repeat(64));
     assertThat(JsonSyntax.of(("[".repeat(65) + "]".repeat(65)).getBytes(UTF_8))).isEqualTo(JsonSyntax.DEEP);
+  }
+
+  /** Keys and values lie side by side when they are read. */
+  @Test
+  void aPartOfAnArrayIsJudgedWithoutItsNeighbours() {
+    byte[] all = "[12.5e3,true,{\"long enough name\": \"a\\\"\\u00e4\"},null] ".getBytes(StandardCharsets.UTF_8);
+    for (int from = 0; from <= all.length; from++) {
+      for (int to = from; to <= all.length; to++) {
+        byte[] alone = Arrays.copyOfRange(all, from, to);
+        assertThat(JsonSyntax.of(all, from, to)).isEqualTo(JsonSyntax.of(alone));
+        assertThat(StoredAs.of(all, from, to)).isEqualTo(StoredAs.of(alone));
+      }
+    }
   }
 }

@@ -43,7 +43,7 @@ final class ApiPath {
 
   /** Whether a name in the path has a slash, other than those of consumers and their groups: it may mean a step to some other path. */
   static boolean hasForeignSlash(String path) {
-    return ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
+    return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
   }
 
   /** Where {@code /v3} was found: empty, or {@code /kafka}. */

@@ -57,12 +57,12 @@ public final class JsonInput {
   }
 
   /** Whether stored bytes are exactly one JSON value in UTF-8. */
-  public static boolean isJson(byte[] stored) {
-    JsonSyntax syntax = Utf8.isValid(stored) ? JsonSyntax.of(stored) : JsonSyntax.OTHER;
+  public static boolean isJson(byte[] stored, int from, int to) {
+    JsonSyntax syntax = Utf8.invalidAt(stored, from, to) < 0 ? JsonSyntax.of(stored, from, to) : JsonSyntax.OTHER;
     if (syntax != JsonSyntax.DEEP) {
       return syntax == JsonSyntax.VALUE;
     }
-    try (JsonParser parser = LENIENT.createParser(stored)) {
+    try (JsonParser parser = LENIENT.createParser(stored, from, to - from)) {
       if (parser.nextToken() == null) {
         return false;
       }

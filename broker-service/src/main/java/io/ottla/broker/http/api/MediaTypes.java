@@ -15,12 +15,16 @@ public final class MediaTypes {
 
   /** The type and subtype of a header value in lower case, without parameters; empty for a missing header. */
   public static String essence(@Nullable String header) {
-    return header == null ? "" : header.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+    if (header == null) {
+      return "";
+    }
+    int parameters = header.indexOf(';');
+    return (parameters < 0 ? header : header.substring(0, parameters)).strip().toLowerCase(Locale.ROOT);
   }
 
   /** The charset that a Content-Type names, without quotes, or null. */
   static @Nullable String charset(@Nullable String header) {
-    String[] parts = header == null ? new String[0] : header.split(";", -1);
+    String[] parts = header == null || header.indexOf(';') < 0 ? new String[0] : header.split(";", -1);
     for (int i = 1; i < parts.length; i++) {
       String[] parameter = parts[i].split("=", 2);
       if (parameter.length == 2 && parameter[0].strip().equalsIgnoreCase("charset")) {

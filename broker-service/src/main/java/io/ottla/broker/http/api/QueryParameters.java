@@ -10,9 +10,14 @@ public final class QueryParameters {
   private QueryParameters() {
   }
 
+  /** As it was sent, null when absent. Most requests have no query, and the server would look for a form in their bodies. */
+  public static @Nullable String text(HttpServletRequest request, String name) {
+    return request.getQueryString() == null ? null : request.getParameter(name);
+  }
+
   /** {@code true} or {@code false}. */
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {
-    String text = request.getParameter(name);
+    String text = text(request, name);
     if (text == null) {
       return absent;
     }
@@ -48,7 +53,7 @@ public final class QueryParameters {
 
   /** A whole number of at least {@code min}; what lies above {@code cap} counts as {@code cap}. */
   public static int number(HttpServletRequest request, String name, int absent, int min, int cap) {
-    String text = request.getParameter(name);
+    String text = text(request, name);
     if (text == null) {
       return absent;
     }

@@ -40,7 +40,7 @@ public final class RequestGate implements Executor {
   static void admitted() {
     Runnable place = PLACE.get();
     if (place != null) {
-      PLACE.remove();
+      PLACE.set(null);
       place.run();
     }
   }

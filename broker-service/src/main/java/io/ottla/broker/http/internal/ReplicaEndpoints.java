@@ -1,27 +1,11 @@
 package io.ottla.broker.http.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-
 import io.ottla.broker.access.ForwardedRights;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCallJson;
 import io.ottla.broker.coordinator.GroupCalls;
 import io.ottla.broker.lifecycle.BrokerSession;
-import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
@@ -36,29 +20,35 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.process.NodeThreads;
-import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.ServedCall;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.BinaryFrame;
+import io.ottla.common.wire.BinaryHeaders;
 import io.ottla.common.wire.DeleteRecordsRequest;
 import io.ottla.common.wire.DeleteRecordsResponse;
 import io.ottla.common.wire.FetchRequest;
-import io.ottla.common.wire.ForwardAppendRequest;
-import io.ottla.common.wire.ForwardAppendResponse;
 import io.ottla.common.wire.ForwardGroupResponse;
 import io.ottla.common.wire.ForwardReadManyResponse;
 import io.ottla.common.wire.ForwardReadRequest;
 import io.ottla.common.wire.ForwardReadResponse;
 import io.ottla.common.wire.ReplicaCalls;
 import io.ottla.common.wire.WireJson;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Routes of the internal server that concern this broker's replicas. Each call runs on a virtual thread and may block. */
+/** Routes of the internal server that concern this broker's replicas. Calls run on virtual threads, and all but appends may wait for other nodes. */
 public final class ReplicaEndpoints {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplicaEndpoints.class);
+
   private static final int MAX_JSON_BYTES = 16 * 1024 * 1024;
 
   private final ReplicaManager replicas;
@@ -91,23 +81,32 @@ public final class ReplicaEndpoints {
   public void addTo(InternalServer server) {
     server.route("GET", "/replica/v1/status", this::status);
     new StreamServer(memory, streams).route(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
-        .route(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
+        .routeTogether(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .route(ReplicaCalls.READ, MemoryUse.FORWARDED_READ, MAX_JSON_BYTES, this::read)
         .route(ReplicaCalls.DELETE_RECORDS, MemoryUse.FORWARDED_PRODUCE, MAX_JSON_BYTES, this::deleteRecords)
         .addTo(server);
   }
 
   private void fetch(ServedCall call, byte[] body, HeldMemory held) throws InterruptedException {
-    FetchRequest fetch = json(body, FetchRequest.class);
+    FetchRequest fetch;
+    try {
+      fetch = BinaryHeaders.fetchRequest(body);
+    } catch (IOException e) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "body is not a FetchRequest: " + e.getMessage());
+    }
     requireCluster(fetch.clusterId());
     call.caller().require(fetch.clusterId(), Role.BROKER, fetch.brokerId());
     FetchReply reply = replicas.fetch(fetch, held);
-    answer(call, reply.header(), reply.records());
+    send(call, BinaryHeaders.write(reply.header(), BinaryHeaders.isBinary(body)), reply.records());
   }
 
   private static void answer(ServedCall call, Object header, List<ByteBuffer> batches) {
+    send(call, ByteBuffer.wrap(BinaryFrame.head(header)), batches);
+  }
+
+  private static void send(ServedCall call, ByteBuffer head, List<ByteBuffer> batches) {
     ByteBuffer[] body = new ByteBuffer[batches.size() + 1];
-    body[0] = ByteBuffer.wrap(BinaryFrame.head(header));
+    body[0] = head;
     for (int i = 1; i < body.length; i++) {
       body[i] = batches.get(i - 1);
     }
@@ -124,81 +123,9 @@ public final class ReplicaEndpoints {
   }
 
   private void append(ServedCall call, byte[] body, HeldMemory held) {
-    BinaryFrame frame = frame(body);
-    ForwardAppendRequest header = header(frame);
-    requireCluster(header.clusterId());
-    header.items().forEach(item -> rights.require(header.clients(), AclOperation.WRITE, item.topicId()));
-    held.add(frame.payload().remaining()); // the form in which it is stored may be another
-    List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
-    int from = 0;
-    for (ForwardAppendRequest.Item item : header.items()) {
-      ByteBuffer batch = frame.payload().slice(from, item.length());
-      from += item.length();
-      outcomes.add(replicas.append(new TopicIdPartition(item.topicId(), item.partition()), batch, header.acks(),
-          header.timeoutMs()));
-    }
-    CompletableFuture.allOf(outcomes.toArray(new CompletableFuture<?>[0]))
-        .thenRunAsync(() -> answer(call, outcomes), ReplicaEndpoints::onRequestThread);
-  }
-
-  /** Whoever ends the last wait answers, so that no thread is woken for it; but threads with a duty of their own do not work for requests. */
-  private static void onRequestThread(Runnable action) {
-    if (Thread.currentThread().isVirtual()) {
-      action.run();
-    } else {
-      NodeThreads.startVirtual("internal-stream", action);
-    }
-  }
-
-  private static void answer(ServedCall call, List<CompletableFuture<AppendOutcome>> outcomes) {
-    try {
-      List<ForwardAppendResponse.Item> items = outcomes.stream().map(one -> wire(one.join())).toList();
-      call.answer(ByteBuffer.wrap(WireJson.write(new ForwardAppendResponse(items))));
-    } catch (RuntimeException e) {
-      LOG.error("event=forwarded_append_not_answered", e);
-      call.refuse(ErrorCode.INTERNAL, "internal error");
-    }
-  }
-
-  private static BinaryFrame frame(byte[] body) {
-    try {
-      return BinaryFrame.parse(body);
-    } catch (IOException e) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "body is not a frame: " + e.getMessage());
-    }
-  }
-
-  /** The header, checked against the payload before anything is appended. */
-  private static ForwardAppendRequest header(BinaryFrame frame) {
-    ForwardAppendRequest header;
-    try {
-      header = frame.header(ForwardAppendRequest.class);
-    } catch (IOException e) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "frame has no append header: " + e.getMessage());
-    }
-    long total = 0;
-    for (ForwardAppendRequest.Item item : header.items()) {
-      if (item.length() <= 0 || item.partition() < 0) {
-        throw new OttlaException(ErrorCode.INVALID_REQUEST, "append item " + item + " is malformed");
-      }
-      total += item.length();
-    }
-    boolean acksKnown = header.acks() >= -1 && header.acks() <= 1;
-    if (total != frame.payload().remaining() || !acksKnown) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "append of " + total + " bytes with acks " + header.acks()
-          + " in a payload of " + frame.payload().remaining());
-    }
-    return header;
-  }
-
-  private static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
-    return switch (outcome) {
-      case AppendOutcome.Ok(long base, int epoch, long _, GivenTime time) -> new ForwardAppendResponse.Item(null, null,
-          base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
-      case AppendOutcome.Failed(ErrorCode code, String message, List<RefusedRecord> records) ->
-        new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
-            .map(one -> new ForwardAppendResponse.Refused(one.index(), one.code(), one.message())).toList());
-    };
+    ForwardedAppend append = new ForwardedAppend(call, body);
+    requireCluster(append.clusterId());
+    append.serve(replicas, rights, held);
   }
 
   private void read(ServedCall call, byte[] body, HeldMemory held) {

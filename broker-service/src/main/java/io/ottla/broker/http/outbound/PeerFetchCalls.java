@@ -6,11 +6,10 @@ import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.stream.StreamLoop;
-import io.ottla.common.wire.BinaryFrame;
+import io.ottla.common.wire.BinaryHeaders;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
 import io.ottla.common.wire.ReplicaCalls;
-import io.ottla.common.wire.WireJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -29,7 +28,7 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
   @Override
   public CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout) {
     CompletableFuture<PeerResponse> call = peers.to(leader).call(ReplicaCalls.FETCH, timeout, HeldMemory.unlimited(),
-        ByteBuffer.wrap(WireJson.write(request)));
+        binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary)});
     CompletableFuture<Reply> reply = call.thenApply(PeerFetchCalls::reply);
     reply.whenComplete((value, failure) -> {
       if (reply.isCancelled()) {
@@ -44,8 +43,8 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
       throw new OttlaException(response.error().code(), response.error().message());
     }
     try {
-      BinaryFrame frame = BinaryFrame.parse(response.body());
-      return new Reply(frame.header(FetchResponse.class), frame.payload());
+      BinaryHeaders.WithBatches<FetchResponse> answer = BinaryHeaders.fetchResponse(response.body());
+      return new Reply(answer.header(), answer.batches());
     } catch (IOException e) {
       throw new CompletionException("the leader's answer is not a fetch answer", e);
     }

@@ -1,18 +1,5 @@
 package io.ottla.broker.http.outbound;
 
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
@@ -30,6 +17,7 @@ import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.StreamClient;
 import io.ottla.common.wire.BinaryFrame;
+import io.ottla.common.wire.BinaryHeaders;
 import io.ottla.common.wire.DeleteRecordsRequest;
 import io.ottla.common.wire.DeleteRecordsResponse;
 import io.ottla.common.wire.ErrorReply;
@@ -40,6 +28,17 @@ import io.ottla.common.wire.ForwardReadRequest;
 import io.ottla.common.wire.ForwardReadResponse;
 import io.ottla.common.wire.ReplicaCalls;
 import io.ottla.common.wire.WireJson;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The partitions a peer leads, over the stream to it. A call that certainly never reached the peer is reported as LEADER_NOT_AVAILABLE, so that it may
@@ -71,11 +70,12 @@ public final class PeerPartitionService implements PartitionService {
   @Override
   public CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
       long timeoutMs) {
-    byte[] head = BinaryFrame.head(new ForwardAppendRequest(clusterId.get(), fromBroker, acks, bounded(timeoutMs),
+    ForwardAppendRequest request = new ForwardAppendRequest(clusterId.get(), fromBroker, acks, bounded(timeoutMs),
         List.of(new ForwardAppendRequest.Item(partition.topicId(), partition.partition(), batch.remaining())),
-        clients.get()));
+        clients.get());
     return peer.call(ReplicaCalls.APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
-        ByteBuffer.wrap(head), batch).handle(PeerPartitionService::appendOutcome);
+        binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary), batch})
+        .handle(PeerPartitionService::appendOutcome);
   }
 
   private static AppendOutcome appendOutcome(@Nullable PeerResponse response, @Nullable Throwable failure) {
@@ -90,7 +90,7 @@ public final class PeerPartitionService implements PartitionService {
       return new AppendOutcome.Failed(error.code(), error.message());
     }
     try {
-      List<ForwardAppendResponse.Item> items = response.json(ForwardAppendResponse.class).items();
+      List<ForwardAppendResponse.Item> items = BinaryHeaders.appendResponse(response.body()).items();
       if (items.size() != 1) {
         throw new IOException(items.size() + " answers for one batch");
       }

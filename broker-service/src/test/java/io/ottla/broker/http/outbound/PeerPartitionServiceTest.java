@@ -16,6 +16,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.BinaryFrame;
+import io.ottla.common.wire.BinaryHeaders;
 import io.ottla.common.wire.DeleteRecordsRequest;
 import io.ottla.common.wire.DeleteRecordsResponse;
 import io.ottla.common.wire.ForwardAppendRequest;
@@ -71,10 +72,10 @@ class PeerPartitionServiceTest {
   @Test
   void theBatchTravelsVerbatimAndTheAnswerComesBack() {
     peer.serve(ReplicaCalls.APPEND, (call, body, memory) -> {
-      BinaryFrame frame = BinaryFrame.parse(body);
-      assertThat(frame.header(ForwardAppendRequest.class)).isEqualTo(new ForwardAppendRequest("cluster-1", 101, -1,
+      var frame = BinaryHeaders.appendRequest(body);
+      assertThat(frame.header()).isEqualTo(new ForwardAppendRequest("cluster-1", 101, -1,
           20_000, List.of(new ForwardAppendRequest.Item(PARTITION.topicId(), PARTITION.partition(), 3)), ALICE));
-      assertThat(frame.payload()).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
+      assertThat(frame.batches()).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2, 3}));
       answering(new ForwardAppendResponse.Item(null, null, 42, 7, null, false, null)).handle(call, body, memory);
     });
     assertThat(append(20_000)).isEqualTo(new AppendOutcome.Ok(42, 7, -1));

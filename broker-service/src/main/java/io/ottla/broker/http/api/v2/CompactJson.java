@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -24,22 +25,26 @@ public final class CompactJson {
   static byte[] compact(byte[] json, int from, int to) {
     byte[] compact = new byte[to - from];
     int length = 0;
-    boolean inString = false;
     for (int i = from; i < to; i++) {
       byte b = json[i];
-      if (inString) {
-        compact[length++] = b;
-        if (b == '\\') {
-          i++;
-          compact[length++] = json[i];
-        } else if (b == '"') {
-          inString = false;
-        }
+      if (b == '"') {
+        int end = endOfString(json, i);
+        System.arraycopy(json, i, compact, length, end + 1 - i);
+        length += end + 1 - i;
+        i = end;
       } else if (b != ' ' && b != '\n' && b != '\r' && b != '\t') {
         compact[length++] = b;
-        inString = b == '"';
       }
     }
     return length == compact.length ? compact : Arrays.copyOf(compact, length);
+  }
+
+  /** The quote that closes a string; the length of the body if there is none. */
+  static int endOfString(byte[] body, int quote) {
+    int i = ByteScan.escaped(body, quote + 1, body.length);
+    while (i < body.length && body[i] != '"') {
+      i = ByteScan.escaped(body, i + (body[i] == '\\' ? 2 : 1), body.length);
+    }
+    return Math.min(i, body.length);
   }
 }

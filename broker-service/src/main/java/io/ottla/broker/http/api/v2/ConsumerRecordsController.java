@@ -74,23 +74,20 @@ public final class ConsumerRecordsController {
     try (ConsumerPoll poll = new ConsumerPoll(groups, records, reset, clock, new ConsumerPoll.Request(group, instance,
         settings, maxBytes, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = poll.read(memory);
-      RecordsAnswer answer = RecordsAnswer.render(found, format, memory);
+      RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
       String problem = answer.problem();
       if (problem != null && answer.shown() == 0) {
         throw undecodable(problem, found.getFirst());
       }
-      if (answer.shown() == 1 && answer.body().length() > maxBytes && request.getParameter("max_bytes") != null
+      if (answer.shown() == 1 && answer.length() > maxBytes && request.getParameter("max_bytes") != null
           && ClientListener.of(request).refusesLargeRecords()) {
         throw ApiException.incomplete("Response exceeds the maximum number of bytes the consumer can receive");
       }
       if (!poll.deliver(answer.shown())) {
-        answer = RecordsAnswer.render(poll.given(), format, memory);
-        if (answer.shown() < poll.count()) {
-          throw HeldMemory.busy(); // the next poll gives them again
-        }
+        answer = RecordsAnswer.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
-      answer.writeTo(response, format);
+      answer.writeTo(response);
       response.flushBuffer();
       poll.confirm();
     }

@@ -32,7 +32,7 @@ final class CostliestRecord {
         }
         case ',' -> cost += PER_ELEMENT;
         case '"' -> {
-          int end = endOfString(body, i);
+          int end = CompactJson.endOfString(body, i);
           cost += 2 * PER_QUOTE + (long) PER_BYTE * (end - i);
           i = end;
         }
@@ -42,13 +42,5 @@ final class CostliestRecord {
       }
     }
     return Math.max(costliest, cost);
-  }
-
-  private static int endOfString(byte[] body, int quote) {
-    int i = quote + 1;
-    while (i < body.length && body[i] != '"') {
-      i += body[i] == '\\' ? 2 : 1;
-    }
-    return Math.min(i, body.length);
   }
 }

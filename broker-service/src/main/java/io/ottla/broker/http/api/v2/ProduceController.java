@@ -71,7 +71,7 @@ public final class ProduceController {
       HttpServletResponse response) throws IOException {
     EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
     boolean async = QueryParameters.flag(request, "async", false);
-    Acks acks = async ? Acks.NONE : acks(request.getParameter("acks"));
+    Acks acks = async ? Acks.NONE : acks(QueryParameters.text(request, "acks"));
     int timeoutMs = QueryParameters.number(request, "timeout", limits.produceTimeoutMs(), 1, limits.produceTimeoutMs());
     boolean textKeys = QueryParameters.flag(request, "text_keys", false);
     HeldMemory memory = ApiFilter.memory(request);

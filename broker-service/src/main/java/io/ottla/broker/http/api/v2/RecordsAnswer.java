@@ -4,178 +4,99 @@ import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
-import io.ottla.broker.http.api.JsonInput;
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
+import io.ottla.broker.http.api.PacedOutput;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.record.Header;
-import io.ottla.common.record.Record;
-import io.ottla.formats.json.StoredAs;
-import io.ottla.formats.text.Utf8;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renders records in one format, up to the first that the format cannot show, or for which there is no memory.
- *
- * @param body the JSON array of what could be shown
- * @param shown how many records that is
- * @param problem why the next one could not be shown, or null when all were
+ * Records as a JSON array in one format, up to the first that the format cannot show. Its length is known beforehand, and it is written to the client
+ * through one small buffer: the JSON is never in memory as a whole. One use.
  */
-record RecordsAnswer(JsonBytes body, int shown, @Nullable String problem) {
-  private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
-  private static final byte[] KEY = JsonBytes.ascii(",\"key\":");
-  private static final byte[] VALUE = JsonBytes.ascii(",\"value\":");
-  private static final byte[] KEY_ENCODING = JsonBytes.ascii(",\"key_encoding\":");
-  private static final byte[] VALUE_ENCODING = JsonBytes.ascii(",\"value_encoding\":");
-  private static final byte[] PARTITION = JsonBytes.ascii(",\"partition\":");
-  private static final byte[] OFFSET = JsonBytes.ascii(",\"offset\":");
-  private static final byte[] TIMESTAMP = JsonBytes.ascii(",\"timestamp\":");
-  private static final byte[] HEADERS = JsonBytes.ascii(",\"headers\":[");
-  private static final byte[] HEADER_KEY = JsonBytes.ascii("{\"key\":");
-  private static final int OVERHEAD = 128;
+final class RecordsAnswer {
+  private static final int BUFFER_BYTES = 32 * 1024;
 
-  static RecordsAnswer render(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
-    JsonBytes out = new JsonBytes(expectedSize(parts, format), memory).raw('[');
-    Shown shown = render(out, 0, topic, parts, format);
-    return new RecordsAnswer(out.raw(']'), shown.count(), shown.problem());
+  private final EmbeddedFormat format;
+  private final List<PartitionJson> parts = new ArrayList<>();
+  private int shown;
+  private long recordBytes;
+  private @Nullable String problem;
+
+  private RecordsAnswer(EmbeddedFormat format) {
+    this.format = format;
+  }
+
+  static RecordsAnswer of(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
+    RecordsAnswer answer = new RecordsAnswer(format);
+    answer.add(topic, parts);
+    memory.add(answer.bufferBytes());
+    return answer;
   }
 
   /** Records of several topics. */
-  static RecordsAnswer render(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
-    long size = topics.stream().mapToLong(topic -> expectedSize(topic.parts(), format)).sum();
-    JsonBytes out = new JsonBytes(Math.clamp(size, 2, Integer.MAX_VALUE / 2), memory).raw('[');
-    Shown shown = new Shown(0, true, null);
-    for (TopicRecords topic : topics) {
-      if (shown.all()) {
-        shown = render(out, shown.count(), topic.topic(), topic.parts(), format);
-      }
-    }
-    return new RecordsAnswer(out.raw(']'), shown.count(), shown.problem());
+  static RecordsAnswer of(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
+    RecordsAnswer answer = new RecordsAnswer(format);
+    topics.forEach(topic -> answer.add(topic.topic(), topic.parts()));
+    memory.add(answer.bufferBytes());
+    return answer;
   }
 
-  /** @param all whether there is nothing that could not be shown */
-  private record Shown(int count, boolean all, @Nullable String problem) {}
-
-  private static Shown render(JsonBytes out, int before, String topic, List<PartitionRecords> parts,
-      EmbeddedFormat format) {
-    byte[] name = topic.getBytes(StandardCharsets.UTF_8);
-    int shown = before;
-    for (PartitionRecords part : parts) {
-      for (Record entry : part.records()) {
-        String problem = problem(entry, format);
-        if (problem != null) {
-          return new Shown(shown, false, problem);
-        }
-        int complete = out.length();
-        try {
-          if (shown > 0) {
-            out.raw(',');
-          }
-          render(out, name, part.partition(), entry, format);
-          shown++;
-        } catch (OttlaException e) {
-          if (shown == 0 || e.code() != ErrorCode.BUSY) {
-            throw e;
-          }
-          out.cut(complete);
-          return new Shown(shown, false, null);
-        }
+  private void add(String topic, List<PartitionRecords> partitions) {
+    for (int i = 0; i < partitions.size() && problem == null; i++) {
+      PartitionJson part = new PartitionJson(topic, partitions.get(i), format);
+      if (part.shown() > 0) {
+        parts.add(part);
       }
+      shown += part.shown();
+      recordBytes += part.length();
+      problem = part.problem();
     }
-    return new Shown(shown, true, null);
   }
 
-  void writeTo(HttpServletResponse response, EmbeddedFormat format) throws IOException {
+  /** How many records it holds. */
+  int shown() {
+    return shown;
+  }
+
+  /** Why the next one cannot be shown; null when all are. */
+  @Nullable
+  String problem() {
+    return problem;
+  }
+
+  long length() {
+    return "[]".length() + recordBytes + Math.max(0, shown - 1);
+  }
+
+  private int bufferBytes() {
+    return (int) Math.min(length(), BUFFER_BYTES);
+  }
+
+  void writeTo(HttpServletResponse response) throws IOException {
     response.setContentType(format.mediaType());
-    response.setContentLength(body.length());
-    body.writeTo(response.getOutputStream());
+    response.setContentLengthLong(length());
+    writeTo(response.getOutputStream());
   }
 
-  private static int expectedSize(List<PartitionRecords> parts, EmbeddedFormat format) {
-    long size = 2;
-    for (PartitionRecords part : parts) {
-      for (Record entry : part.records()) {
-        long payload = (long) length(entry.key()) + length(entry.value());
-        size += OVERHEAD + (format == EmbeddedFormat.BINARY ? payload / 3 * 4 : payload);
+  void writeTo(OutputStream client) throws IOException {
+    JsonBytes out = new JsonBytes(bufferBytes(), new PacedOutput(client));
+    try {
+      out.raw('[');
+      for (int i = 0; i < parts.size(); i++) {
+        parts.get(i).writeTo(out, i == 0);
       }
+      out.raw(']');
+    } catch (UncheckedIOException e) {
+      throw e.getCause();
     }
-    return (int) Math.min(size, Integer.MAX_VALUE / 2);
-  }
-
-  private static int length(byte @Nullable [] bytes) {
-    return bytes == null ? 0 : bytes.length;
-  }
-
-  private static @Nullable String problem(Record entry, EmbeddedFormat format) {
-    if (!fits(entry.key(), format)) {
-      return "key deserialization error for format " + format.shortName();
+    if (out.length() != length()) {
+      throw new IllegalStateException("an answer of " + length() + " bytes has become one of " + out.length());
     }
-    if (!fits(entry.value(), format)) {
-      return "value deserialization error for format " + format.shortName();
-    }
-    return null;
-  }
-
-  private static boolean fits(byte @Nullable [] bytes, EmbeddedFormat format) {
-    return bytes == null || switch (format) {
-      case JSON -> JsonInput.isJson(bytes);
-      case TEXT -> Utf8.isValid(bytes);
-      case BINARY, AUTO -> true;
-    };
-  }
-
-  private static void render(JsonBytes out, byte[] topic, int partition, Record entry, EmbeddedFormat format) {
-    out.raw(TOPIC).string(topic).raw(KEY);
-    payload(out, entry.key(), format, KEY_ENCODING);
-    out.raw(VALUE);
-    payload(out, entry.value(), format, VALUE_ENCODING);
-    out.raw(PARTITION).number(partition).raw(OFFSET).number(entry.offset()).raw(TIMESTAMP).number(entry.timestamp());
-    if (!entry.headers().isEmpty()) {
-      headers(out, entry.headers());
-    }
-    out.raw('}');
-  }
-
-  private static void payload(JsonBytes out, byte @Nullable [] bytes, EmbeddedFormat format, byte[] encodingName) {
-    if (bytes == null) {
-      out.nothing();
-      return;
-    }
-    switch (format) {
-      case JSON -> out.raw(bytes);
-      case TEXT -> out.string(bytes);
-      case BINARY -> out.base64(bytes);
-      case AUTO -> {
-        switch (StoredAs.of(bytes)) {
-          case JSON -> out.raw(bytes);
-          case TEXT -> out.string(bytes).raw(encodingName).string(StoredAs.TEXT.encoding());
-          case BASE64 -> out.base64(bytes).raw(encodingName).string(StoredAs.BASE64.encoding());
-        }
-      }
-    }
-  }
-
-  private static void headers(JsonBytes out, List<Header> headers) {
-    out.raw(HEADERS);
-    boolean first = true;
-    for (Header header : headers) {
-      if (!first) {
-        out.raw(',');
-      }
-      first = false;
-      out.raw(HEADER_KEY).string(header.key()).raw(VALUE);
-      byte[] value = header.value();
-      if (value == null) {
-        out.nothing();
-      } else {
-        out.base64(value);
-      }
-      out.raw('}');
-    }
-    out.raw(']');
+    out.writeTo(client);
   }
 }

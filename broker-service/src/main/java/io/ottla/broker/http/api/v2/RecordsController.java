@@ -51,7 +51,7 @@ public final class RecordsController {
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(command, memory, response);
-    RecordsAnswer answer = RecordsAnswer.render(topic,
+    RecordsAnswer answer = RecordsAnswer.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
     String problem = answer.problem();
     long nextOffset = answer.shown() == result.records().size() ? result.nextOffset()
@@ -62,7 +62,7 @@ public final class RecordsController {
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
     ReadOn.at(nextOffset, result, request, response);
-    answer.writeTo(response, format);
+    answer.writeTo(response);
   }
 
   private ReadCommand command(String topic, int partition, HttpServletRequest request) {

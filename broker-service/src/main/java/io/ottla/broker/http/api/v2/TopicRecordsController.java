@@ -55,7 +55,7 @@ public final class TopicRecordsController {
       ReadOn.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
       throw result.lost();
     }
-    RecordsAnswer answer = RecordsAnswer.render(topic, result.records(), format, memory);
+    RecordsAnswer answer = RecordsAnswer.of(topic, result.records(), format, memory);
     List<ReadPosition> next = next(result, answer.shown(), answer.problem() != null);
     String problem = answer.problem();
     if (problem != null && answer.shown() == 0) {
@@ -70,7 +70,7 @@ public final class TopicRecordsController {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
-    answer.writeTo(response, format);
+    answer.writeTo(response);
   }
 
   private TopicReadCommand command(String topic, HttpServletRequest request) {

@@ -4,49 +4,53 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.ottla.broker.http.api.ClientListener;
-import io.ottla.common.config.Dialect;
+import io.ottla.broker.gateway.Acks;
+import io.ottla.broker.gateway.ClusterRecordGateway;
+import io.ottla.broker.gateway.GatewayLimits;
 import io.ottla.broker.gateway.PartitionRecords;
+import io.ottla.broker.gateway.ProduceCommand;
+import io.ottla.broker.gateway.ProducerRecord;
+import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.port.PartitionMetadata;
-import io.ottla.broker.storage.NioLogDirectory;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.record.AppendLimits;
-import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.record.Record;
-import io.ottla.common.record.RecordBatches;
-import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.TreeMap;
-import io.ottla.broker.gateway.Acks;
-import io.ottla.broker.gateway.ClusterRecordGateway;
-import io.ottla.broker.gateway.GatewayLimits;
-import io.ottla.broker.gateway.ProduceCommand;
-import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.storage.NioLogDirectory;
+import io.ottla.common.config.Dialect;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.PackedRecords;
+import io.ottla.common.record.Record;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.time.MonotonicClock;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,9 +77,9 @@ class AllocationTest {
   private static void expect(int counted, String what, Runnable action) {
     long least = Long.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
-      long before = THREADS.getCurrentThreadAllocatedBytes();
+      long before = THREADS.getTotalThreadAllocatedBytes(); // batches are made on other threads
       action.run();
-      least = Math.min(least, THREADS.getCurrentThreadAllocatedBytes() - before);
+      least = Math.min(least, THREADS.getTotalThreadAllocatedBytes() - before);
     }
     assertThat(least / RECORDS).as("bytes allocated to " + what + " a record").isLessThanOrEqualTo(counted * 13L / 10);
   }
@@ -187,6 +191,13 @@ class AllocationTest {
       expect(170, "read", () -> log.verified(log.read(0, 1, RECORDS)));
       ByteBuffer stored = log.verified(log.read(0, 1, RECORDS));
       expect(209, "take out", () -> RecordBatches.records(stored, 0, RECORDS));
+      expect(230, "pack", () -> {
+        PackedRecords.Builder page = new PackedRecords.Builder();
+        RecordBatches.visit(stored, 0, RECORDS, cursor -> {
+          page.add(cursor, cursor.headers());
+          return true;
+        });
+      });
     }
   }
 
@@ -200,6 +211,12 @@ class AllocationTest {
     Map<EmbeddedFormat, Integer> counted = Map.of(EmbeddedFormat.JSON, 247, EmbeddedFormat.TEXT, 247,
         EmbeddedFormat.BINARY, 285, EmbeddedFormat.AUTO, 991);
     counted.forEach((format, bytes) -> expect(bytes, "write " + format,
-        () -> RecordsAnswer.render("orders", parts, format, HeldMemory.unlimited())));
+        () -> {
+          try {
+            RecordsAnswer.of("orders", parts, format, HeldMemory.unlimited()).writeTo(OutputStream.nullOutputStream());
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        }));
   }
 }

@@ -1,0 +1,161 @@
+package io.ottla.broker.http.api.v2;
+
+import io.ottla.broker.gateway.PartitionRecords;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.JsonBytes;
+import io.ottla.broker.http.api.JsonInput;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.PackedRecords;
+import io.ottla.formats.json.StoredAs;
+import io.ottla.formats.text.Utf8;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The records of one partition as elements of a JSON array, up to the first that the format cannot show: measured first, then written. */
+final class PartitionJson {
+  private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
+  private static final byte[] KEY = JsonBytes.ascii(",\"key\":");
+  private static final byte[] VALUE = JsonBytes.ascii(",\"value\":");
+  private static final byte[] KEY_ENCODING = JsonBytes.ascii(",\"key_encoding\":");
+  private static final byte[] VALUE_ENCODING = JsonBytes.ascii(",\"value_encoding\":");
+  private static final byte[] TIMESTAMP = JsonBytes.ascii(",\"timestamp\":");
+  private static final byte[] HEADERS = JsonBytes.ascii(",\"headers\":[");
+  private static final byte[] HEADER_KEY = JsonBytes.ascii("{\"key\":");
+  private static final int NULL_LENGTH = "null".length();
+
+  private final PackedRecords records;
+  private final EmbeddedFormat format;
+  /** What stands before the key, and between value and offset. */
+  private final byte[] opening;
+  private final byte[] place;
+  /** How each key and value is shown, where the format leaves that open. */
+  private final StoredAs[] forms;
+  private int shown;
+  private long length;
+  private @Nullable String problem;
+
+  PartitionJson(String topic, PartitionRecords part, EmbeddedFormat format) {
+    this.records = part.records();
+    this.format = format;
+    this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
+    this.place = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
+    this.forms = new StoredAs[format == EmbeddedFormat.AUTO ? 2 * records.size() : 0];
+    while (shown < records.size() && measure(shown)) {
+      shown++;
+    }
+  }
+
+  /** How many records can be shown. */
+  int shown() {
+    return shown;
+  }
+
+  /** Their bytes, without the commas between them. */
+  long length() {
+    return length;
+  }
+
+  /** Why the next one cannot be shown; null when all can. */
+  @Nullable
+  String problem() {
+    return problem;
+  }
+
+  private boolean measure(int i) {
+    byte[] bytes = records.bytes(i);
+    long key = measure(2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
+    long value = measure(2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
+    if (key < 0 || value < 0) {
+      problem = (key < 0 ? "key" : "value") + " deserialization error for format " + format.shortName();
+      return false;
+    }
+    length += opening.length + key + VALUE.length + value + place.length + JsonBytes.numberLength(records.offset(i))
+        + TIMESTAMP.length + JsonBytes.numberLength(records.timestamp(i)) + 1;
+    if (!records.headers(i).isEmpty()) {
+      JsonBytes counter = new JsonBytes(0, OutputStream.nullOutputStream());
+      headers(counter, records.headers(i));
+      length += counter.length();
+    }
+    return true;
+  }
+
+  /** Bytes of a key or a value; -1 if the format cannot show it. */
+  private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName) {
+    if (size < 0) {
+      return NULL_LENGTH;
+    }
+    int end = at + size;
+    return switch (format) {
+      case BINARY -> JsonBytes.base64Length(size);
+      case JSON -> JsonInput.isJson(bytes, at, end) ? size : -1;
+      case TEXT -> Utf8.invalidAt(bytes, at, end) < 0 ? JsonBytes.stringLength(bytes, at, end) : -1;
+      case AUTO -> {
+        StoredAs form = StoredAs.of(bytes, at, end);
+        forms[field] = form;
+        yield form == StoredAs.JSON ? size
+            : (form == StoredAs.TEXT ? JsonBytes.stringLength(bytes, at, end) : JsonBytes.base64Length(size))
+                + encodingName.length + form.encoding().length() + 2;
+      }
+    };
+  }
+
+  /** @param first whether nothing stands before them in the array */
+  void writeTo(JsonBytes out, boolean first) {
+    for (int i = 0; i < shown; i++) {
+      write(first && i == 0 ? out : out.raw(','), i);
+    }
+  }
+
+  private void write(JsonBytes out, int i) {
+    byte[] bytes = records.bytes(i);
+    write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
+    write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
+    out.raw(place).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
+    if (!records.headers(i).isEmpty()) {
+      headers(out, records.headers(i));
+    }
+    out.raw('}');
+  }
+
+  private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName) {
+    if (size < 0) {
+      out.nothing();
+      return;
+    }
+    int end = at + size;
+    switch (format) {
+      case JSON -> out.raw(bytes, at, end);
+      case TEXT -> out.string(bytes, at, end);
+      case BINARY -> out.base64(bytes, at, end);
+      case AUTO -> {
+        switch (forms[field]) {
+          case JSON -> out.raw(bytes, at, end);
+          case TEXT -> out.string(bytes, at, end).raw(encodingName).string(StoredAs.TEXT.encoding());
+          case BASE64 -> out.base64(bytes, at, end).raw(encodingName).string(StoredAs.BASE64.encoding());
+        }
+      }
+    }
+  }
+
+  private static void headers(JsonBytes out, List<Header> headers) {
+    out.raw(HEADERS);
+    boolean first = true;
+    for (Header header : headers) {
+      if (!first) {
+        out.raw(',');
+      }
+      first = false;
+      out.raw(HEADER_KEY).string(header.key()).raw(VALUE);
+      byte[] value = header.value();
+      if (value == null) {
+        out.nothing();
+      } else {
+        out.base64(value);
+      }
+      out.raw('}');
+    }
+    out.raw(']');
+  }
+}

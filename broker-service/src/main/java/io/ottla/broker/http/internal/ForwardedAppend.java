@@ -1,0 +1,122 @@
+package io.ottla.broker.http.internal;
+
+import io.ottla.broker.access.ForwardedRights;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.PartitionService;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.record.RefusedRecord;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.stream.ServedCall;
+import io.ottla.common.wire.BinaryHeaders;
+import io.ottla.common.wire.ForwardAppendRequest;
+import io.ottla.common.wire.ForwardAppendResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Batches that another broker carries to this leader, from the call's body to its answer. One use. */
+final class ForwardedAppend {
+  private final ServedCall call;
+  private final boolean binary;
+  private final ForwardAppendRequest header;
+  private final ByteBuffer batches;
+  private final ForwardAppendResponse.Item[] answers;
+  private final AtomicInteger unanswered;
+
+  /** Reads the header, and checks it against the batches before anything is appended. */
+  ForwardedAppend(ServedCall call, byte[] body) {
+    BinaryHeaders.WithBatches<ForwardAppendRequest> request = read(body);
+    this.call = call;
+    this.binary = BinaryHeaders.isBinary(body);
+    this.header = request.header();
+    this.batches = request.batches();
+    this.answers = new ForwardAppendResponse.Item[header.items().size()];
+    this.unanswered = new AtomicInteger(answers.length);
+    long total = 0;
+    for (ForwardAppendRequest.Item item : header.items()) {
+      if (item.length() <= 0 || item.partition() < 0) {
+        throw new OttlaException(ErrorCode.INVALID_REQUEST, "append item " + item + " is malformed");
+      }
+      total += item.length();
+    }
+    boolean acksKnown = header.acks() >= -1 && header.acks() <= 1;
+    if (total == 0 || total != batches.remaining() || !acksKnown) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST,
+          "append of " + total + " bytes with acks " + header.acks() + " in a payload of " + batches.remaining());
+    }
+  }
+
+  private static BinaryHeaders.WithBatches<ForwardAppendRequest> read(byte[] body) {
+    try {
+      return BinaryHeaders.appendRequest(body);
+    } catch (IOException e) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "body is not an append: " + e.getMessage());
+    }
+  }
+
+  String clusterId() {
+    return header.clusterId();
+  }
+
+  /** Appends if the clients may write; the answer follows when the acks are there. Waits for no other node. */
+  void serve(PartitionService partitions, ForwardedRights rights, HeldMemory held) {
+    boolean allowed = true;
+    for (ForwardAppendRequest.Item item : header.items()) {
+      allowed &= rights.allowNow(header.clients(), AclOperation.WRITE, item.topicId());
+    }
+    if (allowed) {
+      append(partitions, held);
+      return;
+    }
+    // This broker asks the controllers before it denies, and other calls share this thread.
+    NodeThreads.startVirtual("internal-stream", () -> call.serve(() -> {
+      header.items().forEach(item -> rights.require(header.clients(), AclOperation.WRITE, item.topicId()));
+      append(partitions, held);
+    }));
+  }
+
+  private void append(PartitionService partitions, HeldMemory held) {
+    held.add(batches.remaining()); // the form in which it is stored may be another
+    int from = 0;
+    for (int i = 0; i < answers.length; i++) {
+      int index = i;
+      ForwardAppendRequest.Item item = header.items().get(i);
+      partitions.append(new TopicIdPartition(item.topicId(), item.partition()), batches.slice(from, item.length()),
+          header.acks(), header.timeoutMs()).thenAccept(outcome -> appended(index, outcome));
+      from += item.length();
+    }
+  }
+
+  /** Whoever ends the last wait answers, so that no thread is woken for it; but threads with a duty of their own do not work for requests. */
+  private void appended(int index, AppendOutcome outcome) {
+    answers[index] = wire(outcome);
+    if (unanswered.decrementAndGet() > 0) {
+      return;
+    }
+    if (Thread.currentThread().isVirtual()) {
+      answer();
+    } else {
+      NodeThreads.startVirtual("internal-stream", this::answer);
+    }
+  }
+
+  private void answer() {
+    call.serve(() -> call.answer(BinaryHeaders.write(new ForwardAppendResponse(List.of(answers)), binary)));
+  }
+
+  private static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
+    return switch (outcome) {
+      case AppendOutcome.Ok(long base, int epoch, long _, GivenTime time) -> new ForwardAppendResponse.Item(null, null,
+          base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
+      case AppendOutcome.Failed(ErrorCode code, String message, List<RefusedRecord> records) ->
+        new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
+            .map(one -> new ForwardAppendResponse.Refused(one.index(), one.code(), one.message())).toList());
+    };
+  }
+}
