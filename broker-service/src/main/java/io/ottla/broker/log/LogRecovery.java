@@ -2,8 +2,6 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
-import io.ottla.broker.log.port.SegmentFile;
-import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,6 +35,7 @@ final class LogRecovery {
   private final PartitionDirectory directory;
   private final LogConfig config;
   private final RecoveryPoint recoveryPoint;
+  private final Journal journal;
   private final List<Segment> segments = new ArrayList<>();
   private final boolean deep;
   private long knownDurable;
@@ -55,7 +54,8 @@ final class LogRecovery {
   private TailScan.@Nullable Unproven unproven;
 
   private LogRecovery(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      OnDamage onDamage) {
+      Journal journal, OnDamage onDamage) {
+    this.journal = journal;
     this.directory = directory;
     this.config = config;
     this.knownDurable = knownDurable;
@@ -69,8 +69,8 @@ final class LogRecovery {
    * @param knownDurable the recovery point's offset: below it everything was forced
    */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      OnDamage onDamage, Remains remains) throws IOException {
-    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, onDamage);
+      Journal journal, OnDamage onDamage, Remains remains) throws IOException {
+    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, onDamage);
     try {
       return recovery.run(onDamage, remains);
     } catch (IOException e) {
@@ -102,7 +102,7 @@ final class LogRecovery {
     removeLeftovers();
     if (unproven != null && remains == Remains.COPY && copy(unproven)) {
       closeSegments();
-      Outcome again = open(directory, config, endOffset, recoveryPoint, OnDamage.LEAVE, Remains.FORCE);
+      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, OnDamage.LEAVE, Remains.FORCE);
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
     return new Outcome(cutAndForce(bytesTruncated), report);
@@ -117,19 +117,7 @@ final class LogRecovery {
    */
   private boolean copy(TailScan.Unproven from) throws IOException {
     recoverEpochs();
-    String name = SegmentNames.log(from.offset());
-    try (SegmentFile copy = directory.open(name + SegmentNames.CLEANED_SUFFIX)) {
-      segments.getLast().copy(from.position(), position, copy);
-      copy.force();
-      copy.renameTo(name + SegmentNames.SWAP_SUFFIX);
-      directory.force();
-      return true;
-    } catch (StorageFullException e) {
-      LOG.warn("partition={} has no room to copy what was not forced from {} on; it is forced in place: {}",
-          directory.metadata().id(), from.offset(), e.getMessage());
-      directory.delete(name + SegmentNames.CLEANED_SUFFIX);
-      return false;
-    }
+    return SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position);
   }
 
   // ---- looking
@@ -314,7 +302,7 @@ final class LogRecovery {
     }
     directory.force();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
-    return new PartitionLog(new LogSegments(directory, view, config), epochs,
+    return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
         ProducerTracker.recover(directory, view, epochs), recoveryPoint, CleanerPoint.load(directory, endOffset));
   }
 

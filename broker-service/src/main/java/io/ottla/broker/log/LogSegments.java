@@ -16,22 +16,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogSegments {
   private final PartitionDirectory directory;
+  private final Journal journal;
   private final RetiredSegments retired = new RetiredSegments();
   private volatile LogConfig config;
 
-  /** Guards changes of {@link #view} and {@link #durableOffset} together; never held across I/O. */
+  /** Guards changes of {@link #view} and of the offsets together; never held across I/O. */
   private final Object stateLock = new Object();
   private volatile LogView view;
+  /** Below it everything is forced, in the segments or in the journal. */
   private volatile long durableOffset;
+  /** Where that is in the active segment. Under the state lock. */
+  private int durableSize;
+  /** Below it the segments themselves are forced. */
+  private volatile long recoveryPoint;
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
   /** Takes over segments that are forced. */
-  LogSegments(PartitionDirectory directory, LogView view, LogConfig config) {
+  LogSegments(PartitionDirectory directory, LogView view, LogConfig config, Journal journal) {
+    this.journal = journal;
     this.directory = directory;
     this.config = config;
     this.view = view;
     this.durableOffset = view.logEndOffset();
+    this.durableSize = view.activeSize();
+    this.recoveryPoint = view.logEndOffset();
   }
 
   TopicIdPartition id() {
@@ -57,6 +66,10 @@ final class LogSegments {
 
   long durableOffset() {
     return durableOffset;
+  }
+
+  long recoveryPoint() {
+    return recoveryPoint;
   }
 
   // ---- reading and forcing: any thread
@@ -85,12 +98,37 @@ final class LogSegments {
     }
   }
 
-  /** Forces what was appended before the call and returns the new durable offset. Appends may go on meanwhile. */
+  /** What is not durable yet; null when the log is closed, has failed, or is being reset. */
+  @Nullable
+  LogTail tail() {
+    synchronized (stateLock) {
+      return closed || failure != null || view.segments().length == 0 ? null : new LogTail(view, durableSize);
+    }
+  }
+
+  /** The journal has made the log durable up to the end of that view. */
+  void journaled(LogView upTo) {
+    synchronized (stateLock) {
+      if (failure == null && view.generation() == upTo.generation()) {
+        raiseDurable(upTo.logEndOffset(), upTo.activeSize());
+      }
+    }
+  }
+
+  /** After a roll it is at the new segment's start already, so a size from an earlier segment is never taken. */
+  private void raiseDurable(long offset, int activeSize) {
+    if (offset > durableOffset) {
+      durableOffset = offset;
+      durableSize = activeSize;
+    }
+  }
+
+  /** Forces what was appended before the call in its segment, and returns the new durable offset. Appends may go on meanwhile. */
   long force() {
     while (!closed) {
       checkUsable();
       LogView target = view;
-      if (target.logEndOffset() <= durableOffset || target.segments().length == 0) {
+      if (target.logEndOffset() <= recoveryPoint || target.segments().length == 0) {
         return durableOffset;
       }
       try {
@@ -106,12 +144,42 @@ final class LogSegments {
       }
       synchronized (stateLock) {
         if (view.generation() == target.generation()) {
-          durableOffset = Math.max(durableOffset, target.logEndOffset());
+          raiseDurable(target.logEndOffset(), target.activeSize());
+          recoveryPoint = Math.max(recoveryPoint, target.logEndOffset());
           return durableOffset;
         }
       }
     }
     return durableOffset;
+  }
+
+  /**
+   * Forces what the journal is about to forget. Of a log that is damaged too: until that is noted on disk, a start would take it for whole. One that
+   * is closed is gone, or has left the journal before.
+   */
+  void forceForJournal() throws IOException {
+    try {
+      force();
+    } catch (IllegalStateException e) {
+      if (!closed) {
+        throw e;
+      }
+    } catch (LogFailedException e) {
+      if (e.scope() == LogFailedException.Scope.DIRECTORY) {
+        throw e;
+      }
+      forceDamaged();
+    }
+  }
+
+  private void forceDamaged() throws IOException {
+    try {
+      view.active().file().force();
+    } catch (ClosedChannelException e) {
+      if (!closed) {
+        throw e;
+      }
+    }
   }
 
   // ---- the changes of a log, one at a time
@@ -124,7 +192,11 @@ final class LogSegments {
   void publish(LogView before, Writing writing) {
     synchronized (stateLock) {
       view = before.appended(writing.segments());
-      durableOffset = Math.max(durableOffset, writing.forcedOffset());
+      if (writing.forcedOffset() >= 0) {
+        durableOffset = writing.forcedOffset();
+        durableSize = 0;
+        recoveryPoint = durableOffset;
+      }
     }
   }
 
@@ -153,11 +225,25 @@ final class LogSegments {
     }
   }
 
-  /** Readers and forces see a cut before it is made, so none of them works with bytes about to go. */
+  /** Readers, forces and the journal see a cut before it is made, so none of them works with bytes about to go. */
   void publishShorter(LogView shorter) {
     synchronized (stateLock) {
       view = shorter;
-      durableOffset = Math.min(durableOffset, shorter.logEndOffset());
+      if (shorter.logEndOffset() <= durableOffset) {
+        durableOffset = shorter.logEndOffset();
+        durableSize = shorter.activeSize();
+      }
+      recoveryPoint = Math.min(recoveryPoint, shorter.logEndOffset());
+    }
+    leaveJournal();
+  }
+
+  /** On return the journal has nothing of this log that is durable already, or that the published view lacks. */
+  void leaveJournal() {
+    try {
+      journal.forget(this);
+    } catch (LogFailedException e) {
+      throw failed("cannot leave the journal", e);
     }
   }
 
@@ -176,6 +262,8 @@ final class LogSegments {
     synchronized (stateLock) {
       view = before.reset(newStartOffset);
       durableOffset = newStartOffset;
+      durableSize = 0;
+      recoveryPoint = newStartOffset;
     }
     for (Segment segment : before.segments()) {
       segment.close();

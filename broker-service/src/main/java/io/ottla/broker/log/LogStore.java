@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of one data directory, and the checkpoints they share. Safe for concurrent use; each log keeps its own thread rule.
+ * All logs of one data directory, and the checkpoints and the journal they share. Safe for concurrent use; each log keeps its own thread rule.
  *
  * <p>Order of use: {@link #start} once, then the rest; {@link #closeCleanly} or {@link #close} last. Every I/O error is a
  * {@link LogFailedException}: the directory is to go offline.
@@ -38,6 +38,7 @@ public final class LogStore implements AutoCloseable {
   private final LogConfig defaults;
   private final Remains remains;
   private final RecoveryPoints recoveryPoints;
+  private final Journal journal;
   private final OffsetCheckpoint highWatermarks;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> damaged = new ConcurrentSkipListMap<>();
@@ -52,6 +53,7 @@ public final class LogStore implements AutoCloseable {
     this.directory = directory;
     this.defaults = defaults;
     this.remains = remains;
+    this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
     try {
       this.recoveryPoints = new RecoveryPoints(directory);
@@ -74,7 +76,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Reads and removes the clean-shutdown mark, then opens and recovers every log; what was kept is forced. */
+  /** Reads and removes the clean-shutdown mark, replays the journal, then opens and recovers every log; what was kept is forced. */
   public StartReport start() {
     return start(null);
   }
@@ -86,16 +88,21 @@ public final class LogStore implements AutoCloseable {
    */
   public StartReport start(@Nullable String distrust) {
     try {
+      if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
+        deleteJournal(); // a version that knows none has run since it was written
+      }
       OptionalLong cleanEpoch = takeCleanShutdownMark();
       LogDirectory.Scan scan = directory.scan();
       for (String name : scan.setAside()) {
         LOG.error("directory={} set aside: it does not say which partition it holds", name);
       }
+      JournalReplay.run(directory, scan.partitions(), recoveryPoints, distrust != null);
       List<RecoveryReport> reports = new ArrayList<>();
       for (PartitionDirectory partition : scan.partitions()) {
         String damage = distrust == null ? knownDamage(partition) : distrust;
         reports.add(damage == null ? open(partition, LogRecovery.OnDamage.LEAVE) : leave(partition, damage));
       }
+      deleteJournal(); // new files: what a failed force has left in these is never written again
       return new StartReport(cleanEpoch, reports, scan.setAside());
     } catch (IOException e) {
       throw new LogFailedException("cannot open the logs", e);
@@ -121,7 +128,7 @@ public final class LogStore implements AutoCloseable {
   private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnDamage onDamage) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        onDamage, remains);
+        journal, onDamage, remains);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       damaged.put(id, partition);
@@ -175,7 +182,7 @@ public final class LogStore implements AutoCloseable {
       directories = directory.create(wanted.stream().map(NewLog::content).toList());
       for (int i = 0; i < wanted.size(); i++) {
         created.add(wanted.get(i).open(directories.get(i), defaults,
-            recoveryPoints.of(wanted.get(i).metadata().id())));
+            recoveryPoints.of(wanted.get(i).metadata().id()), journal));
       }
       created.forEach(log -> logs.put(log.id(), log));
       return created;
@@ -216,7 +223,11 @@ public final class LogStore implements AutoCloseable {
       return;
     }
     damaged.put(id, log.segments().directory());
-    log.segments().close();
+    try {
+      journal.forget(log.segments());
+    } finally {
+      log.segments().close();
+    }
     try {
       log.segments().directory().writeCheckpoint(DAMAGED_FILE,
           ChecksummedText.encode(DAMAGED_KIND, List.of(reason.replace('\n', ' '))));
@@ -294,6 +305,15 @@ public final class LogStore implements AutoCloseable {
     return damaged.remove(id) != null || log != null;
   }
 
+  /**
+   * Makes durable what was appended to these logs before the call, with one force of the journal for all. Appends may go on meanwhile.
+   *
+   * @return those that the journal does not take, for which {@link PartitionLog#force} is still to be called
+   */
+  public List<PartitionLog> forceTogether(Collection<PartitionLog> appended) {
+    return journal.force(appended);
+  }
+
   /** The high watermarks of the last checkpoint, possibly old or empty. */
   public Map<TopicIdPartition, Long> loadHighWatermarks() {
     try {
@@ -319,11 +339,12 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Writes the recovery points if any moved since; to be called about every second.
+   * Forces the segments that rest on the journal, and writes the recovery points if any moved; to be called about every second.
    *
    * @throws OttlaException STORAGE_FULL when there is no room; the old ones stay
    */
   public void checkpointRecoveryPoints() {
+    journal.checkpoint();
     try {
       recoveryPoints.refresh(logs.values());
     } catch (StorageFullException e) {
@@ -339,6 +360,7 @@ public final class LogStore implements AutoCloseable {
    */
   public void closeCleanly(long brokerEpoch) {
     boolean clean = damaged.isEmpty();
+    closeJournal();
     for (PartitionLog log : logs.values()) {
       clean &= !log.hasFailed();
       log.close();
@@ -346,6 +368,7 @@ public final class LogStore implements AutoCloseable {
     try {
       recoveryPoints.refresh(logs.values());
       if (clean) {
+        deleteJournal();
         directory.writeCheckpoint(CLEAN_SHUTDOWN_FILE,
             ChecksummedText.encode(CLEAN_SHUTDOWN_KIND, List.of(Long.toString(brokerEpoch))));
       }
@@ -361,10 +384,27 @@ public final class LogStore implements AutoCloseable {
   /** Closes everything without forcing anything; the next start recovers. */
   @Override
   public void close() {
+    closeJournal();
     for (PartitionLog log : logs.values()) {
       log.segments().close();
     }
     closeDirectory();
+  }
+
+  private void closeJournal() {
+    try {
+      journal.close();
+    } catch (IOException e) {
+      LOG.debug("the journal cannot be closed; what counts in it was forced", e);
+    }
+  }
+
+  private void deleteJournal() throws IOException {
+    for (String name : Journal.FILES) {
+      if (directory.hasJournal(name)) {
+        directory.deleteCheckpoint(name);
+      }
+    }
   }
 
   private void closeDirectory() {

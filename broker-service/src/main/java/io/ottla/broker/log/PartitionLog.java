@@ -333,6 +333,9 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   public void resetTo(long newStartOffset) {
     segments.checkUsable();
     PartitionDirectory directory = segments.directory();
+    // Before the intent: a start that finishes the reset may make a segment of the same name.
+    force();
+    segments.leaveJournal();
     try {
       LogReset.intend(directory, recoveryPoint, newStartOffset);
       cleaned.lower(newStartOffset);

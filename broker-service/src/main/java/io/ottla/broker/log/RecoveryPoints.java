@@ -47,12 +47,12 @@ final class RecoveryPoints {
     }
   }
 
-  /** Raises the points to the durable offsets of these logs. Points of other replicas stay as they are. */
+  /** Raises the points to where the segments of these logs are forced. Points of other replicas stay as they are. */
   synchronized void refresh(Collection<PartitionLog> logs) throws IOException {
     Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
     for (PartitionLog log : logs) {
       if (!log.hasFailed()) {
-        next.put(log.id(), log.durableOffset());
+        next.put(log.id(), log.segments().recoveryPoint());
       }
     }
     replace(next);

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class Segment {
   /** No record has a timestamp. */
   static final long NO_TIMESTAMP = -1;
-  private static final int COPY_BYTES = 1024 * 1024;
 
   private final long baseOffset;
   private final SegmentFile file;
@@ -388,16 +387,6 @@ final class Segment {
       }
     }
     return true;
-  }
-
-  /** Appends a stretch of the file to another one. */
-  void copy(int from, int to, SegmentFile target) throws IOException {
-    ByteBuffer piece = ByteBuffer.allocate(Math.min(COPY_BYTES, to - from));
-    for (int at = from; at < to; at += piece.limit()) {
-      piece.clear().limit(Math.min(piece.capacity(), to - at));
-      file.read(piece, at);
-      target.append(piece.flip());
-    }
   }
 
   // ---- end

@@ -2,8 +2,12 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Puts a cleaned segment in the place of others so that a crash at any step leaves the old ones or the new one: the new files, forced, get
@@ -13,6 +17,9 @@ import java.util.List;
  * <p>The new one may also begin inside an old one, when a start has copied the end of a log: then the old one is cut there.
  */
 final class SegmentSwap {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentSwap.class);
+  private static final int COPY_BYTES = 1024 * 1024;
+
   private SegmentSwap() {
   }
 
@@ -26,6 +33,34 @@ final class SegmentSwap {
     directory.force();
     group.fresh().renameTo("");
     directory.force();
+  }
+
+  /**
+   * Copies the end of the active segment, up to a position, to a segment of its own, which {@link #recover} puts in its place.
+   *
+   * @return false if there is no room for it
+   */
+  static boolean copyEnd(PartitionDirectory directory, SegmentFile active, TailScan.Unproven from, int to)
+      throws IOException {
+    String name = SegmentNames.log(from.offset());
+    try (SegmentFile copy = directory.open(name + SegmentNames.CLEANED_SUFFIX)) {
+      copy.truncate(0); // an earlier start may have begun it
+      ByteBuffer piece = ByteBuffer.allocate(Math.min(COPY_BYTES, to - from.position()));
+      for (int at = from.position(); at < to; at += piece.limit()) {
+        piece.clear().limit(Math.min(piece.capacity(), to - at));
+        active.read(piece, at);
+        copy.append(piece.flip());
+      }
+      copy.force();
+      copy.renameTo(name + SegmentNames.SWAP_SUFFIX);
+      directory.force();
+      return true;
+    } catch (StorageFullException e) {
+      LOG.warn("partition={} has no room to copy what was not forced from {} on; it is forced in place: {}",
+          directory.metadata().id(), from.offset(), e.getMessage());
+      directory.delete(name + SegmentNames.CLEANED_SUFFIX);
+      return false;
+    }
   }
 
   /** Finishes or forgets what a crash interrupted. */

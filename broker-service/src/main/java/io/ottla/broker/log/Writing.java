@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -68,9 +69,21 @@ final class Writing {
     full.completeTimes();
     full.seal();
     forcedOffset = full.nextOffset();
-    Segment next = Segment.create(directory, full.nextOffset());
+    Segment next = create(full.nextOffset());
     segments = Arrays.copyOf(segments, segments.length + 1);
     segments[segments.length - 1] = next;
     directory.force();
+  }
+
+  /** A file that stayed behind would lie inside the full segment once a smaller batch fits there, which a start takes for damage. */
+  private Segment create(long baseOffset) throws IOException {
+    try {
+      return Segment.create(directory, baseOffset);
+    } catch (StorageFullException e) {
+      directory.delete(SegmentNames.log(baseOffset));
+      directory.delete(SegmentNames.index(baseOffset));
+      directory.force();
+      throw e;
+    }
   }
 }

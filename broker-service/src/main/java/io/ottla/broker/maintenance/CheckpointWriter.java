@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, high watermarks and the time; in
+ * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, for which the
+ * journal is emptied, high watermarks and the time; in
  * {@code interval} mode it also forces the logs. A directory without room keeps its old checkpoints. One named platform thread.
  */
 public final class CheckpointWriter implements AutoCloseable {
@@ -86,8 +87,8 @@ public final class CheckpointWriter implements AutoCloseable {
     dir.noteSpace();
     try {
       if (dir.takeOffsetsMoved() || dir.isFull()) {
+        dir.store().checkpointRecoveryPoints(); // first: it empties the journal also where there is no room
         checkpointHighWatermarks(dir);
-        dir.store().checkpointRecoveryPoints();
       }
       forgetFailures(dir);
       dir.manifest().noteTime(time.getAsLong());

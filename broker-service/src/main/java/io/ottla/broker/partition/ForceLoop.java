@@ -1,26 +1,22 @@
 package io.ottla.broker.partition;
 
-import java.util.ArrayDeque;
-import java.util.HashSet;
-import java.util.Queue;
+import io.ottla.common.process.Cork;
+import io.ottla.common.process.NodeThreads;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-import org.jspecify.annotations.Nullable;
-
-import io.ottla.common.process.NodeThreads;
-
 /**
- * Group commit for one log directory: a partition with unforced appends is queued once, and everything appended until its turn comes
- * shares one force. Partitions take turns, so a busy one does not hold up the others. One named platform thread. Followers' appends are
+ * Forces leaders' appends in one log directory: everything that is appended during a force, to whichever partition, shares the next.
+ * One named platform thread. Followers' appends are
  * forced by their fetchers, which have to wait for the force anyway.
  */
 public final class ForceLoop implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
-  private final Queue<LocalReplica> queue = new ArrayDeque<>();
-  private final Set<LocalReplica> queued = new HashSet<>();
+  private final Runnable wake = this::wake;
+  private Set<LocalReplica> queued = new LinkedHashSet<>();
   private final Thread thread;
   private boolean stopping;
 
@@ -36,36 +32,40 @@ public final class ForceLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Asks for a force of everything appended to the partition so far. Any thread. */
+  /** Asks for a force of everything appended to the partition so far; those of one {@link Cork} share it. Any thread. */
   public void request(LocalReplica replica) {
     lock.lock();
     try {
-      if (queued.add(replica)) {
-        queue.add(replica);
-        work.signal();
-      }
+      queued.add(replica);
+    } finally {
+      lock.unlock();
+    }
+    Cork.defer(wake);
+  }
+
+  private void wake() {
+    lock.lock();
+    try {
+      work.signal();
     } finally {
       lock.unlock();
     }
   }
 
   private void run() {
-    for (LocalReplica next = take(); next != null; next = take()) {
-      next.force();
+    for (Set<LocalReplica> next = take(); !next.isEmpty(); next = take()) {
+      GroupCommit.force(next);
     }
   }
 
-  private @Nullable LocalReplica take() {
+  private Set<LocalReplica> take() {
     lock.lock();
     try {
-      while (queue.isEmpty() && !stopping) {
+      while (queued.isEmpty() && !stopping) {
         work.awaitUninterruptibly();
       }
-      LocalReplica next = queue.poll();
-      if (next != null) {
-        // From here on a new append needs a new turn.
-        queued.remove(next);
-      }
+      Set<LocalReplica> next = queued;
+      queued = new LinkedHashSet<>(); // from here on a new append needs a new force
       return next;
     } finally {
       lock.unlock();

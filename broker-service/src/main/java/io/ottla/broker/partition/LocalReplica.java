@@ -209,18 +209,33 @@ public final class LocalReplica {
 
   // ---- forces and other work on the log
 
-  /** Forces the log and answers what waited for it. Called by the force loop and, for its own appends, by a fetcher. */
+  /** Forces the log by itself, and answers what waited for it. */
   public void force() {
-    if (!serves()) {
-      return;
-    }
-    try {
+    afterForce(() -> {
       long durable = log.durableOffset();
       long begunNanos = System.nanoTime();
       if (log.force() > durable) {
         dir.offsetsMoved();
         context.observer().forced(dir.name(), System.nanoTime() - begunNanos);
       }
+    });
+  }
+
+  /** Answers what waited for appends that have become durable in another way. */
+  void onDurable() {
+    afterForce(dir::offsetsMoved);
+  }
+
+  PartitionContext context() {
+    return context;
+  }
+
+  private void afterForce(Runnable force) {
+    if (!serves()) {
+      return;
+    }
+    try {
+      force.run();
       asLeader(leader -> {
         leader.onForced();
         settle();

@@ -1,6 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.replica.FollowerAnswer;
 import io.ottla.broker.replica.FollowerReplica;
@@ -304,7 +305,11 @@ final class FetcherLoop implements AutoCloseable {
         }
       }
     }
-    appended.forEach(services.settings().forceBeforeAck() ? LocalReplica::force : LocalReplica::forceIfDue);
+    if (services.settings().forceBeforeAck()) {
+      GroupCommit.force(appended);
+    } else {
+      appended.forEach(LocalReplica::forceIfDue);
+    }
     sessionGoesOn = reply.header().sessionGoesOn();
   }
 

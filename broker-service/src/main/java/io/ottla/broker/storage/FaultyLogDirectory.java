@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
@@ -57,6 +58,16 @@ public final class FaultyLogDirectory implements LogDirectory {
   @Override
   public void setAside(TopicIdPartition id) throws IOException {
     disk.setAside(id);
+  }
+
+  @Override
+  public boolean hasJournal(String name) throws IOException {
+    return disk.hasJournal(name);
+  }
+
+  @Override
+  public JournalFile openJournal(String name) throws IOException {
+    return new FaultyJournalFile(disk.openJournal(name), faults);
   }
 
   @Override

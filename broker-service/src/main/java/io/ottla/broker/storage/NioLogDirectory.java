@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * directory.metadata                     directory id, cluster id, broker id
  * .lock                                  held by the process that uses it
- * recovery-point-checkpoint  high-watermark-checkpoint  clean-shutdown  ...
+ * recovery-point-checkpoint  high-watermark-checkpoint  clean-shutdown  journal-0  journal-1  ...
  * &lt;topic id&gt;-&lt;partition&gt;/                one replica
  *   partition.metadata                   topic id, partition, topic name, replica incarnation
  *   00000000000000000000.log  .index     segments, named by their base offset
@@ -318,6 +319,28 @@ public final class NioLogDirectory implements LogDirectory {
 
   private static String name(Path path) {
     return String.valueOf(path.getFileName());
+  }
+
+  @Override
+  public boolean hasJournal(String name) {
+    return !Files.notExists(root.resolve(name)); // in doubt it is opened, which says what is wrong
+  }
+
+  /** Acknowledgements wait for it, so it waits for no file descriptor. */
+  @Override
+  public JournalFile openJournal(String name) throws IOException {
+    NioSegmentFile file = null;
+    try (FileChannel names = FileChannel.open(root, StandardOpenOption.READ)) {
+      file = new NioSegmentFile(root.resolve(name), reserve);
+      names.force(true);
+      return file;
+    } catch (IOException e) {
+      if (file == null) {
+        throw Refusal.or(e, "opening " + name + " in " + root, root);
+      }
+      file.close();
+      throw e;
+    }
   }
 
   @Override

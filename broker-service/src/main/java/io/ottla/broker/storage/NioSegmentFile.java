@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.SegmentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,15 +11,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A segment file over a channel.
+ * A file of a segment or of the journal over a channel.
  *
  * <p>A channel closes itself for all threads when one thread inside it is interrupted. All operations here name their position, so they can
  * simply be repeated on a new channel; the thread gets its interrupt back afterwards. Only a transfer ends with the interrupt. For the same
  * reason a read or a cut for which there is no memory or descriptor is repeated until there is; an append is refused, and a force fails.
  */
-final class NioSegmentFile implements SegmentFile {
+final class NioSegmentFile implements SegmentFile, JournalFile {
   /** One operation on the channel. */
   private interface Operation {
     long on(FileChannel channel) throws IOException;
@@ -34,6 +37,9 @@ final class NioSegmentFile implements SegmentFile {
   private volatile boolean closed;
   private volatile long size;
   private volatile boolean cutSinceForce;
+  /** Linux tells only one of several threads that force a file that writing has failed, and none that comes later. */
+  private final ReentrantLock forcing = new ReentrantLock();
+  private @Nullable IOException forceFailure;
 
   NioSegmentFile(Path path, Reserve reserve) throws IOException {
     this.reserve = reserve;
@@ -58,8 +64,12 @@ final class NioSegmentFile implements SegmentFile {
 
   @Override
   public void append(ByteBuffer source) throws IOException {
+    write(source, size);
+  }
+
+  @Override
+  public void write(ByteBuffer source, long at) throws IOException {
     int from = source.position();
-    long at = size;
     try {
       run(target -> {
         source.position(from);
@@ -68,7 +78,7 @@ final class NioSegmentFile implements SegmentFile {
           ByteBuffer piece = piece(source);
           position += target.write(piece, position);
           source.position(source.position() + piece.position());
-          size = position;
+          size = Math.max(size, position);
         }
         return position;
       });
@@ -125,6 +135,23 @@ final class NioSegmentFile implements SegmentFile {
 
   @Override
   public void force() throws IOException {
+    forcing.lock();
+    try {
+      if (forceFailure != null) {
+        throw new IOException("an earlier force of " + path + " has failed", forceFailure);
+      }
+      forceAlone();
+    } catch (ClosedChannelException e) {
+      throw e;
+    } catch (IOException e) {
+      forceFailure = forceFailure == null ? e : forceFailure;
+      throw e;
+    } finally {
+      forcing.unlock();
+    }
+  }
+
+  private void forceAlone() throws IOException {
     // A file that only grew needs its data and length; one that was cut needs all of its metadata too.
     boolean metadata = cutSinceForce;
     cutSinceForce = false;

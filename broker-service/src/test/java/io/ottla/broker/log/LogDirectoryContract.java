@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
@@ -95,6 +96,30 @@ public abstract class LogDirectoryContract {
       file.append(bytes("Y"));
       assertThat(content(file, 0, 10)).isEqualTo("abcXY");
     }
+  }
+
+  @Test
+  void theJournalIsWrittenInPlaceAndStaysUntilItIsDeleted() throws IOException {
+    assertThat(directory.hasJournal("journal-0")).isFalse();
+    try (JournalFile file = directory.openJournal("journal-0")) {
+      file.write(bytes("abcdef"), 0);
+      file.write(bytes("XY"), 1);
+      file.write(bytes("ZZ"), 5);
+      file.force();
+    }
+    directory.close();
+    directory = reopen(directory);
+    assertThat(directory.scan().partitions()).isEmpty();
+    assertThat(directory.hasJournal("journal-0")).isTrue();
+    try (JournalFile file = directory.openJournal("journal-0")) {
+      ByteBuffer found = ByteBuffer.allocate(20);
+      assertThat(file.read(found, 0)).isEqualTo(7);
+      assertThat(found.flip()).isEqualTo(bytes("aXYdeZZ"));
+      file.truncate(0);
+      assertThat(file.read(found.clear(), 0)).isZero();
+    }
+    directory.deleteCheckpoint("journal-0");
+    assertThat(directory.hasJournal("journal-0")).isFalse();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
 import io.ottla.broker.log.port.PartitionDirectory;
@@ -33,11 +34,14 @@ public final class MemoryDisk implements LogDirectory {
 
   private final Map<TopicIdPartition, Directory> partitions = new TreeMap<>();
   private final Map<String, byte[]> checkpoints = new TreeMap<>();
+  private final Map<String, MemoryJournalFile> journals = new TreeMap<>();
+  private boolean forcesJournal = true;
   private int stepsToPowerCut = -1;
   private int stepsDone;
   private long room = Long.MAX_VALUE;
   private final Set<String> unforced = new TreeSet<>();
   private int forcesToFailure = Integer.MAX_VALUE;
+  private String refusedFile = "";
   private boolean readsFail;
   private boolean forgetsNewFiles;
   private boolean writesFail;
@@ -83,6 +87,11 @@ public final class MemoryDisk implements LogDirectory {
   /** Forces work again. What one has failed to write to a file can still be read, and no later force of that file writes it. */
   public synchronized void repair() {
     forcesToFailure = Integer.MAX_VALUE;
+  }
+
+  /** There is no file descriptor for a replica's file of this name. */
+  public synchronized void refuseToOpen(String name) {
+    refusedFile = name;
   }
 
   /** Makes every read fail from now on: a bad sector. */
@@ -143,10 +152,20 @@ public final class MemoryDisk implements LogDirectory {
     forgetsNewFiles = true;
   }
 
+  /** Forces of the journal return without having written anything. */
+  public synchronized void doesNotForceJournal() {
+    forcesJournal = false;
+  }
+
+  boolean forcesJournal() {
+    return forcesJournal;
+  }
+
   /** What a restart finds after a power cut. Handles opened before must not be used any more. */
   public synchronized void losePower(Random random) {
     stepsToPowerCut = -1;
     partitions.values().forEach(directory -> directory.losePower(random));
+    journals.values().forEach(journal -> journal.losePower(random));
   }
 
   synchronized void step() {
@@ -236,7 +255,19 @@ public final class MemoryDisk implements LogDirectory {
   public synchronized void deleteCheckpoint(String name) {
     step();
     checkpoints.remove(name);
+    journals.remove(name);
     step();
+  }
+
+  @Override
+  public synchronized boolean hasJournal(String name) {
+    return journals.containsKey(name);
+  }
+
+  @Override
+  public synchronized JournalFile openJournal(String name) {
+    step();
+    return journals.computeIfAbsent(name, _ -> new MemoryJournalFile(this)).handle();
   }
 
   private synchronized void replace(Map<String, byte[]> target, String name, byte[] content) throws IOException {
@@ -335,8 +366,11 @@ public final class MemoryDisk implements LogDirectory {
     }
 
     @Override
-    public SegmentFile open(String name) {
+    public SegmentFile open(String name) throws IOException {
       synchronized (MemoryDisk.this) {
+        if (name.equals(refusedFile)) {
+          throw new StorageFullException("opening " + name, new IOException("Too many open files"));
+        }
         step();
         return files.computeIfAbsent(name, n -> new MemoryFile(MemoryDisk.this, this, n)).handle(name);
       }

@@ -162,6 +162,9 @@ class PowerCutTest {
     int kind = random.nextInt(100);
     if (kind < 55) {
       append(log, model, random);
+    } else if (kind < 71) {
+      assertThat(store.forceTogether(List.of(log))).isEmpty();
+      assertThat(log.durableOffset()).isEqualTo(log.logEndOffset());
     } else if (kind < 75) {
       model.durable = Math.max(model.durable, log.force());
     } else if (kind < 82) {

@@ -8,6 +8,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.time.TimeInterval;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -173,7 +174,7 @@ class ProducerLogTest {
 
   /** A file of another history, which a crash has brought back, says so by its leader epoch. */
   @Test
-  void aSnapshotOfAnotherHistoryIsIgnored() {
+  void aSnapshotOfAnotherHistoryIsIgnored() throws IOException {
     fill(7, 0, 10);
     store.closeCleanly(1);
     String name = snapshots().getLast();

@@ -8,6 +8,7 @@ import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.maintenance.LogRetention;
+import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
@@ -184,10 +185,11 @@ public final class BrokerTurns {
     return !forces.isEmpty();
   }
 
-  /** Forces the log whose turn it is. */
+  /** Forces the logs that wait, together. */
   public void force() {
-    LocalReplica next = forces.removeFirst();
-    next.force();
+    List<LocalReplica> next = List.copyOf(forces);
+    forces.clear();
+    GroupCommit.force(next);
   }
 
   /** Writes the hints for the next start. */

@@ -97,6 +97,13 @@ final class PlantedClusterBugs {
         disk.forgetsNewFiles();
         return disk;
       }
+    }), Named.of("JOURNAL_IS_NOT_FORCED", new Production() {
+      @Override
+      MemoryDisk disk(UUID id) {
+        MemoryDisk disk = new MemoryDisk(id);
+        disk.doesNotForceJournal();
+        return disk;
+      }
     }), Named.of("REMAINS_ARE_FORCED_IN_PLACE", new Production() {
       @Override
       Remains remains() {

@@ -37,6 +37,16 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   /** Renames a replica's directory out of the way and keeps it. Files in it are closed before. */
   void setAside(TopicIdPartition id) throws IOException;
 
+  /** Whether there is such a file of the journal. {@link #deleteCheckpoint} removes it. */
+  boolean hasJournal(String name) throws IOException;
+
+  /**
+   * Opens a file of the journal. One that is not there is made empty, and its name is durable on return.
+   *
+   * @throws StorageFullException if there is no room or file descriptor for it
+   */
+  JournalFile openJournal(String name) throws IOException;
+
   /** Gives up the directory for other processes. */
   @Override
   void close() throws IOException;

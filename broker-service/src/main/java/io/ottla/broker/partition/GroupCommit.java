@@ -1,0 +1,58 @@
+package io.ottla.broker.partition;
+
+import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.log.PartitionLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Makes the appends to several replicas durable with one force for each log directory, and answers what waited for it. Any thread that may block. */
+public final class GroupCommit {
+  private GroupCommit() {
+  }
+
+  /** Called by the force loop and, for its own appends, by a fetcher. Where no ack waits for a force, forces are too rare to share one. */
+  public static void force(Collection<LocalReplica> replicas) {
+    Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();
+    for (LocalReplica replica : replicas) {
+      if (replica.context().forceBeforeAck() && replica.serves()
+          && replica.log().durableOffset() < replica.log().logEndOffset()) {
+        byDir.computeIfAbsent(replica.dir(), _ -> new ArrayList<>()).add(replica);
+      } else if (replica.context().forceBeforeAck()) {
+        replica.onDurable();
+      } else {
+        replica.force();
+      }
+    }
+    byDir.forEach(GroupCommit::force);
+  }
+
+  private static void force(LogDir dir, List<LocalReplica> replicas) {
+    List<PartitionLog> logs = new ArrayList<>(replicas.size());
+    replicas.forEach(replica -> logs.add(replica.log()));
+    long begunNanos = System.nanoTime();
+    Set<PartitionLog> left;
+    try {
+      left = Set.copyOf(dir.store().forceTogether(logs));
+    } catch (LogFailedException e) {
+      replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));
+      return;
+    }
+    if (left.size() < logs.size()) {
+      replicas.getFirst().context().observer().forced(dir.name(), System.nanoTime() - begunNanos);
+    }
+    for (LocalReplica replica : replicas) {
+      if (!left.contains(replica.log())) {
+        replica.onDurable();
+      }
+    }
+    for (LocalReplica replica : replicas) {
+      if (left.contains(replica.log())) {
+        replica.force();
+      }
+    }
+  }
+}

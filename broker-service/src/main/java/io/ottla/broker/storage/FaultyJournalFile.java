@@ -1,0 +1,68 @@
+package io.ottla.broker.storage;
+
+import io.ottla.broker.log.port.JournalFile;
+import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.common.fault.NodeFaults;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A journal's file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, they stay in memory until it is forced, read, cut or closed. */
+final class FaultyJournalFile implements JournalFile {
+  private final JournalFile disk;
+  private final NodeFaults faults;
+  private final List<Write> unforced = new ArrayList<>();
+
+  private record Write(ByteBuffer bytes, long position) {}
+
+  FaultyJournalFile(JournalFile disk, NodeFaults faults) {
+    this.disk = disk;
+    this.faults = faults;
+  }
+
+  @Override
+  public int read(ByteBuffer target, long position) throws IOException {
+    writeBack();
+    return disk.read(target, position);
+  }
+
+  @Override
+  public synchronized void write(ByteBuffer source, long position) throws IOException {
+    if (faults.storage().full()) {
+      throw new StorageFullException("no room to write the journal",
+          new IOException("No space left on device (fault)"));
+    }
+    unforced.add(new Write(ByteBuffer.allocate(source.remaining()).put(source).flip(), position));
+    if (!faults.storage().dropUnforced()) {
+      writeBack();
+    }
+  }
+
+  @Override
+  public void truncate(long size) throws IOException {
+    writeBack();
+    disk.truncate(size);
+  }
+
+  @Override
+  public void force() throws IOException {
+    faults.beforeForce();
+    writeBack();
+    disk.force();
+  }
+
+  private synchronized void writeBack() throws IOException {
+    while (!unforced.isEmpty()) {
+      Write next = unforced.removeFirst();
+      disk.write(next.bytes(), next.position());
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (disk) {
+      writeBack();
+    }
+  }
+}
