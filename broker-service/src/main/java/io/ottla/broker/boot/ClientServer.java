@@ -2,13 +2,18 @@ package io.ottla.broker.boot;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ottla.broker.http.api.RequestGate;
+import io.ottla.broker.http.api.RequestQueue;
 import io.ottla.common.config.Listener;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.time.MonotonicClock;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.ProtocolHandler;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
@@ -29,7 +34,10 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
   private static final long BYTES_PER_CONNECTION = 24 * 1024;
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_CONNECTIONS = 100;
+  private static final int MIN_PRODUCES = 160;
   private static final long LEAVE_MS = 1_000;
+  private static final long QUEUE_LOOK_MS = 20;
+  private static final ScheduledExecutorService TIMER = NodeThreads.timer("ottla-request-queue");
   /** Tomcat's own executor starts its virtual threads by reflection, and makes a name for each. */
   private static final ThreadFactory REQUEST_THREADS = Thread.ofVirtual().name("tomcat-handler")
       .inheritInheritableThreadLocals(false).factory();
@@ -121,7 +129,10 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     connector.setEncodedReverseSolidusHandling("passthrough");
     if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
       http.setMaxConnections(maxConnections / listeners.size());
-      http.setExecutor(new RequestGate(request -> REQUEST_THREADS.newThread(request).start(),
+      int produces = Math.max(MIN_PRODUCES, beginning(heapBytes) / 3 / listeners.size());
+      http.setProcessorCache(produces + produces / 4); // also for other calls
+      http.setExecutor(new RequestGate(new RequestQueue(request -> REQUEST_THREADS.newThread(request).start(), produces,
+          MonotonicClock.system()::millis, look -> TIMER.schedule(look, QUEUE_LOOK_MS, TimeUnit.MILLISECONDS)),
           beginning(heapBytes) / listeners.size()));
       // A client that asks before it sends a body gets a refusal at once, instead of the permission.
       http.setContinueResponseTiming("onRead");

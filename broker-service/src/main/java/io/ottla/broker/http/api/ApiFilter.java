@@ -99,10 +99,16 @@ public final class ApiFilter implements Filter {
     request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
     try (HeldMemory memory = budget.open(isRead(request) ? MemoryUse.READ : MemoryUse.PRODUCE)) {
       request.setAttribute(MEMORY, memory);
+      if (!isProduce(request, path)) {
+        RequestQueue.leave();
+      }
       if (request.getContentLengthLong() > maxBodyBytes) {
         ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
+      } else if (RequestQueue.waitedTooLong()) {
+        ErrorAnswer.write(request, response,
+            busy("This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
       } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {
-        ErrorAnswer.write(request, response, busy());
+        ErrorAnswer.write(request, response, busy(HeldMemory.busy().getMessage()));
       } else if (ApiPath.hasForeignSlash(path)) {
         ErrorAnswer.write(request, response,
             new ApiException(400, 400, "Only names of consumers and their groups may have a slash (%2F)."));
@@ -112,6 +118,7 @@ public final class ApiFilter implements Filter {
       }
     }
     RequestGate.admitted(); // a refused request keeps nobody out while its body comes
+    RequestQueue.leave();
     unwanted.read(request, response);
   }
 
@@ -119,9 +126,13 @@ public final class ApiFilter implements Filter {
     return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
   }
 
-  private static ApiException busy() {
+  private static boolean isProduce(HttpServletRequest request, String path) {
+    return request.getMethod().equals("POST") && path.startsWith("/topics/");
+  }
+
+  private static ApiException busy(String message) {
     ErrorCode code = ErrorCode.BUSY;
-    return new ApiException(code.httpStatus(), code.number(), HeldMemory.busy().getMessage());
+    return new ApiException(code.httpStatus(), code.number(), message);
   }
 
   private void passOn(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)

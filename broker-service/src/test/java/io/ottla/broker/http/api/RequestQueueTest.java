@@ -1,0 +1,104 @@
+package io.ottla.broker.http.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.config.Dialect;
+import io.ottla.common.memory.MemoryBudget;
+import jakarta.servlet.ServletException;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.mock.web.MockFilterChain;
+import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
+
+/** Who waits when a broker is overloaded, and for how long. The test takes the turns of threads and timer. */
+final class RequestQueueTest {
+  private final Queue<Runnable> begun = new ArrayDeque<>();
+  private final Queue<Runnable> timers = new ArrayDeque<>();
+  private long nowMs;
+  private final RequestQueue queue = new RequestQueue(begun::add, 2, () -> nowMs, timers::add);
+  private final List<Integer> order = new ArrayList<>();
+
+  private void arrive(int requests) {
+    for (int i = 0; i < requests; i++) {
+      int number = i;
+      queue.execute(() -> order.add(number));
+    }
+  }
+
+  private MockHttpServletResponse send(String method, String path, Runnable handler) {
+    MockHttpServletResponse response = new MockHttpServletResponse();
+    ApiFilter filter = new ApiFilter(1_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(), () -> (_, _) -> {
+      handler.run();
+      return true;
+    }, _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {});
+    queue.execute(() -> {
+      try {
+        filter.doFilter(new MockHttpServletRequest(method, path), response, new MockFilterChain());
+      } catch (IOException | ServletException e) {
+        throw new AssertionError(e);
+      }
+    });
+    return response;
+  }
+
+  @Test
+  void requestsBeyondThePlacesBeginInTheOrderOfTheirArrival() {
+    arrive(5);
+    while (!begun.isEmpty()) {
+      assertThat(begun).hasSizeLessThanOrEqualTo(2);
+      begun.remove().run();
+    }
+    assertThat(order).containsExactly(0, 1, 2, 3, 4);
+    timers.remove().run();
+    assertThat(timers).as("nothing is watched at rest").isEmpty();
+  }
+
+  @Test
+  void slowRequestsKeepNobodyOut() {
+    arrive(5);
+    nowMs = RequestQueue.SLOW_MS - 1;
+    timers.remove().run();
+    assertThat(begun).hasSize(2);
+    nowMs++;
+    timers.remove().run();
+    assertThat(begun).hasSize(4);
+    begun.remove().run();
+    assertThat(begun).as("its place was given away before").hasSize(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POST, /topics/t, 1", "POST, /topics/t/partitions/0, 1", "GET, /topics/t/records, 2",
+      "POST, /v3/clusters/c/topics/t/records, 2", "POST, /consumers/g, 2"})
+  void onlyAProduceKeepsItsPlaceUntilItIsAnswered(String method, String path, int beside) {
+    send(method, path, () -> order.add(begun.size()));
+    arrive(3);
+    begun.remove().run();
+    assertThat(order).containsExactly(beside);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"POST, /topics/t, 1000, 200", "POST, /topics/t, 1001, 503", "GET, /topics/t/records, 5000, 200",
+      "GET, /livez, 5000, 200"})
+  void aProduceThatHasWaitedForMoreThanASecondIsRefused(String method, String path, long waitedMs, int status)
+      throws IOException {
+    arrive(2);
+    MockHttpServletResponse response = send(method, path, () -> order.add(-1));
+    nowMs = waitedMs;
+    while (!begun.isEmpty()) {
+      begun.remove().run();
+    }
+    assertThat(response.getStatus()).isEqualTo(status);
+    if (status == 503) {
+      assertThat(order).doesNotContain(-1);
+      assertThat(response.getHeader("Retry-After")).isEqualTo("1");
+      assertThat(response.getContentAsString()).contains("50302", "overloaded", "\"outcome\":\"refused\"");
+    }
+  }
+}
