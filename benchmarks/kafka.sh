@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Ottla beside Apache Kafka: the rows of `ottla bench`, first on Kafka (3 controllers, 3 brokers, its defaults) with Kafka's own client, then on
-# Ottla over HTTP, with the ratio for each row. Each cluster has the machine to itself and is gone afterwards.
+# Ottla beside Apache Kafka: the rows of `ottla bench`, on Kafka (3 controllers, 3 brokers, its defaults) with Kafka's own client and on Ottla over HTTP,
+# with the ratio for each row. Both clusters run and are loaded in turn, row by row, so that both meet the same machine; they are gone afterwards.
 #   benchmarks/kafka.sh [options of Ottla's cluster] [-- options of the load]
 #   benchmarks/kafka.sh -- --seconds 5 --repeat 5 --json ottla.json
 #   KAFKA_VERSION=4.4.0   another version than that of the client in the build; Maven fetches each one once
@@ -9,8 +9,8 @@ set -euo pipefail
 
 version=${KAFKA_VERSION:-$(sed -n 's/.*<kafka.version>\(.*\)<.*/\1/p' "$root/pom.xml")}
 libs=$root/.ottla/kafka-$version
-controllers=($((base_port + 1)) $((base_port + 2)) $((base_port + 3)))
-brokers=($((base_port + 4)) $((base_port + 5)) $((base_port + 6)))
+controllers=($((base_port + 91)) $((base_port + 92)) $((base_port + 93)))
+brokers=($((base_port + 94)) $((base_port + 95)) $((base_port + 96)))
 quorum=1@127.0.0.1:${controllers[0]},2@127.0.0.1:${controllers[1]},3@127.0.0.1:${controllers[2]}
 cluster=() load=()
 while [ $# -gt 0 ] && [ "$1" != -- ]; do cluster+=("$1") && shift; done
@@ -76,7 +76,8 @@ clean_up() {
   trap - INT TERM
   if [ -n "$load_pid" ]; then kill $load_pid 2>/dev/null && wait $load_pid || true; fi
   stop_kafka
-  if [ $status -eq 0 ] || [ $status -eq 130 ]; then rm -rf "$data"; else echo "failed; what there is of Kafka is in $data" >&2; fi
+  "$root/ottla" down --data-dir "$data/ottla" >/dev/null 2>&1 || true
+  if [ $status -eq 0 ] || [ $status -eq 130 ]; then rm -rf "$data"; else echo "failed; logs and data are in $data" >&2; fi
   exit $status
 }
 
@@ -87,6 +88,9 @@ mkdir -p "$parent"
 data=$(mktemp -d "$parent/kafka-XXXXXX")
 trap clean_up EXIT
 trap 'exit 130' INT TERM
+
+attended "$root/ottla" up --data-dir "$data/ottla" --base-port "$base_port" "${cluster[@]}" >"$data/up.txt"
+urls=$(sed -n 's/^ *clients *//p' "$data/up.txt" | xargs | tr ' ' ,)
 
 all="1 2 3 101 102 103"
 for id in 1 2 3; do
@@ -102,9 +106,6 @@ for id in $all; do kafka 1g kafka.Kafka "$data/$id.properties"; done
 
 attended "$java" -Xmx1g -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$root/.ottla/dist/cli.jar:$libs/*" \
   "$root/benchmarks/kafka/KafkaBench.java" "${load[@]}" --data "$data" --version-of-kafka "$version" \
-  --bootstrap "127.0.0.1:${brokers[0]},127.0.0.1:${brokers[1]},127.0.0.1:${brokers[2]}" --json "$data/kafka.json"
-stop_kafka
-rm -rf "$data"/node-*
-sync # what Kafka left to the operating system is not written at Ottla's expense
+  --bootstrap "127.0.0.1:${brokers[0]},127.0.0.1:${brokers[1]},127.0.0.1:${brokers[2]}" --url "$urls"
 echo
-attended "$root/ottla" bench --data-dir "$parent" --base-port "$base_port" "${cluster[@]}" "${load[@]}" --beside "$data/kafka.json"
+echo "Ottla's nodes take $(cat "$data"/ottla/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}') MiB, resident"

@@ -1,11 +1,15 @@
 import io.ottla.cli.bench.Bench;
 import io.ottla.cli.bench.BenchOptions;
+import io.ottla.cli.bench.BenchReport;
 import io.ottla.cli.bench.BenchTarget;
+import io.ottla.cli.bench.HttpTarget;
 import io.ottla.cli.bench.Machine;
 import io.ottla.cli.bench.Measured;
 import io.ottla.cli.bench.RecordFormat;
 import io.ottla.cli.bench.SampleRecords;
 import io.ottla.cli.bench.Schedule;
+import io.ottla.cli.client.Login;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -27,14 +32,14 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The rows of {@code ottla bench}, written and read by Kafka's own client. kafka.sh runs this file as it is, with the jars of Kafka and of
+ * The rows of {@code ottla bench}, in turn on Kafka, written and read by its own client, and on Ottla over HTTP.
+ * kafka.sh runs this file as it is, with the jars of Kafka and of
  * {@code ottla} on the class path: no module of the build knows Kafka's server.
  */
 @Command(name = "kafka.sh")
@@ -45,6 +50,8 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
 
   @Option(names = "--bootstrap", required = true)
   private String bootstrap;
+  @Option(names = "--url", required = true, split = ",")
+  private List<URI> ottla;
   @Option(names = "--version-of-kafka", required = true)
   private String version;
   @Option(names = "--data", required = true)
@@ -67,8 +74,6 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
     options.check();
     Map<String, String> setting = Machine.described();
     setting.put("one forced write", Machine.forceMicros(data) + " µs (4 KiB, median)");
-    setting.put("cluster", "3 controllers, 3 brokers, all here, with Kafka's defaults");
-    setting.put("durability", "records are not forced to disk before the ack");
     createTopics();
     SampleRecords made = new SampleRecords(options.valueBytes, options.seed);
     for (int i = 0; i < SAMPLES; i++) {
@@ -80,8 +85,15 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
         new ByteArraySerializer(), new ByteArraySerializer());
     consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap), new ByteArrayDeserializer(),
         new ByteArrayDeserializer());
-    new Bench(options, this, System.err::println).run("Apache Kafka " + version, setting).publish(options,
-        System.out::println);
+    try (HttpTarget http = new HttpTarget(ottla, options, Login.NONE)) {
+      Bench ofKafka = new Bench(options, this, line -> System.err.println("Kafka: " + line));
+      Bench ofOttla = new Bench(options, http, line -> System.err.println("Ottla: " + line));
+      Bench.inTurn(List.of(ofKafka, ofOttla));
+      BenchReport peer = ofKafka.report("Apache Kafka " + version, setting).with(Map.of("cluster",
+          "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack"));
+      http.durability().ifPresent(durability -> setting.put("durability", durability));
+      ofOttla.report("Ottla", setting).publishBeside(peer, options, System.out::println);
+    }
     return 0; // The end of the process closes the clients.
   }
 

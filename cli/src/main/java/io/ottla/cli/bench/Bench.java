@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Warms a target up, then measures all rows, one after the other, as often as wanted. */
 public final class Bench {
@@ -21,6 +22,9 @@ public final class Bench {
   private final BenchTarget target;
   private final Consumer<String> progress;
   private final SequencedMap<Work, List<Measured>> rows = new LinkedHashMap<>();
+  private long drained;
+  private long nanos;
+  private long processorNanos;
 
   /** @param progress hears what was measured, as it comes */
   public Bench(BenchOptions options, BenchTarget target, Consumer<String> progress) {
@@ -36,42 +40,62 @@ public final class Bench {
    * @param setting further lines of the report
    */
   public BenchReport run(String subject, Map<String, String> setting) {
-    long drained = warmUp();
-    long startedAt = System.nanoTime();
-    Duration processor = processorTime();
+    inTurn(List.of(this));
+    return report(subject, setting);
+  }
+
+  /**
+   * Warms all up, then measures each row on one after the other, every other time the other way round: a machine whose speed drifts then favours
+   * none. All have the same options.
+   */
+  public static void inTurn(List<Bench> all) {
+    all.forEach(Bench::warmUp);
+    BenchOptions options = all.getFirst().options;
     for (int turn = 0; turn < options.repetitions; turn++) {
+      List<Bench> order = turn % 2 == 0 ? all : all.reversed();
       for (Shape shape : options.shapes()) {
-        keep(Work.produce(shape.records(), shape.callers()), produce(shape, options.seconds));
+        order.forEach(bench -> bench.measure(Work.produce(shape.records(), shape.callers()),
+            () -> bench.produce(shape, options.seconds)));
       }
-      if (drained > 0) {
-        for (RecordFormat format : RecordFormat.values()) {
-          keep(Work.drain(format), drain(format, drained));
-        }
+      for (RecordFormat format : RecordFormat.values()) {
+        order.stream().filter(bench -> bench.drained > 0)
+            .forEach(bench -> bench.measure(Work.drain(format), () -> bench.drain(format)));
       }
     }
-    double share = processorTime().minus(processor).toNanos() / (double) (System.nanoTime() - startedAt);
+  }
+
+  private void measure(Work work, Supplier<Measured> row) {
+    long startedAt = System.nanoTime();
+    Duration processor = processorTime();
+    Measured measured = row.get();
+    processorNanos += processorTime().minus(processor).toNanos();
+    nanos += System.nanoTime() - startedAt;
+    keep(work, measured);
+  }
+
+  /** What was measured; the arguments are those of {@link #run}. */
+  public BenchReport report(String subject, Map<String, String> setting) {
     Map<String, String> lines = new LinkedHashMap<>(setting);
     lines.putAll(options.described());
-    lines.put("load generator", String.format(Locale.ROOT, "%.0f %% of one processor", share * 100));
+    lines.put("load generator", String.format(Locale.ROOT, "%.0f %% of one processor", 100.0 * processorNanos / nanos));
     return new BenchReport(subject, lines, rows);
   }
 
-  /** Each kind of request for its share of the time, so that the servers have compiled what will be measured; returns the records to drain. */
-  private long warmUp() {
+  /** Each kind of request for its share of the time, so that the servers have compiled what will be measured. */
+  private void warmUp() {
     if (options.warmupSeconds > 0)
       progress.accept("warming up for " + options.warmupSeconds + " s");
     long deadline = System.nanoTime() + Duration.ofSeconds(options.warmupSeconds).toNanos();
-    long drained = options.drain == 0 ? 0 : target.fill(options.drain);
+    drained = options.drain == 0 ? 0 : target.fill(options.drain);
     List<Shape> shapes = options.shapes();
     for (int round = 0; System.nanoTime() < deadline; round++) {
       produce(shapes.get(round % shapes.size()), Math.min(WARMUP_ROUND_SECONDS, options.warmupSeconds));
       if (drained > 0) {
         for (RecordFormat format : RecordFormat.values()) {
-          drain(format, drained);
+          drain(format);
         }
       }
     }
-    return drained;
   }
 
   private Measured produce(Shape shape, double seconds) {
@@ -82,11 +106,11 @@ public final class Bench {
     return measured;
   }
 
-  private Measured drain(RecordFormat format, long expected) {
+  private Measured drain(RecordFormat format) {
     Measured measured = target.drain(format);
-    if (measured.records() != expected) {
+    if (measured.records() != drained) {
       throw new CommandFailure(ExitCode.FAILED,
-          expected + " records were acknowledged, " + measured.records() + " came back");
+          drained + " records were acknowledged, " + measured.records() + " came back");
     }
     return measured;
   }

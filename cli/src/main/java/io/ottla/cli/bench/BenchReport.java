@@ -54,15 +54,26 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   /** Writes the JSON where the options want it, and prints the tables. */
   public void publish(BenchOptions options, Consumer<String> print) {
+    publish(options, null, print);
+  }
+
+  private void publish(BenchOptions options, @Nullable JsonNode peer, Consumer<String> print) {
     Path file = options.jsonFile;
     try {
       if (file != null)
         Files.writeString(file, Json.pretty(json()) + "\n");
       Path beside = options.beside;
-      markdown(beside == null ? null : Json.parse(Files.readAllBytes(beside))).forEach(print);
+      markdown(beside == null ? peer : Json.parse(Files.readAllBytes(beside))).forEach(print);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot use a report's file: " + e);
     }
+  }
+
+  /** Prints the tables of a peer that was measured in the same run, then publishes this report with the ratios to it. */
+  public void publishBeside(BenchReport peer, BenchOptions options, Consumer<String> print) {
+    peer.markdown(null).forEach(print);
+    print.accept("");
+    publish(options, peer.json(), print);
   }
 
   /** Two tables, the second with the ratios to another report if its JSON is given. */
