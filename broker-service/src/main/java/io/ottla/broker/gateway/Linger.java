@@ -2,10 +2,13 @@ package io.ottla.broker.gateway;
 
 /**
  * How long batches that are ready wait for more requests, as with Kafka's {@code linger.ms}: not at all while this broker has no batch in flight,
- * otherwise a small part of the time that batches have lately taken. So a client that is alone never waits, and a quick cluster hardly. Any thread.
+ * otherwise a sixth of the time that batches have lately taken for each one in flight, and half of it at most.
+ * So a client that is alone never waits, and a quick cluster hardly. Any thread.
  */
 final class Linger {
+  /** For each batch in flight. */
   private static final long MAX_NANOS = 1_000_000;
+  private static final int MAX_COUNTED = 3;
   /** No timer is as exact. */
   private static final long MIN_NANOS = 200_000;
   private static final int PART = 6;
@@ -26,7 +29,7 @@ final class Linger {
   }
 
   synchronized long nanos() {
-    long nanos = Math.min(MAX_NANOS, averageNanos / PART);
-    return inFlight == 0 || nanos < MIN_NANOS ? 0 : nanos;
+    long nanos = Math.min(inFlight, MAX_COUNTED) * Math.min(MAX_NANOS, averageNanos / PART);
+    return nanos < MIN_NANOS ? 0 : nanos;
   }
 }

@@ -16,11 +16,15 @@ class LingerTest {
   }
 
   @Test
-  void aClientThatIsAloneNeverWaitsAndOthersAMillisecondAtMost() {
+  void aClientThatIsAloneNeverWaitsAndOthersThreeMillisecondsAtMost() {
     batches(100, 5_000);
     assertThat(linger.nanos()).isZero();
     linger.batchBegun();
     assertThat(linger.nanos()).isEqualTo(1_000_000);
+    for (int i = 0; i < 10; i++) {
+      linger.batchBegun();
+    }
+    assertThat(linger.nanos()).isEqualTo(3_000_000);
   }
 
   @Test
