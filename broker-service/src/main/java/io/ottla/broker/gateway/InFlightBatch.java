@@ -176,7 +176,8 @@ final class InFlightBatch {
     }
     for (PendingProduce one : batch.requests()) {
       long graceMs = batch.deadlineMs() - one.deadlineMs() <= NEARLY_MS ? 2 * LeaderRouter.ANSWER_GRACE_MS : 0;
-      if (nowMs >= one.deadlineMs() + graceMs) {
+      if (nowMs >= one.deadlineMs() + graceMs && !one.outcome().isDone()) {
+        one.outliveRequest();
         one.outcome().complete(new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT,
             "The records were sent, but not acknowledged in time; they may be written."));
       }

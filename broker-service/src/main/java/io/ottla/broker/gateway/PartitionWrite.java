@@ -3,10 +3,8 @@ package io.ottla.broker.gateway;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.record.TimestampRules;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -17,20 +15,23 @@ final class PartitionWrite {
   static final int BATCH_OVERHEAD = 128;
 
   private final int partition;
-  private final ProduceCommand command;
+  private final Acks acks;
   private final ProduceRules rules;
   private final long deadlineMs;
-  private final RecordResult[] results;
+  private final ProducerRecords all;
+  private final RecordResults results;
   /** Places of the records in the request. Those before {@link #from} have their results, those from there to {@link #to} are on their way. */
   private int[] indexes = new int[4];
   private int count;
   private int from;
   private int to;
 
-  /** @param results of the whole request, by the records' places */
-  PartitionWrite(int partition, ProduceCommand command, ProduceRules rules, long deadlineMs, RecordResult[] results) {
+  /** @param all the records of the whole request, and {@code results} theirs */
+  PartitionWrite(int partition, ProducerRecords all, Acks acks, ProduceRules rules, long deadlineMs,
+      RecordResults results) {
     this.partition = partition;
-    this.command = command;
+    this.all = all;
+    this.acks = acks;
     this.rules = rules;
     this.deadlineMs = deadlineMs;
     this.results = results;
@@ -53,21 +54,23 @@ final class PartitionWrite {
     if (from == count) {
       return null;
     }
-    List<ProducerRecord> records = new ArrayList<>(count - from);
+    int[] taken = new int[count - from];
+    int records = 0;
     long size = BATCH_OVERHEAD;
     for (to = from; to < count; to++) {
-      if (results[indexes[to]] == null) {
-        ProducerRecord record = command.records().get(indexes[to]);
-        long more = BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
-        if (!records.isEmpty() && size + more > rules.maxBatchBytes()) {
+      if (!results.isKnown(indexes[to])) {
+        long more = all.maxSizeInBatch(indexes[to]);
+        if (records > 0 && size + more > rules.maxBatchBytes()) {
           break;
         }
         size += more;
-        records.add(record);
+        taken[records++] = indexes[to];
       }
     }
-    return records.isEmpty() ? null
-        : new PendingProduce(records, size, rules.maxBatchBytes(), rules.compression(), command.acks(), deadlineMs);
+    return records == 0 ? null
+        : new PendingProduce(
+            new PendingProduce.Part(all, records == taken.length ? taken : Arrays.copyOf(taken, records)),
+            size, rules.maxBatchBytes(), rules.compression(), acks, deadlineMs);
   }
 
   /** Whether an outcome of what is on its way leaves nothing more to send. */
@@ -92,31 +95,32 @@ final class PartitionWrite {
   private void written(AppendOutcome.Ok written) {
     for (int delta = 0; from < to; from++) {
       int index = indexes[from];
-      if (results[index] == null) {
-        results[index] = new RecordResult.Written(partition,
+      if (!results.isKnown(index)) {
+        results.written(index, partition,
             written.baseOffset() < 0 ? -1 : written.baseOffset() + delta,
-            storedTime(command.records().get(index).timestamp(), written.time()));
+            storedTime(all.timestamp(index), written.time()));
         delta++;
       }
     }
   }
 
-  private static long storedTime(@Nullable Long own, @Nullable GivenTime given) {
-    return own != null && (given == null || !given.toAll()) ? own : given == null ? TimestampRules.NONE : given.ms();
+  private static long storedTime(long own, @Nullable GivenTime given) {
+    return own != ProducerRecords.NONE && (given == null || !given.toAll()) ? own
+        : given == null ? TimestampRules.NONE : given.ms();
   }
 
   /** The others are not at fault, and are sent again. */
   private void leaveOut(List<RefusedRecord> refused) {
-    int[] sent = Arrays.stream(indexes, from, to).filter(index -> results[index] == null).toArray();
+    int[] sent = Arrays.stream(indexes, from, to).filter(index -> !results.isKnown(index)).toArray();
     for (RefusedRecord one : refused) {
-      results[sent[one.index()]] = new RecordResult.Failed(partition, one.code(), one.message());
+      results.failed(sent[one.index()], new RecordResult.Failed(partition, one.code(), one.message()));
     }
   }
 
   private void failUpTo(int end, ErrorCode code, String message) {
     for (; from < end; from++) {
-      if (results[indexes[from]] == null) {
-        results[indexes[from]] = new RecordResult.Failed(partition, code, message);
+      if (!results.isKnown(indexes[from])) {
+        results.failed(indexes[from], new RecordResult.Failed(partition, code, message));
       }
     }
   }

@@ -4,12 +4,14 @@ import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.common.access.Clients;
 import io.ottla.common.record.Compression;
 import io.ottla.common.security.Caller;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** One request's records for one partition, which stay together and in order, until their outcome is known. */
 final class PendingProduce {
-  private final List<ProducerRecord> records;
+  private volatile Part records;
 
   private final long size;
   private final long batchLimit;
@@ -20,12 +22,19 @@ final class PendingProduce {
   private final List<Caller> clients = Clients.current();
   private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
 
+  /** Some of a request's records. */
+  record Part(ProducerRecords all, int[] indexes) {
+    int size() {
+      return indexes.length;
+    }
+  }
+
   /**
    * @param size upper bound of the bytes they add to a batch
    * @param batchLimit largest batch the topic accepts
    * @param compression how the topic wants batches stored
    */
-  PendingProduce(List<ProducerRecord> records, long size, long batchLimit, Compression compression,
+  PendingProduce(Part records, long size, long batchLimit, Compression compression,
       Acks acks, long deadlineMs) {
     this.records = records;
     this.size = size;
@@ -35,8 +44,15 @@ final class PendingProduce {
     this.deadlineMs = deadlineMs;
   }
 
-  List<ProducerRecord> records() {
+  Part records() {
     return records;
+  }
+
+  /** The request is about to be answered, and its batch goes on: that must not keep the request's body, which no budget counts any more. */
+  void outliveRequest() {
+    Part shared = records;
+    List<ProducerRecord> copies = Arrays.stream(shared.indexes()).mapToObj(shared.all()::get).toList();
+    records = new Part(ProducerRecords.of(copies), IntStream.range(0, copies.size()).toArray());
   }
 
   long size() {

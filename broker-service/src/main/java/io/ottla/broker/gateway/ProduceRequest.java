@@ -6,9 +6,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.Cork;
-import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.time.MonotonicClock;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +32,8 @@ final class ProduceRequest {
   private final ProduceRules rules;
   private final Function<TopicIdPartition, PartitionBatcher> batchers;
   private final long deadlineMs;
-  private final RecordResult[] results;
+  private final ProducerRecords records;
+  private final RecordResults results;
   private final Thread thread = Thread.currentThread();
   private final Queue<Answered> answered = new ConcurrentLinkedQueue<>();
   private final AtomicInteger unanswered = new AtomicInteger();
@@ -50,7 +49,8 @@ final class ProduceRequest {
     this.rules = rules;
     this.batchers = batchers;
     this.deadlineMs = clock.millis() + command.timeoutMs();
-    this.results = new RecordResult[command.records().size()];
+    this.records = ProducerRecords.of(command.records());
+    this.results = new RecordResults(records.size());
   }
 
   List<RecordResult> run(HeldMemory memory) {
@@ -74,7 +74,7 @@ final class ProduceRequest {
         LockSupport.park(this);
       }
     }
-    return Arrays.asList(results);
+    return results;
   }
 
   private void sendNext(PartitionWrite write) {
@@ -96,10 +96,10 @@ final class ProduceRequest {
 
   private void abandon() {
     unsettled = 0;
-    for (int i = 0; i < results.length; i++) {
-      if (results[i] == null) {
-        results[i] = new RecordResult.Failed(null, ErrorCode.INDETERMINATE,
-            "The broker is stopping; the record may be written.");
+    for (int i = 0; i < results.size(); i++) {
+      if (!results.isKnown(i)) {
+        results.failed(i, new RecordResult.Failed(null, ErrorCode.INDETERMINATE,
+            "The broker is stopping; the record may be written."));
       }
     }
   }
@@ -108,39 +108,38 @@ final class ProduceRequest {
   private Collection<PartitionWrite> place() {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
     Map<Integer, PartitionWrite> placed = new LinkedHashMap<>();
-    Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, command, rules, deadlineMs, results);
-    for (int i = 0; i < results.length; i++) {
-      ProducerRecord record = command.records().get(i);
-      long size = PartitionWrite.BATCH_OVERHEAD
-          + BatchBuilder.maxRecordSize(record.key(), record.value(), record.headers());
+    Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
+        deadlineMs, results);
+    for (int i = 0; i < records.size(); i++) {
+      long size = PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
       sizeInBytes += size;
-      Integer partition = chooser.choose(record);
-      RecordResult.Failed refusal = refusal(partition, record, size);
+      int partition = chooser.choose(records, i);
+      RecordResult.Failed refusal = refusal(partition, i, size);
       if (refusal == null) {
         placed.computeIfAbsent(partition, begin).add(i);
       } else {
-        results[i] = refusal;
+        results.failed(i, refusal);
       }
     }
     return placed.values();
   }
 
-  private RecordResult.@Nullable Failed refusal(@Nullable Integer partition, ProducerRecord record, long size) {
-    if (partition == null) {
+  private RecordResult.@Nullable Failed refusal(int partition, int index, long size) {
+    if (partition == PartitionChooser.UNKNOWN) {
       return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
-          "Partition " + record.partition() + " not found.");
+          "Partition " + records.partition(index) + " not found.");
     }
     if (size > rules.maxBatchBytes()) {
       return new RecordResult.Failed(partition, ErrorCode.RECORD_TOO_LARGE,
           "The record takes up to " + size + " bytes in a batch; max.message.bytes is " + rules.maxBatchBytes() + ".");
     }
-    if (rules.compacted() && record.key() == null) {
+    if (rules.compacted() && !records.hasKey(index)) {
       return new RecordResult.Failed(partition, ErrorCode.INVALID_REQUEST,
           "The topic is compacted, so every record needs a key.");
     }
-    Long timestamp = record.timestamp();
+    long timestamp = records.timestamp(index);
     // What else is wrong with a time, the leader says by its own clock.
-    return timestamp == null || timestamp >= 0 ? null
+    return timestamp == ProducerRecords.NONE || timestamp >= 0 ? null
         : new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP, "Timestamp " + timestamp + " is negative.");
   }
 }

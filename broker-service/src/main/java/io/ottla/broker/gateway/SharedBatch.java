@@ -76,10 +76,10 @@ final class SharedBatch {
       builder.leaderGivesTimes();
     }
     for (PendingProduce one : requests) {
-      for (ProducerRecord record : one.records()) {
-        Long timestamp = record.timestamp();
-        builder.add(timestamp == null ? TimestampRules.NONE : timestamp, record.key(), record.value(),
-            record.headers());
+      PendingProduce.Part part = one.records();
+      for (int index : part.indexes()) {
+        long timestamp = part.all().timestamp(index);
+        part.all().addTo(builder, index, timestamp == ProducerRecords.NONE ? TimestampRules.NONE : timestamp);
       }
     }
     if (identity != null) {
@@ -90,8 +90,9 @@ final class SharedBatch {
 
   private boolean lacksTimes() {
     for (PendingProduce one : requests) {
-      for (ProducerRecord record : one.records()) {
-        if (record.timestamp() == null) {
+      PendingProduce.Part part = one.records();
+      for (int index : part.indexes()) {
+        if (part.all().timestamp(index) == ProducerRecords.NONE) {
           return true;
         }
       }

@@ -65,7 +65,12 @@ public final class BatchBuilder {
 
   /** The most a record can add to a batch, for deciding beforehand whether it still fits. */
   public static long maxRecordSize(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
-    long size = 5L * Varint.MAX_INT_BYTES + Varint.MAX_LONG_BYTES + 1 + length(key) + length(value);
+    return maxRecordSize((long) length(key) + length(value), headers);
+  }
+
+  /** The same for a record with so many bytes in key and value. */
+  public static long maxRecordSize(long payloadBytes, List<Header> headers) {
+    long size = 5L * Varint.MAX_INT_BYTES + Varint.MAX_LONG_BYTES + 1 + payloadBytes;
     for (int i = 0; i < headers.size(); i++) {
       Header header = headers.get(i);
       size += 2L * Varint.MAX_INT_BYTES + 3L * header.key().length() + length(header.value());
@@ -79,6 +84,13 @@ public final class BatchBuilder {
    * @param timestamp milliseconds since 1970, not negative; {@link TimestampRules#NONE} only after {@link #leaderGivesTimes}
    */
   public void add(long timestamp, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
+    add(timestamp, key == null ? NOTHING : key, 0, key == null ? -1 : key.length, value == null ? NOTHING : value, 0,
+        value == null ? -1 : value.length, headers);
+  }
+
+  /** The same for a key and a value that are parts of arrays; a size of -1 is null. */
+  public void add(long timestamp, byte[] key, int keyAt, int keySize, byte[] value, int valueAt, int valueSize,
+      List<Header> headers) {
     if (timestamp < 0 && !(leaderGivesTimes && timestamp == NO_TIMESTAMP)) {
       throw new IllegalArgumentException("timestamp " + timestamp + " is negative");
     }
@@ -87,14 +99,14 @@ public final class BatchBuilder {
     }
     long timestampDelta = timestamp - baseTimestamp;
     byte[][] headerKeys = headerKeys(headers);
-    int bodySize = bodySize(timestampDelta, count, key, value, headers, headerKeys);
+    int bodySize = bodySize(timestampDelta, count, keySize, valueSize, headers, headerKeys);
     ensureRoom(Varint.MAX_INT_BYTES + bodySize);
     int at = Varint.putInt(buffer, position, bodySize);
     buffer[at++] = 0;
     at = Varint.putLong(buffer, at, timestampDelta);
     at = Varint.putInt(buffer, at, count);
-    at = putBytes(at, key);
-    at = putBytes(at, value);
+    at = putBytes(at, key, keyAt, keySize);
+    at = putBytes(at, value, valueAt, valueSize);
     at = Varint.putInt(buffer, at, headers.size());
     for (int i = 0; i < headerKeys.length; i++) {
       at = putBytes(at, headerKeys[i]);
@@ -159,9 +171,10 @@ public final class BatchBuilder {
     return keys;
   }
 
-  private static int bodySize(long timestampDelta, int offsetDelta, byte @Nullable [] key, byte @Nullable [] value,
+  private static int bodySize(long timestampDelta, int offsetDelta, int keySize, int valueSize,
       List<Header> headers, byte[][] headerKeys) {
-    long size = 1L + Varint.sizeOfLong(timestampDelta) + Varint.sizeOfInt(offsetDelta) + sizeOf(key) + sizeOf(value)
+    long size = 1L + Varint.sizeOfLong(timestampDelta) + Varint.sizeOfInt(offsetDelta) + sizeOf(keySize)
+        + sizeOf(valueSize)
         + Varint.sizeOfInt(headers.size());
     for (int i = 0; i < headerKeys.length; i++) {
       size += sizeOf(headerKeys[i]) + sizeOf(headers.get(i).value());
@@ -177,16 +190,21 @@ public final class BatchBuilder {
   }
 
   private int putBytes(int at, byte @Nullable [] bytes) {
-    if (bytes == null) {
-      return Varint.putInt(buffer, at, -1);
-    }
-    int from = Varint.putInt(buffer, at, bytes.length);
-    System.arraycopy(bytes, 0, buffer, from, bytes.length);
-    return from + bytes.length;
+    return bytes == null ? putBytes(at, NOTHING, 0, -1) : putBytes(at, bytes, 0, bytes.length);
+  }
+
+  private int putBytes(int at, byte[] bytes, int from, int size) {
+    int to = Varint.putInt(buffer, at, size);
+    System.arraycopy(bytes, from, buffer, to, Math.max(0, size));
+    return to + Math.max(0, size);
   }
 
   private static long sizeOf(byte @Nullable [] bytes) {
-    return bytes == null ? 1 : (long) Varint.sizeOfInt(bytes.length) + bytes.length;
+    return sizeOf(bytes == null ? -1 : bytes.length);
+  }
+
+  private static long sizeOf(int size) {
+    return (long) Varint.sizeOfInt(size) + Math.max(0, size);
   }
 
   private static int length(byte @Nullable [] bytes) {

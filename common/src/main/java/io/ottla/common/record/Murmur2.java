@@ -10,11 +10,14 @@ public final class Murmur2 {
 
   /** The 32-bit hash of the bytes. */
   public static int hash(byte[] data) {
-    int length = data.length;
+    return hash(data, 0, data.length);
+  }
+
+  private static int hash(byte[] data, int from, int length) {
     int h = SEED ^ length;
     int words = length / 4;
     for (int i = 0; i < words; i++) {
-      int at = i * 4;
+      int at = from + i * 4;
       int k = unsigned(data, at) | (unsigned(data, at + 1) << 8) | (unsigned(data, at + 2) << 16)
           | (unsigned(data, at + 3) << 24);
       k *= M;
@@ -22,7 +25,7 @@ public final class Murmur2 {
       k *= M;
       h = (h * M) ^ k;
     }
-    int tail = length & ~3;
+    int tail = from + (length & ~3);
     int rest = length & 3;
     if (rest == 3) {
       h ^= unsigned(data, tail + 2) << 16;
@@ -40,7 +43,12 @@ public final class Murmur2 {
 
   /** The partition of a key: {@code toPositive(hash) % partitions}. */
   public static int partition(byte[] key, int partitions) {
-    return (hash(key) & 0x7fffffff) % partitions;
+    return partition(key, 0, key.length, partitions);
+  }
+
+  /** The same for a key that is a part of an array. */
+  public static int partition(byte[] bytes, int from, int length, int partitions) {
+    return (hash(bytes, from, length) & 0x7fffffff) % partitions;
   }
 
   private static int unsigned(byte[] data, int at) {

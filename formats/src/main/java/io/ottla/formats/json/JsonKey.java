@@ -3,6 +3,7 @@ package io.ottla.formats.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.formats.text.ByteScan;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -55,6 +56,11 @@ public final class JsonKey {
       write(tree(parser), out);
     }
     return out.toByteArray();
+  }
+
+  /** Whether a valid JSON string in UTF-8, quotes included, is its key's bytes as it stands: one without any escape is. */
+  public static boolean isAsWritten(byte[] json, int from, int to) {
+    return ByteScan.escaped(json, from + 1, to) == to - 1;
   }
 
   /** A short string of which nothing is escaped, as most keys are; null for any other. */

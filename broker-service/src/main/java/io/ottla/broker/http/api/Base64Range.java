@@ -4,16 +4,24 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
-/** Base64 of a part of an array, written into a part of another. The JDK's encoder takes only whole ones, which would cost two copies of each record. */
-final class Base64Range {
+/** Base64 of a part of an array, written into a part of another. The JDK's codec takes only whole ones, which would cost two copies of each record. */
+public final class Base64Range {
   private static final byte[] DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
       .getBytes(StandardCharsets.US_ASCII);
   private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
   /** The two digits for twelve bits. */
   private static final char[] PAIRS = new char[1 << 12];
 
+  /** Of each byte as a digit; -1 if it is none. */
+  private static final byte[] VALUES = new byte[256];
+
   static {
+    Arrays.fill(VALUES, (byte) -1);
+    for (int value = 0; value < DIGITS.length; value++) {
+      VALUES[DIGITS[value]] = (byte) value;
+    }
     for (int bits = 0; bits < PAIRS.length; bits++) {
       PAIRS[bits] = (char) (DIGITS[bits >> 6] * 256 + DIGITS[bits & 63]);
     }
@@ -41,6 +49,34 @@ final class Base64Range {
       target[out + 3] = left > 2 ? DIGITS[bits & 63] : (byte) '=';
     }
     return out;
+  }
+
+  /**
+   * Decodes whole groups of four digits, of which the last may be padded, over their own beginning.
+   *
+   * @return where the bytes end; -1 for anything else, which is spoilt then
+   */
+  public static int decodeInPlace(byte[] bytes, int from, int to) {
+    if ((to - from) % 4 != 0) {
+      return -1;
+    }
+    int padding = to == from || bytes[to - 1] != '=' ? 0 : bytes[to - 2] == '=' ? 2 : 1;
+    Arrays.fill(bytes, to - padding, to, DIGITS[0]);
+    int out = from;
+    for (int in = from; in < to; in += 4, out += 3) {
+      int bits = value(bytes[in]) << 18 | value(bytes[in + 1]) << 12 | value(bytes[in + 2]) << 6 | value(bytes[in + 3]);
+      if (bits < 0) {
+        return -1;
+      }
+      bytes[out] = (byte) (bits >> 16);
+      bytes[out + 1] = (byte) (bits >> 8);
+      bytes[out + 2] = (byte) bits;
+    }
+    return out - padding;
+  }
+
+  private static int value(byte digit) {
+    return VALUES[digit & 0xff];
   }
 
   private static long pair(long bits) {

@@ -23,20 +23,36 @@ public final class CompactJson {
 
   /** Copies valid JSON without its insignificant white space. */
   static byte[] compact(byte[] json, int from, int to) {
-    byte[] compact = new byte[to - from];
-    int length = 0;
-    for (int i = from; i < to; i++) {
+    byte[] copy = Arrays.copyOfRange(json, from, to);
+    int length = compactInPlace(copy, 0);
+    return length == copy.length ? copy : Arrays.copyOf(copy, length);
+  }
+
+  /** Takes the insignificant white space out of the valid JSON value that begins there, and returns where it ends then. */
+  static int compactInPlace(byte[] json, int from) {
+    int out = from;
+    int depth = 0;
+    for (int i = from; i < json.length; i++) {
       byte b = json[i];
+      if (depth == 0 && i > from && (b <= ' ' || b == ',' || b == '}' || b == ']')) {
+        break; // behind a number or a word
+      }
       if (b == '"') {
         int end = endOfString(json, i);
-        System.arraycopy(json, i, compact, length, end + 1 - i);
-        length += end + 1 - i;
+        if (out < i) {
+          System.arraycopy(json, i, json, out, end + 1 - i);
+        }
+        out += end + 1 - i;
         i = end;
       } else if (b != ' ' && b != '\n' && b != '\r' && b != '\t') {
-        compact[length++] = b;
+        json[out++] = b;
+        depth += b == '{' || b == '[' ? 1 : b == '}' || b == ']' ? -1 : 0;
+      }
+      if (depth == 0 && (b == '"' || b == '}' || b == ']')) {
+        break;
       }
     }
-    return length == compact.length ? compact : Arrays.copyOf(compact, length);
+    return out;
   }
 
   /** The quote that closes a string; the length of the body if there is none. */

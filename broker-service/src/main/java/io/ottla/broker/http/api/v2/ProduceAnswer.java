@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.gateway.RecordResult;
+import io.ottla.broker.gateway.RecordResults;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.JsonBytes;
@@ -26,32 +27,33 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
   private static final byte[] END = JsonBytes.ascii("],\"key_schema_id\":null,\"value_schema_id\":null}");
   private static final int BYTES_PER_ENTRY = 72;
 
-  static ProduceAnswer of(List<RecordResult> results, ClientListener listener) {
+  static ProduceAnswer of(List<RecordResult> list, ClientListener listener) {
+    RecordResults results = RecordResults.of(list);
     RecordResult.Failed failure = failure(results, listener);
     JsonBytes out = failure == null
         ? new JsonBytes(64 + BYTES_PER_ENTRY * results.size()).raw('{')
         : ErrorAnswer.begin(number(failure, listener), failure.message(), failure.code().outcome()).raw(',');
     out.raw(OFFSETS);
-    boolean first = true;
-    for (RecordResult result : results) {
-      if (!first) {
+    for (int i = 0; i < results.size(); i++) {
+      if (i > 0) {
         out.raw(',');
       }
-      first = false;
-      switch (result) {
-        case RecordResult.Written written ->
-          out.raw(PARTITION).number(written.partition()).raw(OFFSET).number(written.offset()).raw(WRITTEN);
-        case RecordResult.Failed failed -> failed(out, failed, listener);
+      RecordResult.Failed failed = results.failure(i);
+      if (failed == null) {
+        out.raw(PARTITION).number(results.partition(i)).raw(OFFSET).number(results.offset(i)).raw(WRITTEN);
+      } else {
+        failed(out, failed, listener);
       }
     }
     return new ProduceAnswer(failure, out.raw(END));
   }
 
   /** When nothing was certainly written: the first failure of unknown outcome, since it decides for the whole, else the first. */
-  private static RecordResult.@Nullable Failed failure(List<RecordResult> results, ClientListener listener) {
+  private static RecordResult.@Nullable Failed failure(RecordResults results, ClientListener listener) {
     RecordResult.Failed failure = null;
-    for (RecordResult result : results) {
-      if (!(result instanceof RecordResult.Failed failed)) {
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failed = results.failure(i);
+      if (failed == null) {
         return null;
       }
       if (failure == null || (isRefused(failure) && !isRefused(failed))) {

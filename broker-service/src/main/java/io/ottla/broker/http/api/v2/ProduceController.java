@@ -5,6 +5,7 @@ import io.ottla.broker.gateway.ProduceCommand;
 import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.RecordResult;
+import io.ottla.broker.gateway.RecordResults;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
@@ -77,9 +78,11 @@ public final class ProduceController {
     HeldMemory memory = ApiFilter.memory(request);
     List<ProducerRecord> parsed = parse(request, format, textKeys, partition, memory);
     ClientListener listener = ClientListener.of(request);
-    List<RecordResult> results = produce(new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener);
-    for (RecordResult result : results) {
-      if (result instanceof RecordResult.Failed failed) {
+    RecordResults results = RecordResults
+        .of(produce(new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener));
+    for (int i = 0; i < results.size(); i++) {
+      RecordResult.Failed failed = results.failure(i);
+      if (failed != null) {
         ApiFilter.countError(request, failed.code().number());
       }
     }
@@ -108,13 +111,12 @@ public final class ProduceController {
     }
   }
 
-  /** The records, for which memory is held; the body is let go of. */
+  /** The records, which lie in the body; memory is held for both. */
   private List<ProducerRecord> parse(HttpServletRequest request, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer partition, HeldMemory memory) throws IOException {
     byte[] body = bodies.readBytes(request);
     List<ProducerRecord> parsed = ProduceParser.parse(body, format, textKeys, partition,
         ClientListener.of(request).takesPartitionTwice(), limits.maxRecords(), memory);
-    memory.add(-body.length);
     memory.reserve(0);
     return parsed;
   }

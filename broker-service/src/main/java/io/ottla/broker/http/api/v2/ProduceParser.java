@@ -1,11 +1,12 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.formats.json.JsonLimits;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.base.ParserBase;
 import io.ottla.broker.gateway.ProducerRecord;
+import io.ottla.broker.gateway.ProducerRecords;
 import io.ottla.broker.http.api.ApiException;
+import io.ottla.broker.http.api.Base64Range;
 import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
@@ -15,18 +16,21 @@ import io.ottla.common.record.ObjectSize;
 import io.ottla.formats.Timestamps;
 import io.ottla.formats.json.JsonKey;
 import io.ottla.formats.json.Utf8;
+import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of a produce request in one pass, straight into records; keys and values are copied, never built as trees. Everything is
+ * Reads the body of a produce request in one pass, straight into records; keys and values stay in the body, where
+ * one that is decoded takes the place of its own text, and are never built as trees. Everything is
  * checked before anything is handed on, so a refused request has written nothing. One use, one thread.
  */
 final class ProduceParser {
+  private static final int USUAL_RECORD_BYTES = 128;
+
   private final byte[] body;
   private final EmbeddedFormat format;
   private final boolean textKeys;
@@ -34,6 +38,8 @@ final class ProduceParser {
   private final boolean takesPartitionTwice;
   private final int maxRecords;
   private final HeldMemory memory;
+  private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
+  private final ProducerRecords.Bytes value = new ProducerRecords.Bytes();
   private int index;
 
   private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
@@ -50,10 +56,11 @@ final class ProduceParser {
   /**
    * The records of a body, at least one.
    *
+   * @param body changed, and theirs afterwards
    * @param textKeys whether a string key in the JSON format loses its quotes
    * @param urlPartition partition named by the path, which the records may not contradict
    * @param takesPartitionTwice whether they may repeat it
-   * @param memory holds the records afterwards
+   * @param memory holds afterwards what they take beside the body
    * @throws ApiException 400, 413 or 422
    * @throws io.ottla.common.error.OttlaException BUSY when there is no memory for them now
    */
@@ -111,7 +118,7 @@ final class ProduceParser {
     if (token != JsonToken.START_ARRAY) {
       throw ApiException.malformed("'records' must be an array.");
     }
-    List<ProducerRecord> records = new ArrayList<>();
+    ProducerRecords records = new ProducerRecords(Math.min(maxRecords, body.length / USUAL_RECORD_BYTES));
     for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
       if (element != JsonToken.START_OBJECT) {
         throw ApiException.malformed("Element " + index + " of 'records' must be an object.");
@@ -119,19 +126,17 @@ final class ProduceParser {
       if (index == maxRecords) {
         throw ApiException.tooLarge("A request may hold " + maxRecords + " records.");
       }
-      ProducerRecord record = record(json);
-      memory.add(ObjectSize.of(record.key(), record.value(), record.headers()));
-      records.add(record);
+      record(json, records);
       index++;
     }
     return records;
   }
 
-  private ProducerRecord record(JsonParser json) throws IOException {
+  private void record(JsonParser json, ProducerRecords records) throws IOException {
     Integer partition = urlPartition;
     Long timestamp = null;
-    byte[] key = null;
-    byte[] value = null;
+    key.set(null);
+    value.set(null);
     List<Header> headers = List.of();
     boolean hasPayload = false;
     String unknown = null;
@@ -139,11 +144,11 @@ final class ProduceParser {
       JsonToken token = json.nextToken();
       switch (name) {
         case "value" -> {
-          value = value(json, token);
+          value(json, token);
           hasPayload = true;
         }
         case "key" -> {
-          key = key(json, token);
+          key(json, token);
           hasPayload = true;
         }
         case "partition" -> partition = partition(json, token);
@@ -160,28 +165,76 @@ final class ProduceParser {
           ? ApiException.malformed(inRecord("Unknown field '" + unknown + "'"))
           : ApiException.incomplete(inRecord("Neither 'key' nor 'value'"));
     }
-    return new ProducerRecord(partition, timestamp, key, value, headers);
+    memory.add(ObjectSize.of(0, headers));
+    records.add(partition == null ? ProducerRecords.NONE : partition,
+        timestamp == null ? ProducerRecords.NONE : timestamp,
+        key, value, headers);
   }
 
-  private byte @Nullable [] value(JsonParser json, JsonToken token) throws IOException {
-    return format == EmbeddedFormat.JSON && token != JsonToken.VALUE_NULL
-        ? CompactJson.take(json, body)
-        : textOrBinary(json, token, "value");
+  private void value(JsonParser json, JsonToken token) throws IOException {
+    if (format == EmbeddedFormat.JSON && token != JsonToken.VALUE_NULL) {
+      int from = start(json);
+      json.skipChildren();
+      json.finishToken();
+      value.set(body, from, CompactJson.compactInPlace(body, from));
+    } else {
+      textOrBinary(json, token, format, "value", value);
+    }
   }
 
   /** Equal values are one key, whatever their spelling; a value stays as the client wrote it. */
-  private byte @Nullable [] key(JsonParser json, JsonToken token) throws IOException {
+  private void key(JsonParser json, JsonToken token) throws IOException {
     if (format != EmbeddedFormat.JSON || token == JsonToken.VALUE_NULL) {
-      return textOrBinary(json, token, "key");
+      textOrBinary(json, token, format, "key", key);
+    } else if (textKeys && token == JsonToken.VALUE_STRING) {
+      textOrBinary(json, token, EmbeddedFormat.TEXT, "key", key);
+    } else {
+      jsonKey(json, token);
     }
-    return textKeys && token == JsonToken.VALUE_STRING ? text(json, token, "key") : JsonKey.read(json);
   }
 
-  private byte @Nullable [] textOrBinary(JsonParser json, JsonToken token, String what) throws IOException {
-    if (token == JsonToken.VALUE_NULL) {
-      return null;
+  private void jsonKey(JsonParser json, JsonToken token) throws IOException {
+    int from = start(json);
+    int to = token == JsonToken.VALUE_STRING ? end(json) : from;
+    if (to > from && JsonKey.isAsWritten(body, from, to)) {
+      key.set(body, from, to);
+    } else {
+      byte[] canonical = JsonKey.read(json); // may be longer than its text
+      memory.add(canonical.length);
+      key.set(canonical);
     }
-    return format == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
+  }
+
+  private void textOrBinary(JsonParser json, JsonToken token, EmbeddedFormat as, String what,
+      ProducerRecords.Bytes bytes)
+      throws IOException {
+    if (token == JsonToken.VALUE_NULL) {
+      bytes.set(null);
+      return;
+    }
+    int from = start(json) + 1;
+    int to = token == JsonToken.VALUE_STRING ? end(json) - 1 : -1;
+    int end = -1;
+    if (to >= 0 && ByteScan.escaped(body, from, to) == to) {
+      end = as == EmbeddedFormat.TEXT ? to : Base64Range.decodeInPlace(body, from, to);
+    }
+    if (end < 0) { // the parser has its own copy of the string
+      byte[] decoded = as == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
+      System.arraycopy(decoded, 0, body, from, decoded.length);
+      end = from + decoded.length;
+    }
+    bytes.set(body, from, end);
+  }
+
+  /** Where the value at which the parser stands begins in the body; its location would be an object for each. */
+  private static int start(JsonParser json) {
+    return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
+  }
+
+  /** Where the string ends at which it stands; it has checked that then, and does not look there again. */
+  private int end(JsonParser json) throws IOException {
+    json.finishToken();
+    return CompactJson.endOfString(body, start(json)) + 1;
   }
 
   private byte[] text(JsonParser json, JsonToken token, String what) throws IOException {
@@ -198,27 +251,12 @@ final class ProduceParser {
   private byte[] base64(JsonParser json, JsonToken token, String what) throws IOException {
     if (token == JsonToken.VALUE_STRING) {
       try {
-        return Base64.getDecoder().decode(characters(json));
+        return Base64.getDecoder().decode(json.getText());
       } catch (IllegalArgumentException e) {
         // told below
       }
     }
     throw new ApiException(Disputed.NOT_BASE64, 400, 400, inRecord("The " + what + " is not a base64 string"));
-  }
-
-  /** A string's characters, most often without making a string of them; what is not ASCII becomes something that is not base64. */
-  private static byte[] characters(JsonParser json) throws IOException {
-    if (json.getTextLength() > JsonLimits.SHORT_TEXT) {
-      return json.getText().getBytes(StandardCharsets.ISO_8859_1);
-    }
-    char[] text = json.getTextCharacters();
-    int from = json.getTextOffset();
-    byte[] characters = new byte[json.getTextLength()];
-    for (int i = 0; i < characters.length; i++) {
-      char c = text[from + i];
-      characters[i] = c < 0x80 ? (byte) c : (byte) '?';
-    }
-    return characters;
   }
 
   private @Nullable Integer partition(JsonParser json, JsonToken token) throws IOException {

@@ -45,13 +45,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,14 +94,15 @@ class AllocationTest {
   }
 
   private static void parse(int counted, EmbeddedFormat format, byte[] body) {
+    List<byte[]> bodies = new ArrayList<>(Stream.generate(body::clone).limit(ROUNDS).toList());
     expect(counted, "parse " + format,
-        () -> ProduceParser.parse(body, format, false, null, true, RECORDS, HeldMemory.unlimited()));
+        () -> ProduceParser.parse(bodies.removeLast(), format, false, null, true, RECORDS, HeldMemory.unlimited()));
   }
 
   @Test
   void aProduceBodyIsParsed() {
-    parse(341, EmbeddedFormat.JSON, body(new String(KEY, UTF_8), new String(VALUE, UTF_8)));
-    parse(428, EmbeddedFormat.BINARY, body(base64(KEY), base64(VALUE)));
+    parse(61, EmbeddedFormat.JSON, body(new String(KEY, UTF_8), new String(VALUE, UTF_8)));
+    parse(60, EmbeddedFormat.BINARY, body(base64(KEY), base64(VALUE)));
   }
 
   /** Placement, the batch, and the answer; the leader only says yes. */
@@ -127,7 +128,8 @@ class AllocationTest {
     };
     ClusterRecordGateway gateway = new ClusterRecordGateway(new OneTopic(), () -> leader, peer -> leader,
         MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(7), _ -> {});
-    List<ProducerRecord> records = Collections.nCopies(RECORDS, new ProducerRecord(null, null, KEY, VALUE, List.of()));
+    List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
+        EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);
     expect(315, "produce", () -> ProduceAnswer.of(gateway.produce(command), LISTENER));
   }
