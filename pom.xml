@@ -81,7 +81,9 @@
     <ottla.sim.seeds>300</ottla.sim.seeds>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <argLine/>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=4 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
+    <!-- Most test runs end before the optimising compiler has paid for itself. -->
+    <test.compiler.level>1</test.compiler.level>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
   </properties>
 
   <dependencyManagement>

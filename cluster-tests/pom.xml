@@ -11,6 +11,8 @@
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
     <ottla.it.excluded>slow</ottla.it.excluded>
+    <!-- Simulations run for minutes. -->
+    <test.compiler.level>4</test.compiler.level>
     <!-- Only tests live here, so target/classes, which is on their path, does not exist. -->
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape,-path</java.lints>
   </properties>
