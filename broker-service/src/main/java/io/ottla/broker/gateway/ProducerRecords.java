@@ -113,7 +113,7 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return (int) (field(index, field) >> 32);
   }
 
-  private int size(int index, int field) {
+  private int length(int index, int field) {
     return (int) field(index, field);
   }
 
@@ -128,23 +128,23 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
   }
 
   boolean hasKey(int index) {
-    return size(index, KEY) >= 0;
+    return length(index, KEY) >= 0;
   }
 
   /** Where its key belongs. */
   int partitionOfKey(int index, int partitions) {
-    return Murmur2.partition(arrays[2 * index], at(index, KEY), size(index, KEY), partitions);
+    return Murmur2.partition(arrays[2 * index], at(index, KEY), length(index, KEY), partitions);
   }
 
   /** The most that it adds to a batch. */
   long maxSizeInBatch(int index) {
-    return BatchBuilder.maxRecordSize((long) Math.max(0, size(index, KEY)) + Math.max(0, size(index, VALUE)),
+    return BatchBuilder.maxRecordSize((long) Math.max(0, length(index, KEY)) + Math.max(0, length(index, VALUE)),
         headers.get(index));
   }
 
   void addTo(BatchBuilder batch, int index, long timestamp) {
-    batch.add(timestamp, arrays[2 * index], at(index, KEY), size(index, KEY), arrays[2 * index + 1], at(index, VALUE),
-        size(index, VALUE), headers.get(index));
+    batch.add(timestamp, arrays[2 * index], at(index, KEY), length(index, KEY), arrays[2 * index + 1], at(index, VALUE),
+        length(index, VALUE), headers.get(index));
   }
 
   @Override
@@ -156,6 +156,6 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
 
   private byte @Nullable [] copyOf(byte[] array, int index, int field) {
     int at = at(index, field);
-    return size(index, field) < 0 ? null : Arrays.copyOfRange(array, at, at + size(index, field));
+    return length(index, field) < 0 ? null : Arrays.copyOfRange(array, at, at + length(index, field));
   }
 }
