@@ -9,6 +9,10 @@
   <artifactId>broker-service</artifactId>
   <name>Ottla :: broker-service</name>
   <description>The brokers: partition logs, replication, and the REST API for clients.</description>
+  <properties>
+    <!-- Password hashes and the simulation of replicas take minutes without it. -->
+    <test.compiler.level>4</test.compiler.level>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>
