@@ -129,7 +129,9 @@ final class InFlightBatch {
       // Refused for what one of them holds: the others shall not suffer for it.
       for (PendingProduce one : batch.requests()) {
         SharedBatch alone = new SharedBatch(List.of(one));
-        alone.complete(conclude(send(alone)));
+        AppendOutcome own = conclude(send(alone));
+        one.outliveRequest();
+        alone.complete(own);
       }
       return null;
     } catch (RuntimeException e) {

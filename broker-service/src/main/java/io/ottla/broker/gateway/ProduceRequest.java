@@ -56,7 +56,7 @@ final class ProduceRequest {
   List<RecordResult> run(HeldMemory memory) {
     Collection<PartitionWrite> writes = place();
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
-    memory.hold(Math.min(memory.bytes() + batches, memory.largest())); // the largest requests go alone
+    memory.addUpToAll(batches); // the largest requests go alone
     if (writes.size() > 1) {
       Cork.around(() -> writes.forEach(this::sendNext));
     } else {

@@ -154,7 +154,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Whether the start found this replica's log damaged and it was not repaired since. */
-  public boolean isDamaged(TopicIdPartition id) {
+  public synchronized boolean isDamaged(TopicIdPartition id) {
     return damaged.containsKey(id);
   }
 
@@ -213,7 +213,8 @@ public final class LogStore implements AutoCloseable {
 
   /**
    * Closes a log whose contents turned out not to be what was written, and marks it, so that the next start knows too. It counts as damaged
-   * from now on. Nothing happens if it was given up before: another log may be in its place by now.
+   * from now on. Nothing happens if it was given up before: another log may be in its place by now. Repairs and removals wait
+   * for it, or the mark would find no directory, or that of a sound log.
    *
    * @param reason why, one line for people
    */
@@ -247,7 +248,7 @@ public final class LogStore implements AutoCloseable {
    * Cuts a damaged log before its first unsound batch and opens it. Only after the controller has committed that this replica left ISR and
    * ELR: until then the damage must stay visible to the next start.
    */
-  public PartitionLog repair(TopicIdPartition id) {
+  public synchronized PartitionLog repair(TopicIdPartition id) {
     PartitionDirectory partition = damaged.get(id);
     if (partition == null) {
       throw new IllegalStateException(id + " is not damaged");
@@ -270,7 +271,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Closes and removes the logs of these replicas, as far as there are any. */
-  public void delete(Collection<TopicIdPartition> ids) {
+  public synchronized void delete(Collection<TopicIdPartition> ids) {
     try {
       List<TopicIdPartition> gone = ids.stream().filter(this::release).toList();
       directory.delete(gone);
@@ -284,7 +285,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Closes a replica's log and keeps its directory under another name. Nothing happens if there is none. */
-  public void setAside(TopicIdPartition id) {
+  public synchronized void setAside(TopicIdPartition id) {
     try {
       if (release(id)) {
         directory.setAside(id);

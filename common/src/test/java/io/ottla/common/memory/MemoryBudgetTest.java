@@ -197,4 +197,15 @@ final class MemoryBudgetTest {
       return sum;
     }
   }
+
+  /** Its own connection stands beside it, so a request that asked for the largest holding would be refused for ever. */
+  @Test
+  void aRequestThatWantsMoreThanThereIsGoesAlone() {
+    MemoryBudget connected = new MemoryBudget(64 << 20, () -> 24 * 1024);
+    try (HeldMemory large = connected.open(MemoryUse.PRODUCE)) {
+      large.hold(1 << 20);
+      large.addUpToAll(100 << 20);
+      assertThat(large.bytes()).isEqualTo(connected.largestHolding() - 24 * 1024);
+    }
+  }
 }

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;
+  /** Room for so many is little enough to be made before any is counted. */
+  private static final int FIRST_RECORDS = 128;
 
   private final byte[] body;
   private final EmbeddedFormat format;
@@ -118,7 +120,7 @@ final class ProduceParser {
     if (token != JsonToken.START_ARRAY) {
       throw ApiException.malformed("'records' must be an array.");
     }
-    ProducerRecords records = new ProducerRecords(Math.min(maxRecords, body.length / USUAL_RECORD_BYTES));
+    ProducerRecords records = new ProducerRecords(Math.min(FIRST_RECORDS, body.length / USUAL_RECORD_BYTES));
     for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
       if (element != JsonToken.START_OBJECT) {
         throw ApiException.malformed("Element " + index + " of 'records' must be an object.");
