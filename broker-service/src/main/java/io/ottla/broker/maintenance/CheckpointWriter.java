@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, for which the
- * journal is emptied, high watermarks and the time; in
- * {@code interval} mode it also forces the logs. A directory without room keeps its old checkpoints. One named platform thread.
+ * journal is emptied, high watermarks and the time; in {@code interval} mode it also forces the logs.
+ * A directory without room keeps its old checkpoints. One named platform thread.
  */
 public final class CheckpointWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);

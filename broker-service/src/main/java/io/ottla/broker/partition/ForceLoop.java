@@ -9,8 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Forces leaders' appends in one log directory: everything that is appended during a force, to whichever partition, shares the next.
- * One named platform thread. Followers' appends are
- * forced by their fetchers, which have to wait for the force anyway.
+ * One named platform thread. Followers' appends are forced by their fetchers, which have to wait for the force anyway.
  */
 public final class ForceLoop implements AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
