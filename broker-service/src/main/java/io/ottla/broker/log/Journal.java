@@ -26,7 +26,7 @@ final class Journal {
   private static final int WRITE_BYTES = 256 * 1024;
 
   private final ReentrantLock checkpointing = new ReentrantLock();
-  /** Guards the rounds; held while entries are written, never during a force. */
+  /** Guards the rounds; held while a file is made or entries are written, never while these are forced. */
   private final ReentrantLock lock = new ReentrantLock();
   private final int maxRoundBytes;
   private Round current;
@@ -119,7 +119,7 @@ final class Journal {
     }
   }
 
-  /** On return the journal has no entry of this log. The log has published its shorter view before, so it gets none of what is to be cut. */
+  /** Drops the entries that this log has now. It has published its shorter view before, so it gets no new one of what is to be cut. */
   void forget(LogSegments log) {
     boolean held;
     lock.lock();

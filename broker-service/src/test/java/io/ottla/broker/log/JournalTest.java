@@ -88,6 +88,15 @@ final class JournalTest {
     assertThat(found(second)).containsExactly("c");
   }
 
+  /** The new log's segment has the name of the old one. */
+  @RepeatedTest(3)
+  void whatAResetDroppedDoesNotComeBack(RepetitionInfo run) {
+    commit(first, "a");
+    first.resetTo(0);
+    losePower(run);
+    assertThat(found(first)).isEmpty();
+  }
+
   /** Entries of the same length, so that those of the earlier round begin where the later one ends. */
   @RepeatedTest(3)
   void aRoundEndsWhereAnEarlierOneShowsInItsFile(RepetitionInfo run) {

@@ -111,6 +111,10 @@ class KafkaRecordOracleTest {
         byte[] key = new byte[length];
         random.nextBytes(key);
         assertThat(Murmur2.hash(key)).isEqualTo(Utils.murmur2(key));
+        byte[] body = new byte[key.length + 10];
+        System.arraycopy(key, 0, body, 7, key.length);
+        assertThat(Murmur2.partition(body, 7, key.length, 1_009)).as("a key inside a request's body")
+            .isEqualTo(Utils.toPositive(Utils.murmur2(key)) % 1_009);
         int partitions = 1 + random.nextInt(100);
         assertThat(Murmur2.partition(key, partitions)).isEqualTo(Utils.toPositive(Utils.murmur2(key)) % partitions);
       }
