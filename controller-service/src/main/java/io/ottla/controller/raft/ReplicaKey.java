@@ -2,6 +2,7 @@ package io.ottla.controller.raft;
 
 import java.util.Comparator;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One voter's disk: the node id that people know plus the random id written into its directory when it was formatted. A wiped disk comes
@@ -24,6 +25,17 @@ public record ReplicaKey(int nodeId, UUID directoryId) implements Comparable<Rep
   @Override
   public int compareTo(ReplicaKey other) {
     return ORDER.compare(this, other);
+  }
+
+  /** Written out: every tick looks voters up by it, and a record's own is slow without the optimising compiler. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ReplicaKey that && nodeId == that.nodeId && directoryId.equals(that.directoryId);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * nodeId + directoryId.hashCode();
   }
 
   @Override
