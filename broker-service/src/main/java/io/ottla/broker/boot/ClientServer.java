@@ -6,6 +6,7 @@ import io.ottla.broker.http.api.RequestQueue;
 import io.ottla.common.config.Listener;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import java.lang.management.ManagementFactory;
@@ -132,7 +133,8 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
       int produces = Math.max(MIN_PRODUCES, beginning(heapBytes) / 3 / listeners.size());
       http.setProcessorCache(produces + produces / 4); // also for other calls
       http.setExecutor(new RequestGate(new RequestQueue(request -> REQUEST_THREADS.newThread(request).start(), produces,
-          MonotonicClock.system()::millis, look -> TIMER.schedule(look, QUEUE_LOOK_MS, TimeUnit.MILLISECONDS)),
+          MonotonicClock.system()::millis, look -> TIMER.schedule(look, QUEUE_LOOK_MS, TimeUnit.MILLISECONDS),
+          () -> memory.used(MemoryUse.PRODUCE) > memory.limit() / 4),
           beginning(heapBytes) / listeners.size()));
       // A client that asks before it sends a body gets a refusal at once, instead of the permission.
       http.setContinueResponseTiming("onRead");

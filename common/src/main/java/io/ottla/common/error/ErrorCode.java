@@ -95,6 +95,8 @@ public enum ErrorCode {
   NOT_AUTHORIZED(Outcome.REFUSED, 403, 40301, false),
   /** A quota is used up, or too many logins have failed. */
   THROTTLED(Outcome.REFUSED, 429, 42901, true),
+  /** More produces come than this broker can serve. Not 503, after which Tomcat ends the connection: new ones would take its time. */
+  OVERLOADED(Outcome.REFUSED, 429, 42902, true),
   /** The cluster's metadata have too low a level for this, or a node does not support the level asked for. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, 409, 40901, false),
   /** A user of that name exists, with another password. */

@@ -105,10 +105,11 @@ public final class ApiFilter implements Filter {
       if (request.getContentLengthLong() > maxBodyBytes) {
         ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
       } else if (RequestQueue.waitedTooLong()) {
-        ErrorAnswer.write(request, response,
-            busy("This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
+        response.setHeader("Retry-After", "1");
+        ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
+            "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
       } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {
-        ErrorAnswer.write(request, response, busy(HeldMemory.busy().getMessage()));
+        ErrorAnswer.write(request, response, refusal(ErrorCode.BUSY, HeldMemory.busy().getMessage()));
       } else if (ApiPath.hasForeignSlash(path)) {
         ErrorAnswer.write(request, response,
             new ApiException(400, 400, "Only names of consumers and their groups may have a slash (%2F)."));
@@ -118,7 +119,7 @@ public final class ApiFilter implements Filter {
       }
     }
     RequestGate.admitted(); // a refused request keeps nobody out while its body comes
-    RequestQueue.leave();
+    RequestQueue.answered();
     unwanted.read(request, response);
   }
 
@@ -130,8 +131,7 @@ public final class ApiFilter implements Filter {
     return request.getMethod().equals("POST") && path.startsWith("/topics/");
   }
 
-  private static ApiException busy(String message) {
-    ErrorCode code = ErrorCode.BUSY;
+  private static ApiException refusal(ErrorCode code, String message) {
     return new ApiException(code.httpStatus(), code.number(), message);
   }
 

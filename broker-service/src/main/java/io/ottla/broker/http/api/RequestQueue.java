@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,23 +18,29 @@ import org.jspecify.annotations.Nullable;
 public final class RequestQueue implements Executor {
   /** A produce that has waited for longer is refused. */
   static final long MAX_WAIT_MS = 1_000;
-  /** A request that takes longer waits for a slow client or a sick partition, and is not to keep others out. */
+  /** A request that takes longer may wait for a slow client or a sick partition, and is not to keep others out. */
   static final long SLOW_MS = 100;
+  /** An overloaded broker answers in bursts, with pauses of its collector between them, but none is as long. */
+  static final long STILL_MS = 500;
   private static final ThreadLocal<@Nullable Request> CURRENT = new ThreadLocal<>();
 
   private final Executor threads;
   private final int places;
   private final LongSupplier clockMs;
   private final Executor soon;
+  private final BooleanSupplier memoryIsScarce;
   private final Queue<Request> waiting = new ArrayDeque<>();
   /** The oldest first. */
   private final SequencedSet<Request> served = new LinkedHashSet<>();
   private boolean watching;
+  /** When a request last got its answer. */
+  private volatile long movedMs;
 
   private final class Request implements Runnable {
     private final Runnable work;
     private final long arrivedMs = clockMs.getAsLong();
     private long begunMs;
+    private boolean answered;
 
     Request(Runnable work) {
       this.work = work;
@@ -49,6 +56,11 @@ public final class RequestQueue implements Executor {
       }
     }
 
+    void answered() {
+      answered = true;
+      movedMs = clockMs.getAsLong();
+    }
+
     void leave() {
       CURRENT.set(null);
       left(this);
@@ -58,12 +70,16 @@ public final class RequestQueue implements Executor {
   /**
    * @param threads run the requests, as many at a time as there are
    * @param soon runs something short after a small part of {@link #SLOW_MS}
+   * @param memoryIsScarce whether further requests beside the slow ones would soon be refused
    */
-  public RequestQueue(Executor threads, int places, LongSupplier clockMs, Executor soon) {
+  public RequestQueue(Executor threads, int places, LongSupplier clockMs, Executor soon,
+      BooleanSupplier memoryIsScarce) {
     this.threads = threads;
     this.places = places;
     this.clockMs = clockMs;
     this.soon = soon;
+    this.memoryIsScarce = memoryIsScarce;
+    this.movedMs = clockMs.getAsLong();
   }
 
   @Override
@@ -89,10 +105,21 @@ public final class RequestQueue implements Executor {
     }
   }
 
+  /**
+   * The request of this thread has its answer. It keeps its place: if the next one on its connection is there already, the web server serves that
+   * on the same thread, past this queue. On a busy machine most are.
+   */
+  static void answered() {
+    Request request = CURRENT.get();
+    if (request != null) {
+      request.answered();
+    }
+  }
+
   /** Whether the request of this thread has waited for longer than a produce may. */
   static boolean waitedTooLong() {
     Request request = CURRENT.get();
-    return request != null && request.begunMs - request.arrivedMs > MAX_WAIT_MS;
+    return request != null && !request.answered && request.begunMs - request.arrivedMs > MAX_WAIT_MS;
   }
 
   private void left(Request request) {
@@ -125,11 +152,17 @@ public final class RequestQueue implements Executor {
     }
   }
 
+  /**
+   * On an overloaded broker every request is slow, but the queue moves. To let more in would only fill the memory, and clients that are refused at
+   * once come back at once.
+   */
   private void passSlowOnes() {
+    boolean scarce = memoryIsScarce.getAsBoolean();
     List<Request> next;
     synchronized (this) {
       long nowMs = clockMs.getAsLong();
-      while (!served.isEmpty() && nowMs - served.getFirst().begunMs >= SLOW_MS) {
+      boolean overloaded = scarce && nowMs - movedMs < STILL_MS;
+      while (!overloaded && !served.isEmpty() && nowMs - served.getFirst().begunMs >= SLOW_MS) {
         served.removeFirst();
       }
       next = takeNext();

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +23,8 @@ final class RequestQueueTest {
   private final Queue<Runnable> begun = new ArrayDeque<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long nowMs;
-  private final RequestQueue queue = new RequestQueue(begun::add, 2, () -> nowMs, timers::add);
+  private boolean memoryIsScarce;
+  private final RequestQueue queue = new RequestQueue(begun::add, 2, () -> nowMs, timers::add, () -> memoryIsScarce);
   private final List<Integer> order = new ArrayList<>();
 
   private void arrive(int requests) {
@@ -33,19 +35,26 @@ final class RequestQueueTest {
   }
 
   private MockHttpServletResponse send(String method, String path, Runnable handler) {
-    MockHttpServletResponse response = new MockHttpServletResponse();
+    return send(1, method, path, handler).getFirst();
+  }
+
+  /** So many requests of one connection, each of which is there when the one before has its answer. */
+  private List<MockHttpServletResponse> send(int requests, String method, String path, Runnable handler) {
+    List<MockHttpServletResponse> responses = Stream.generate(MockHttpServletResponse::new).limit(requests).toList();
     ApiFilter filter = new ApiFilter(1_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(), () -> (_, _) -> {
       handler.run();
       return true;
     }, _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {});
     queue.execute(() -> {
       try {
-        filter.doFilter(new MockHttpServletRequest(method, path), response, new MockFilterChain());
+        for (MockHttpServletResponse response : responses) {
+          filter.doFilter(new MockHttpServletRequest(method, path), response, new MockFilterChain());
+        }
       } catch (IOException | ServletException e) {
         throw new AssertionError(e);
       }
     });
-    return response;
+    return responses;
   }
 
   @Test
@@ -74,6 +83,20 @@ final class RequestQueueTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"true, 499, 2", "true, 500, 4", "false, 100, 4"})
+  void slowRequestsKeepTheirPlacesOnlyWhileMemoryIsScarceAndOthersAreAnswered(boolean scarce, long laterMs,
+      int running) {
+    memoryIsScarce = scarce;
+    send("POST", "/topics/t", () -> {});
+    arrive(8);
+    nowMs = 900;
+    begun.remove().run();
+    nowMs += laterMs;
+    timers.remove().run();
+    assertThat(begun).hasSize(running);
+  }
+
+  @ParameterizedTest
   @CsvSource({"POST, /topics/t, 1", "POST, /topics/t/partitions/0, 1", "GET, /topics/t/records, 2",
       "POST, /v3/clusters/c/topics/t/records, 2", "POST, /consumers/g, 2"})
   void onlyAProduceKeepsItsPlaceUntilItIsAnswered(String method, String path, int beside) {
@@ -83,8 +106,27 @@ final class RequestQueueTest {
     assertThat(order).containsExactly(beside);
   }
 
+  @Test
+  void theNextProduceOfAConnectionTakesThePlaceOfTheOneBefore() {
+    send(3, "POST", "/topics/t", () -> order.add(begun.size()));
+    arrive(3);
+    begun.remove().run();
+    assertThat(order).containsExactly(1, 1, 1);
+  }
+
+  @Test
+  void theNextProduceOfAConnectionHasNotWaited() {
+    arrive(2);
+    List<MockHttpServletResponse> responses = send(2, "POST", "/topics/t", () -> {});
+    nowMs = 2 * RequestQueue.MAX_WAIT_MS;
+    while (!begun.isEmpty()) {
+      begun.remove().run();
+    }
+    assertThat(responses).extracting(MockHttpServletResponse::getStatus).containsExactly(429, 200);
+  }
+
   @ParameterizedTest
-  @CsvSource({"POST, /topics/t, 1000, 200", "POST, /topics/t, 1001, 503", "GET, /topics/t/records, 5000, 200",
+  @CsvSource({"POST, /topics/t, 1000, 200", "POST, /topics/t, 1001, 429", "GET, /topics/t/records, 5000, 200",
       "GET, /livez, 5000, 200"})
   void aProduceThatHasWaitedForMoreThanASecondIsRefused(String method, String path, long waitedMs, int status)
       throws IOException {
@@ -95,10 +137,10 @@ final class RequestQueueTest {
       begun.remove().run();
     }
     assertThat(response.getStatus()).isEqualTo(status);
-    if (status == 503) {
+    if (status == 429) {
       assertThat(order).doesNotContain(-1);
       assertThat(response.getHeader("Retry-After")).isEqualTo("1");
-      assertThat(response.getContentAsString()).contains("50302", "overloaded", "\"outcome\":\"refused\"");
+      assertThat(response.getContentAsString()).contains("42902", "overloaded", "\"outcome\":\"refused\"");
     }
   }
 }
