@@ -5,6 +5,7 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.OffsetLookup;
 import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.ProduceCommand;
@@ -50,9 +51,13 @@ public final class AuthorizedRecords implements RecordGateway {
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    return waiting(command.topic(), command.timeoutMs(), memory, ms -> records.read(new ReadCommand(command.topic(),
-        command.partition(), command.from(), command.maxBytes(), command.minBytes(), command.maxRecords(), ms,
-        command.topicId()), memory));
+    return waiting(command.topic(), command.timeoutMs(), memory, ms -> records.read(command.waiting(ms), memory));
+  }
+
+  @Override
+  public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
+    return waiting(command.topic(), command.timeoutMs(), memory,
+        ms -> records.readBatches(command.waiting(ms), memory));
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterRecordGateway implements RecordGateway {
   private static final long BEYOND_END_POLL_MS = 50;
+  private static final int NO_LEADER_EPOCH = -1;
 
   private final BrokerView view;
   private final LeaderRouter router;
@@ -105,18 +107,38 @@ public final class ClusterRecordGateway implements RecordGateway {
     OffsetSpec from = command.from();
     long before = memory.bytes();
     while (true) {
+      ReadOutcome.Ok found = fetch(command, partition, from, waitUntilMs, memory);
+      ReadResult result = page(command, partition.topicId(), found, before, memory);
+      if (!result.records().isEmpty() || !found.batches().hasRemaining()) {
+        return result;
+      }
+      // Compaction left nothing of these batches: what was asked for begins behind them.
+      from = new OffsetSpec.At(RecordBatches.verified(found.batches()).getLast().nextOffset());
+      memory.hold(before);
+    }
+  }
+
+  @Override
+  public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
+    TopicIdPartition partition = partition(command.topic(), command.partition());
+    requireId(command.topic(), command.topicId(), partition.topicId());
+    ReadOutcome.Ok found = fetch(command, partition, command.from(), clock.millis() + command.timeoutMs(), memory);
+    try {
+      return BatchPage.of(found, command.maxRecords(), partition.topicId());
+    } catch (MalformedBatchException e) {
+      throw damagedOnTheWay(found);
+    }
+  }
+
+  /** Batches from the partition's leader; none when the time to wait is over. */
+  private ReadOutcome.Ok fetch(ReadCommand command, TopicIdPartition partition, OffsetSpec from, long waitUntilMs,
+      HeldMemory memory) {
+    while (true) {
       long waitMs = router.pollsEnded() ? 0 : Math.max(0, waitUntilMs - clock.millis());
-      ReadOutcome outcome = router.read(partition, from, command.maxBytes(), command.minBytes(), waitMs,
-          clock.millis() + Math.max(waitMs, limits.leaderWaitMs()), memory);
-      switch (outcome) {
+      switch (router.read(partition, from, command.maxBytes(), command.minBytes(), waitMs,
+          clock.millis() + Math.max(waitMs, limits.leaderWaitMs()), memory)) {
         case ReadOutcome.Ok found -> {
-          ReadResult result = page(command, partition.topicId(), found, before, memory);
-          if (!result.records().isEmpty() || !found.batches().hasRemaining()) {
-            return result;
-          }
-          // Compaction left nothing of these batches: what was asked for begins behind them.
-          from = new OffsetSpec.At(RecordBatches.verified(found.batches()).getLast().nextOffset());
-          memory.hold(before);
+          return found;
         }
         case ReadOutcome.Failed failed -> {
           boolean mayStillCome = failed.code() == ErrorCode.OFFSET_OUT_OF_RANGE && command.timeoutMs() > 0;
@@ -126,7 +148,7 @@ public final class ClusterRecordGateway implements RecordGateway {
           if (!pause(Math.min(waitMs, BEYOND_END_POLL_MS))) {
             PartitionOffsets range = offsets(command.topic(), command.partition());
             long next = from instanceof OffsetSpec.At(long offset) ? offset : range.end();
-            return new ReadResult(List.of(), next, range.end(), range.beginning(), partition.topicId());
+            return new ReadOutcome.Ok(next, ByteBuffer.allocate(0), range.end(), range.beginning(), NO_LEADER_EPOCH);
           }
         }
       }
@@ -248,10 +270,14 @@ public final class ClusterRecordGateway implements RecordGateway {
     try {
       RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
     } catch (MalformedBatchException e) {
-      // A leader checks what it reads, so this happened on the way.
-      throw new OttlaException(ErrorCode.STORAGE_ERROR,
-          "The records from offset " + found.startOffset() + " on arrived damaged from their leader; read them again.");
+      throw damagedOnTheWay(found);
     }
+  }
+
+  /** A leader checks what it reads. */
+  private static OttlaException damagedOnTheWay(ReadOutcome.Ok found) {
+    return new OttlaException(ErrorCode.STORAGE_ERROR,
+        "The records from offset " + found.startOffset() + " on arrived damaged from their leader; read them again.");
   }
 
   private PartitionBatcher batcher(TopicIdPartition partition) {

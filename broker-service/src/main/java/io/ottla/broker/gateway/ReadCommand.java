@@ -17,4 +17,10 @@ import io.ottla.broker.partition.OffsetSpec;
  * @param topicId the topic that the offset belongs to, null for the one that has the name now; another one under the name is UNKNOWN_TOPIC_ID
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
-    int timeoutMs, @Nullable UUID topicId) {}
+    int timeoutMs, @Nullable UUID topicId) {
+
+  /** The same read with another time to wait. */
+  public ReadCommand waiting(int ms) {
+    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, ms, topicId);
+  }
+}

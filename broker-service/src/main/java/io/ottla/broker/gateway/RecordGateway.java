@@ -42,6 +42,9 @@ public interface RecordGateway {
     return read(command, HeldMemory.unlimited());
   }
 
+  /** As {@link #read}, but the batches are not taken apart; the command's bytes are theirs. */
+  BatchPage readBatches(ReadCommand command, HeldMemory memory);
+
   /**
    * Reads committed records of all partitions of a topic, waiting for the first as long as the command allows.
    *

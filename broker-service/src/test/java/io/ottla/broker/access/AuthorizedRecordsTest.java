@@ -75,6 +75,15 @@ class AuthorizedRecordsTest {
   }
 
   @Test
+  void batchesNeedTheSameRight() {
+    RecordGateway records = records("acl");
+    revokedMs = 0;
+
+    assertThatThrownBy(() -> records.readBatches(waiting(0), HeldMemory.unlimited())).isInstanceOf(OttlaException.class)
+        .hasMessageContaining("READ on topic a");
+  }
+
+  @Test
   void aReadThatIsAllowedWaitsAsLongAsItWasTold() {
     assertThat(records("acl").read(waiting(3_300), HeldMemory.unlimited())).isEqualTo(NOTHING);
     assertThat(nowMs).isEqualTo(3_300);

@@ -27,6 +27,7 @@ import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
@@ -209,6 +210,33 @@ class ClusterRecordGatewayTest {
     assertThat(results.get(1)).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INVALID_REQUEST));
     assertThat(values(local, 0)).containsExactly("a", "c");
+  }
+
+  private BatchPage batches(int partition, long offset, int maxRecords, int timeoutMs) {
+    return gateway.readBatches(
+        new ReadCommand("orders", partition, new OffsetSpec.At(offset), 1_000, 1, maxRecords, timeoutMs, null),
+        HeldMemory.unlimited());
+  }
+
+  @Test
+  void aPageOfBatchesEndsWhereTheNextBegins() {
+    produce(1000, record(1, null, "a"), record(1, null, "b"), record(1, null, "c"), record(1, null, "d"));
+
+    BatchPage page = batches(1, 1, 2, 0);
+
+    assertThat(RecordBatches.records(page.batches(), 0, 9)).extracting(Record::offset).containsExactly(1L, 2L);
+    assertThat(List.of(page.startOffset(), page.nextOffset(), page.highWatermark())).containsExactly(1L, 3L, 4L);
+  }
+
+  @Test
+  void aReaderOfBatchesStaysWhereNothingIsAndGetsPastWhatCompactionEmptied() {
+    local.vacantBelow = 5;
+
+    assertThat(batches(0, 2, 1, 0).nextOffset()).isEqualTo(4);
+    for (BatchPage empty : List.of(batches(0, 5, 1, 0), batches(0, 7, 1, 1))) {
+      assertThat(empty.batches().remaining()).isZero();
+      assertThat(empty.nextOffset()).isEqualTo(empty.startOffset());
+    }
   }
 
   @Test

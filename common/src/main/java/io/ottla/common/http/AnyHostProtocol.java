@@ -1,7 +1,10 @@
 package io.ottla.common.http;
 
 import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.apache.coyote.Adapter;
@@ -75,6 +78,13 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection ? connection.bytesWritten() : 0;
   }
 
+  /** The stream for a body that may be long, and whose length is set. */
+  public static OutputStream bulkOutput(HttpServletRequest request, ServletResponse response) throws IOException {
+    OutputStream tomcat = response.getOutputStream();
+    return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection
+        && !request.getMethod().equals("HEAD") ? connection.bulkOutput(tomcat) : tomcat;
+  }
+
   @Override
   protected Processor createProcessor() {
     return new AnyHostProcessor(this, getAdapter());
@@ -82,9 +92,11 @@ public final class AnyHostProtocol extends Http11NioProtocol {
 
   private static final class AnyHostProcessor extends Http11Processor {
     private static final long NOT_BEGUN = -1;
+    private static final int BULK_BYTES = 32 * 1024;
 
     private final AnyHostProtocol http;
     private boolean hasTwoLengths;
+    private long bypassedBytes;
 
     AnyHostProcessor(AnyHostProtocol protocol, Adapter adapter) {
       super(protocol, adapter);
@@ -147,7 +159,20 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     }
 
     private long bytesWritten() {
-      return response.getContentWritten();
+      return response.getContentWritten() + bypassedBytes;
+    }
+
+    /** Only where the bytes of the body are those on the wire: not with TLS, compression or chunks. */
+    private OutputStream bulkOutput(OutputStream tomcat) throws IOException {
+      if (response.getContentLengthLong() < BULK_BYTES) {
+        return tomcat; // head and body leave together
+      }
+      tomcat.flush(); // Tomcat decides on the encoding when it writes the head
+      SocketWrapperBase<?> socket = getSocketWrapper();
+      boolean verbatim = !isEncrypted() && response.getContentLengthLong() > 0;
+      return verbatim && socket != null && socket.getSocket() instanceof NioChannel channel
+          ? new BulkOutput(tomcat, channel.getIOChannel(), bytes -> bypassedBytes += bytes)
+          : tomcat;
     }
 
     private void setReadTimeout(int ms) {
@@ -172,6 +197,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     @Override
     protected void parseHost(MessageBytes host) {
       request.setAttribute(CONNECTION, this);
+      bypassedBytes = 0;
       if (hasTwoLengths) {
         response.setStatus(400);
         setErrorState(ErrorState.CLOSE_CLEAN, null);

@@ -80,6 +80,18 @@ public final class Accept {
     return best;
   }
 
+  /** Whether the client names record batches, and prefers nothing else. One that leaves the choice gets JSON. */
+  public static boolean prefersBatches(HttpServletRequest request) {
+    String header = header(request);
+    float batches = 0;
+    float best = 0;
+    for (Range range : header == null ? List.<Range>of() : ranges(header)) {
+      batches = range.type().equals(MediaTypes.BATCHES) ? range.quality() : batches;
+      best = range.isGeneric() || EmbeddedFormat.named(range.type()) != null ? Math.max(best, range.quality()) : best;
+    }
+    return batches > 0 && batches >= best;
+  }
+
   /** Whether the client takes records in this format; one that leaves the choice does. */
   public static boolean allows(HttpServletRequest request, EmbeddedFormat format) {
     String header = header(request);

@@ -10,6 +10,9 @@ public final class MediaTypes {
   /** Answers under {@code /v3}. */
   public static final String JSON = "application/json";
 
+  /** Record batches as they are stored. */
+  public static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";
+
   private MediaTypes() {
   }
 

@@ -8,6 +8,8 @@ import java.io.OutputStream;
 public final class PacedOutput extends FilterOutputStream {
   /** Virtual threads leave the processor only where they wait, which they do not for a quick client. */
   private static final int TURN_BYTES = 256 * 1024;
+  /** The JDK copies all that a socket is offered, also what it does not take. */
+  private static final int PIECE_BYTES = 64 * 1024;
 
   private final Pace pace = Pace.begin();
   private long sent;
@@ -20,6 +22,12 @@ public final class PacedOutput extends FilterOutputStream {
   /** Fails also when the client takes it so slowly that it holds memory others need. */
   @Override
   public void write(byte[] bytes, int from, int length) throws IOException {
+    for (int at = 0; at < length; at += PIECE_BYTES) {
+      writePiece(bytes, from + at, Math.min(PIECE_BYTES, length - at));
+    }
+  }
+
+  private void writePiece(byte[] bytes, int from, int length) throws IOException {
     out.write(bytes, from, length);
     sent += length;
     if (sent % TURN_BYTES < length) {

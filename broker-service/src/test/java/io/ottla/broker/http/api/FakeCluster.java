@@ -4,6 +4,7 @@ import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.ReadRights;
 import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetLookup;
 import io.ottla.broker.gateway.PartitionOffsets;
@@ -32,6 +33,8 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -64,6 +67,7 @@ import io.ottla.common.wire.UnregisterBrokerRequest;
 import io.ottla.common.wire.UnregisterBrokerResponse;
 import io.ottla.common.wire.UpdateFeaturesRequest;
 import io.ottla.common.wire.UpdateFeaturesResponse;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,6 +231,23 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
         image().topic(command.topic())
             .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + command.topic() + " not found."))
             .id());
+  }
+
+  /** One batch with the records that {@link #read} finds. */
+  @Override
+  public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
+    ReadResult found = read(command, memory);
+    long start = found.nextOffset() - found.records().size();
+    ByteBuffer batch = ByteBuffer.allocate(0);
+    if (!found.records().isEmpty()) {
+      BatchBuilder builder = new BatchBuilder(1024);
+      found.records()
+          .forEach(record -> builder.add(record.timestamp(), record.key(), record.value(), record.headers()));
+      batch = builder.build();
+      BatchFormat.stamp(batch, batch.position(), start, 0);
+    }
+    return new BatchPage(batch, start, found.nextOffset(), found.highWatermark(), found.logStartOffset(),
+        found.topicId());
   }
 
   /** Partition 0 has the records, partition 1 no leader. */

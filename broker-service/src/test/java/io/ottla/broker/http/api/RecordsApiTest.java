@@ -3,18 +3,25 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.gateway.ReadCommand;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.Record;
+import io.ottla.common.record.RecordBatches;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Stateless reads: formats, headers, and what cannot be shown. */
 class RecordsApiTest {
@@ -22,6 +29,7 @@ class RecordsApiTest {
   private static final String JSON = "application/vnd.kafka.json.v2+json";
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final String TEXT = "application/vnd.kafka.text.v2+json";
+  private static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";
   private static final UUID ORDERS = new UUID(7, 7);
 
   private FakeCluster cluster = ApiServer.freshCluster();
@@ -77,11 +85,52 @@ class RecordsApiTest {
       "application/vnd.kafka.json.v2+json;q=0, */*;q=0.1 | binary",
       "application/vnd.kafka.avro.v2+json, application/vnd.kafka.binary.v2+json;q=0.1 | binary",
       "application/vnd.kafka.binary.v2+json;q=0, application/vnd.kafka.json.v2+json;q=0.5, */*;q=0.4 | json",
+      "application/vnd.kafka.records.v1+octet-stream;q=0.5, application/vnd.kafka.json.v2+json | json",
+      "application/vnd.kafka.records.v1+octet-stream;q=0, */* | binary",
       "APPLICATION/VND.KAFKA.JSON.V2+JSON; charset=utf-8 | json"})
   void theAcceptHeaderChoosesTheFormat(String accept, String format) throws Exception {
     HttpResponse<String> response = ApiServer.get(PATH, accept);
     assertThat(response.headers().firstValue("Content-Type"))
         .hasValue("application/vnd.kafka." + format + ".v2+json");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {BATCHES, "*/*, " + BATCHES, BATCHES + ";q=0.9, application/json;q=0.1"})
+  void batchesAreSentAsTheyAreStored(String accept) throws Exception {
+    store("skipped", "a");
+    store("k", "x".repeat(300_000), new Header("trace", new byte[3]));
+    store(null, null);
+
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpResponse<byte[]> response = client.send(
+          HttpRequest.newBuilder(ApiServer.uri(PATH + "?offset=-2")).header("Accept", accept).build(),
+          HttpResponse.BodyHandlers.ofByteArray());
+
+      assertThat(response.headers().firstValue("Content-Type")).hasValue(BATCHES);
+      assertThat(RecordBatches.records(ByteBuffer.wrap(response.body()), 0, 9)).isEqualTo(cluster.log.subList(1, 3));
+      assertThat(response.headers().firstValue("Start-Offset")).hasValue("1");
+      assertThat(response.headers().firstValue("Next-Offset")).hasValue("3");
+      assertThat(response.headers().firstValue("Link").orElseThrow()).contains("offset=3&topic_id=" + ORDERS);
+    }
+  }
+
+  @Test
+  void aReaderOfBatchesIsToldErrorsInJson() throws Exception {
+    HttpResponse<String> response = ApiServer.get(PATH + "?offset=5", BATCHES);
+
+    assertThat(response.statusCode()).isEqualTo(416);
+    assertThat(response.body()).contains("41601");
+    assertThat(response.headers().firstValue("Content-Type")).hasValue(MediaTypes.V2);
+  }
+
+  @Test
+  void aLongAnswerArrivesWhole() throws Exception {
+    for (int i = 0; i < 300; i++) {
+      store(null, "\"" + i + "x".repeat(3_000) + "\"");
+    }
+
+    assertThat(new ObjectMapper().readTree(ApiServer.get(PATH + "?offset=0", JSON).body()).findValuesAsText("value"))
+        .isEqualTo(IntStream.range(0, 300).mapToObj(i -> i + "x".repeat(3_000)).toList());
   }
 
   @Test

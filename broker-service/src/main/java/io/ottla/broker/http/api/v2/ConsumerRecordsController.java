@@ -87,7 +87,7 @@ public final class ConsumerRecordsController {
         answer = RecordsAnswer.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
-      answer.writeTo(response);
+      answer.writeTo(request, response);
       response.flushBuffer();
       poll.confirm();
     }

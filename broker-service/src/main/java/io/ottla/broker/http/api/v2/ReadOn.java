@@ -1,11 +1,14 @@
 package io.ottla.broker.http.api.v2;
 
+import io.ottla.broker.gateway.BatchPage;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.ReadResult;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The headers that say how to read on: with them a client is a loop of three lines (RFC 8288). They name the topic's id, so that a reader that
@@ -24,12 +27,25 @@ final class ReadOn {
 
   /** Sets the headers for a reader that goes on at {@code nextOffset}. */
   static void at(long nextOffset, ReadResult result, HttpServletRequest request, HttpServletResponse response) {
+    at(nextOffset, new PartitionOffsets(result.logStartOffset(), result.highWatermark()), result.topicId(), request,
+        response);
+  }
+
+  /** Sets the headers for a reader of batches, who skips the records before {@code Start-Offset}. */
+  static void at(BatchPage page, HttpServletRequest request, HttpServletResponse response) {
+    response.setHeader("Start-Offset", Long.toString(page.startOffset()));
+    at(page.nextOffset(), new PartitionOffsets(page.logStartOffset(), page.highWatermark()), page.topicId(), request,
+        response);
+  }
+
+  private static void at(long nextOffset, PartitionOffsets range, UUID topicId, HttpServletRequest request,
+      HttpServletResponse response) {
     response.setHeader("Next-Offset", Long.toString(nextOffset));
-    response.setHeader("High-Watermark", Long.toString(result.highWatermark()));
-    response.setHeader("Log-Start-Offset", Long.toString(result.logStartOffset()));
-    response.setHeader(TOPIC_ID, result.topicId().toString());
+    response.setHeader("High-Watermark", Long.toString(range.end()));
+    response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
+    response.setHeader(TOPIC_ID, topicId.toString());
     response.setHeader("Link", link(request, "offset=" + nextOffset)
-        .append('&').append(TOPIC_ID_PARAMETER).append('=').append(result.topicId()).append(NEXT).toString());
+        .append('&').append(TOPIC_ID_PARAMETER).append('=').append(topicId).append(NEXT).toString());
   }
 
   /** Sets the headers for a reader of a whole topic. */

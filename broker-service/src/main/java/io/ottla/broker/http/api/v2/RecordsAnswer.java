@@ -5,7 +5,9 @@ import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.PacedOutput;
+import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * through one small buffer: the JSON is never in memory as a whole. One use.
  */
 final class RecordsAnswer {
-  private static final int BUFFER_BYTES = 32 * 1024;
+  private static final int BUFFER_BYTES = 64 * 1024;
 
   private final EmbeddedFormat format;
   private final List<PartitionJson> parts = new ArrayList<>();
@@ -77,10 +79,10 @@ final class RecordsAnswer {
     return (int) Math.min(length(), BUFFER_BYTES);
   }
 
-  void writeTo(HttpServletResponse response) throws IOException {
+  void writeTo(HttpServletRequest request, HttpServletResponse response) throws IOException {
     response.setContentType(format.mediaType());
     response.setContentLengthLong(length());
-    writeTo(response.getOutputStream());
+    writeTo(AnyHostProtocol.bulkOutput(request, response));
   }
 
   void writeTo(OutputStream client) throws IOException {

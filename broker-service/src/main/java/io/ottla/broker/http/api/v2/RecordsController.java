@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
+import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.ReadCommand;
@@ -11,19 +12,24 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PacedOutput;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -46,11 +52,15 @@ public final class RecordsController {
   public void read(@PathVariable String topic, @PathVariable String partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     int number = PathParameters.partition(partition);
+    if (Accept.prefersBatches(request)) {
+      readBatches(command(topic, number, request), request, response);
+      return;
+    }
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
-    ReadResult result = read(command, memory, response);
+    ReadResult result = read(command, () -> records.read(command, memory), response);
     RecordsAnswer answer = RecordsAnswer.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
     String problem = answer.problem();
@@ -62,7 +72,18 @@ public final class RecordsController {
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
     ReadOn.at(nextOffset, result, request, response);
-    answer.writeTo(response);
+    answer.writeTo(request, response);
+  }
+
+  private void readBatches(ReadCommand command, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    BatchPage page = read(command, () -> records.readBatches(command, ApiFilter.memory(request)), response);
+    ReadOn.at(page, request, response);
+    ByteBuffer batches = page.batches();
+    response.setContentType(MediaTypes.BATCHES);
+    response.setContentLength(batches.remaining());
+    new PacedOutput(AnyHostProtocol.bulkOutput(request, response)).write(batches.array(),
+        batches.arrayOffset() + batches.position(), batches.remaining());
   }
 
   private ReadCommand command(String topic, int partition, HttpServletRequest request) {
@@ -100,9 +121,9 @@ public final class RecordsController {
     }
   }
 
-  private ReadResult read(ReadCommand command, HeldMemory memory, HttpServletResponse response) {
+  private <A> A read(ReadCommand command, Supplier<A> read, HttpServletResponse response) {
     try {
-      return records.read(command, memory);
+      return read.get();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
         PartitionOffsets range = records.offsets(command.topic(), command.partition());

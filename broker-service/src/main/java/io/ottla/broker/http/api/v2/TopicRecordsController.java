@@ -70,7 +70,7 @@ public final class TopicRecordsController {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
-    answer.writeTo(response);
+    answer.writeTo(request, response);
   }
 
   private TopicReadCommand command(String topic, HttpServletRequest request) {

@@ -152,6 +152,7 @@ components:
           example: {"records":[{"key":"user-7","value":"hello"}]}
   headers:
     RetryAfter: {description: 'Seconds after which the same request may succeed.', schema: {type: integer, format: int32}}
+    StartOffset: {description: 'With record batches: the offset that was asked for. The first batch may begin before it.', schema: {type: integer, format: int64}}
     NextOffset: {description: 'Where to read on.', required: true, schema: {type: integer, format: int64}}
     HighWatermark: {description: 'The end of what can be read.', required: true, schema: {type: integer, format: int64}}
     LogStartOffset: {description: 'The first offset still there.', required: true, schema: {type: integer, format: int64}}
@@ -362,7 +363,7 @@ components:
       description: 'No access control list allows this (40301). A topic that may not be seen is answered like one that does not exist.'
       content: {application/json: {example: {error_code: 40301, message: 'Not authorized: this needs WRITE on topic orders.', outcome: refused}}}
     Throttled:
-      description: 'A quota is used up, or too many logins have failed (42901).'
+      description: 'A quota is used up, or too many logins have failed (42901); the broker gets more produces than it can serve (42902).'
       headers:
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
       content: {application/json: {example: {error_code: 42901, message: 'The quota producer_byte_rate is used up. Try again in 3 s.', outcome: refused}}}
@@ -540,6 +541,7 @@ paths:
         '200':
           description: 'Records in offset order; an empty array when there is nothing.'
           headers:
+            Start-Offset: {$ref: '#/components/headers/StartOffset'}
             Next-Offset: {$ref: '#/components/headers/NextOffset'}
             High-Watermark: {$ref: '#/components/headers/HighWatermark'}
             Log-Start-Offset: {$ref: '#/components/headers/LogStartOffset'}
@@ -558,6 +560,8 @@ paths:
             application/vnd.kafka.text.v2+json:
               schema: {$ref: '#/components/schemas/RecordList'}
               example: [{"topic":"orders","key":"user-7","value":"hello","partition":0,"offset":42,"timestamp":1700000000000}]
+            application/vnd.kafka.records.v1+octet-stream:
+              schema: {type: string, format: binary, description: 'Whole Kafka record batches (v2) as they are stored; `max_bytes` and `max_records` end the answer between two of them.'}
         '410': {$ref: '#/components/responses/Trimmed'}
         '416': {$ref: '#/components/responses/OutOfRange'}
         '422': {$ref: '#/components/responses/Undecodable'}
