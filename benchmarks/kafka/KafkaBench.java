@@ -5,7 +5,7 @@ import io.ottla.cli.bench.BenchTarget;
 import io.ottla.cli.bench.HttpTarget;
 import io.ottla.cli.bench.Machine;
 import io.ottla.cli.bench.Measured;
-import io.ottla.cli.bench.RecordFormat;
+import io.ottla.cli.bench.ReadFormat;
 import io.ottla.cli.bench.SampleRecords;
 import io.ottla.cli.bench.Schedule;
 import io.ottla.cli.client.Login;
@@ -172,7 +172,7 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
 
   /** Kafka's consumer gets bytes, whatever they mean: the format makes no difference. */
   @Override
-  public Measured drain(RecordFormat format) {
+  public Measured drain(ReadFormat format) {
     List<TopicPartition> partitions = IntStream.range(0, options.partitions)
         .mapToObj(partition -> new TopicPartition(DRAINED, partition)).toList();
     consumer.assign(partitions);

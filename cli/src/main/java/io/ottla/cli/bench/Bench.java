@@ -57,8 +57,8 @@ public final class Bench {
         order.forEach(bench -> bench.measure(Work.produce(shape.records(), shape.callers()),
             () -> bench.produce(shape, options.seconds)));
       }
-      for (RecordFormat format : RecordFormat.values()) {
-        order.stream().filter(bench -> bench.drained > 0)
+      for (ReadFormat format : ReadFormat.values()) {
+        order.stream().filter(bench -> bench.drains(format))
             .forEach(bench -> bench.measure(Work.drain(format), () -> bench.drain(format)));
       }
     }
@@ -90,12 +90,15 @@ public final class Bench {
     List<Shape> shapes = options.shapes();
     for (int round = 0; System.nanoTime() < deadline; round++) {
       produce(shapes.get(round % shapes.size()), Math.min(WARMUP_ROUND_SECONDS, options.warmupSeconds));
-      if (drained > 0) {
-        for (RecordFormat format : RecordFormat.values()) {
+      for (ReadFormat format : ReadFormat.values()) {
+        if (drains(format))
           drain(format);
-        }
       }
     }
+  }
+
+  private boolean drains(ReadFormat format) {
+    return drained > 0 && target.gives(format);
   }
 
   private Measured produce(Shape shape, double seconds) {
@@ -106,7 +109,7 @@ public final class Bench {
     return measured;
   }
 
-  private Measured drain(RecordFormat format) {
+  private Measured drain(ReadFormat format) {
     Measured measured = target.drain(format);
     if (measured.records() != drained) {
       throw new CommandFailure(ExitCode.FAILED,

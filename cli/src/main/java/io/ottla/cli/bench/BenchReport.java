@@ -81,9 +81,11 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     List<String> lines = new ArrayList<>(List.of("| " + subject + " | |", "|---|---|"));
     setting.forEach((name, value) -> lines.add("| " + name + " | " + value + " |"));
     lines.add("");
-    lines.add("| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |"
-        + (other == null ? "" : " " + other.path("subject").asText() + ", records/s | times as fast |"));
-    lines.add("|---|---|---|---|---|---|---|---|" + (other == null ? "" : "---|---|"));
+    boolean refusals = rows.values().stream().flatMap(List::stream).anyMatch(measured -> measured.refused() > 0);
+    lines.add(
+        "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |" + (refusals ? " refused/s |" : "")
+            + (other == null ? "" : " " + other.path("subject").asText() + ", records/s | times as fast |"));
+    lines.add("|---|---|---|---|---|---|---|---|" + (refusals ? "---|" : "") + (other == null ? "" : "---|---|"));
     rows.forEach((work, repetitions) -> {
       Spread records = Spread.of(repetitions, Measured::recordsPerSecond);
       Histogram latencies = together(repetitions);
@@ -91,6 +93,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
           work.callers(), records.median, records.min, records.max,
           Spread.of(repetitions, Measured::requestsPerSecond).median, latencies.getValueAtPercentile(50) / NANOS_PER_MS,
           latencies.getValueAtPercentile(99) / NANOS_PER_MS);
+      if (refusals)
+        line += String.format(Locale.ROOT, " %,.0f |", Spread.of(repetitions, Measured::refusedPerSecond).median);
       lines.add(other == null ? line : line + compared(records.median, median(other, work)));
     });
     return lines;
@@ -124,6 +128,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
       ObjectNode row = list.addObject().put("work", work.name()).put("connections", work.callers());
       row.put("requests", repetitions.stream().mapToLong(Measured::requests).sum())
           .put("records", repetitions.stream().mapToLong(Measured::records).sum())
+          .put("refused", repetitions.stream().mapToLong(Measured::refused).sum())
           .put("seconds", repetitions.stream().mapToDouble(Measured::seconds).sum());
       row.set("requests_per_s", Spread.of(repetitions, Measured::requestsPerSecond).json());
       row.set("records_per_s", Spread.of(repetitions, Measured::recordsPerSecond).json());

@@ -9,5 +9,10 @@ public interface BenchTarget {
   long fill(long records);
 
   /** Reads that topic from its start to its end. */
-  Measured drain(RecordFormat format);
+  Measured drain(ReadFormat format);
+
+  /** Whether records can be read so. */
+  default boolean gives(ReadFormat format) {
+    return true;
+  }
 }

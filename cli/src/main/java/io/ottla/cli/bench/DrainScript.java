@@ -11,11 +11,14 @@ final class DrainScript implements Script {
 
   private final Endpoint endpoint;
   private final String path;
-  private final RecordFormat format;
+  private final ReadFormat format;
   private final long endOffset;
   private long offset;
+  private int fromBatches;
+  /** The last key and value: without a reader the compiler would not copy them. */
+  private final byte[] @Nullable [] last = new byte[2][];
 
-  DrainScript(Endpoint endpoint, String topic, int partition, RecordFormat format, long endOffset) {
+  DrainScript(Endpoint endpoint, String topic, int partition, ReadFormat format, long endOffset) {
     this.endpoint = endpoint;
     this.path = "/topics/" + topic + "/partitions/" + partition + "/records";
     this.format = format;
@@ -36,8 +39,20 @@ final class DrainScript implements Script {
   }
 
   @Override
+  public HttpResponseReader reader() {
+    return new HttpResponseReader(format == ReadFormat.BATCHES ? new BatchReader(this::take)::accept : null);
+  }
+
+  private void take(byte @Nullable [] key, byte @Nullable [] value) {
+    last[0] = key;
+    last[1] = value;
+    fromBatches++;
+  }
+
+  @Override
   public int answered(HttpResponseReader response) {
-    int records = response.status() == 200 ? response.offsets() : 0;
+    int records = response.status() == 200 ? response.offsets() + fromBatches : 0;
+    fromBatches = 0;
     if (records == 0) {
       throw new CommandFailure(ExitCode.FAILED, "a read of " + path + " at " + offset + " of " + endOffset
           + " failed, status " + response.status() + ": " + response.bodyText());

@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one HTTP/1.1 response after another from the bytes of a connection: status, body by length or in chunks, and the {@code Next-Offset}
@@ -20,19 +22,33 @@ final class HttpResponseReader {
   private static final byte[] STEPS = steps();
   /** Room for blanks between a label and its number. */
   private static final int LOOK_AHEAD = 16;
+  private static final int MAX_KEPT_BYTES = 64 * 1024;
 
+  private final @Nullable Consumer<ByteBuffer> successes;
   private State state = State.HEAD;
   private byte[] line = new byte[1024];
   private int lineLength;
-  private byte[] body = new byte[64 * 1024];
+  private byte[] body = new byte[1024];
   private int bodyLength;
   /** In the part of the body that is not kept. */
   private int offsetsBefore;
   private long remaining;
   private boolean firstLine = true;
   private boolean chunked;
+  private boolean retryAfter;
+  private boolean last;
   private int status;
   private long nextOffset = -1;
+
+  /** Keeps the end of each body, and counts the offsets in it. */
+  HttpResponseReader() {
+    this(null);
+  }
+
+  /** @param successes gets the bodies of successes instead, piece by piece */
+  HttpResponseReader(@Nullable Consumer<ByteBuffer> successes) {
+    this.successes = successes;
+  }
 
   /** Takes what belongs to the current response; returns whether that response is complete now. */
   boolean accept(ByteBuffer bytes) {
@@ -93,6 +109,8 @@ final class HttpResponseReader {
     switch (text.substring(0, colon).toLowerCase(Locale.ROOT)) {
       case "content-length" -> remaining = Long.parseLong(value);
       case "transfer-encoding" -> chunked = value.equalsIgnoreCase("chunked");
+      case "retry-after" -> retryAfter = true;
+      case "connection" -> last = value.equalsIgnoreCase("close");
       case "next-offset" -> nextOffset = Long.parseLong(value);
       default -> {
         // Not needed here.
@@ -101,20 +119,34 @@ final class HttpResponseReader {
   }
 
   private void takeBody(ByteBuffer bytes) {
-    if (bodyLength == body.length) {
+    int count = (int) Math.min(remaining, bytes.remaining());
+    if (successes != null && status == 200) {
+      successes.accept(bytes.slice(bytes.position(), count));
+      bytes.position(bytes.position() + count);
+      remaining -= count;
+    } else {
+      remaining -= keep(bytes, count);
+    }
+    if (remaining == 0) {
+      state = chunked ? State.CHUNK_END : State.DONE;
+    }
+  }
+
+  /** Returns how many it has taken. */
+  private int keep(ByteBuffer bytes, int most) {
+    if (bodyLength == body.length && body.length < MAX_KEPT_BYTES) {
+      body = Arrays.copyOf(body, 2 * body.length);
+    } else if (bodyLength == body.length) {
       // Counted as it comes: to keep megabytes would take processors from the servers.
       offsetsBefore += offsets(bodyLength - LOOK_AHEAD);
       int kept = LOOK_AHEAD + OFFSET.length - 1;
       System.arraycopy(body, bodyLength - kept, body, 0, kept);
       bodyLength = kept;
     }
-    int count = (int) Math.min(remaining, Math.min(bytes.remaining(), body.length - bodyLength));
+    int count = Math.min(most, body.length - bodyLength);
     bytes.get(body, bodyLength, count);
     bodyLength += count;
-    remaining -= count;
-    if (remaining == 0) {
-      state = chunked ? State.CHUNK_END : State.DONE;
-    }
+    return count;
   }
 
   /** Forgets the response, ready for the next one. */
@@ -126,12 +158,24 @@ final class HttpResponseReader {
     remaining = 0;
     firstLine = true;
     chunked = false;
+    retryAfter = false;
+    last = false;
     status = 0;
     nextOffset = -1;
   }
 
   int status() {
     return status;
+  }
+
+  /** Whether the server has refused the request for now, and says when to come back. */
+  boolean isOverloaded() {
+    return (status == 429 || status == 503) && retryAfter;
+  }
+
+  /** Whether the server ends the connection behind this response. */
+  boolean isLast() {
+    return last;
   }
 
   /** The {@code Next-Offset} header, -1 when there is none. */

@@ -23,6 +23,8 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   private static final long STEP_MS = 100;
   private static final int FILL_RECORDS = 100;
   private static final int FILL_CALLERS = 16;
+  /** Further callers of a server send the requests of these. */
+  private static final int DISTINCT_CALLERS = 32;
 
   private final BenchOptions options;
   private final List<Endpoint> endpoints;
@@ -32,6 +34,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   private final List<String> made = new ArrayList<>();
   private final String written;
   private final String drained;
+  private final boolean givesBatches;
 
   /** Connections are spread over the servers, which are one cluster's. */
   public HttpTarget(List<URI> servers, BenchOptions options, Login login) throws InterruptedException {
@@ -43,6 +46,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? make(name) : options.topic;
     this.drained = options.topic.isEmpty() && options.drain > 0 && givesRecords() ? make(name + "-drain") : "";
+    this.givesBatches = !drained.isEmpty() && givesBatches();
   }
 
   private String make(String name) throws InterruptedException {
@@ -77,6 +81,17 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     return client.read("/topics/" + written + "/partitions/0/records?offset=earliest", "*/*").ok();
   }
 
+  private boolean givesBatches() {
+    String type = ReadFormat.BATCHES.mediaType();
+    return client.read("/topics/" + drained + "/partitions/0/records?offset=earliest", type).headers()
+        .allValues("Content-Type").contains(type);
+  }
+
+  @Override
+  public boolean gives(ReadFormat format) {
+    return format != ReadFormat.BATCHES || givesBatches;
+  }
+
   /** How the servers make records durable, if they tell. */
   public Optional<String> durability() {
     Reply clusters = client.read("/v3/clusters", ClusterClient.JSON);
@@ -90,13 +105,18 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
 
   @Override
   public Measured produce(int records, int callers, Schedule schedule) {
-    return produce(written, records, callers, Long.MAX_VALUE, schedule);
+    return produce(written, records, callers, Long.MAX_VALUE, options.overload, schedule);
   }
 
-  private Measured produce(String topic, int records, int callers, long requestsEach, Schedule schedule) {
+  private Measured produce(String topic, int records, int callers, long requestsEach, boolean overload,
+      Schedule schedule) {
     List<ProduceScript> scripts = new ArrayList<>();
+    int distinct = DISTINCT_CALLERS * endpoints.size();
     for (int i = 0; i < callers; i++) {
-      scripts.add(new ProduceScript(endpoint(i), topic, options.format, records, samples, requestsEach));
+      ProduceScript like = i < distinct
+          ? new ProduceScript(endpoint(i), topic, options.format, records, samples, requestsEach)
+          : scripts.get(i % distinct);
+      scripts.add(new ProduceScript(like, i / distinct, overload));
     }
     return LoadLoop.run(scripts, schedule);
   }
@@ -108,11 +128,11 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   @Override
   public long fill(long records) {
     return drained.isEmpty() ? 0 : produce(drained, FILL_RECORDS, FILL_CALLERS,
-        Math.ceilDiv(records, FILL_RECORDS * FILL_CALLERS), Schedule.untilDone()).records();
+        Math.ceilDiv(records, FILL_RECORDS * FILL_CALLERS), false, Schedule.untilDone()).records();
   }
 
   @Override
-  public Measured drain(RecordFormat format) {
+  public Measured drain(ReadFormat format) {
     List<DrainScript> scripts = new ArrayList<>();
     for (int i = 0; i < options.partitions; i++) {
       scripts.add(new DrainScript(endpoint(i), drained, i, format, topics.offsets(drained, i).end()));

@@ -34,6 +34,7 @@ final class LoadLoop {
   private int open;
   private long requests;
   private long records;
+  private long refused;
   private long lastAnswerAt;
 
   private LoadLoop(Schedule schedule) {
@@ -61,7 +62,7 @@ final class LoadLoop {
         }
         loop(selector);
         schedule.addMissed(latencies);
-        return new Measured(requests, records, now(), latencies);
+        return new Measured(requests, records, refused, now(), latencies);
       } finally {
         for (SelectionKey key : selector.keys()) {
           key.channel().close();
@@ -74,7 +75,7 @@ final class LoadLoop {
     return System.nanoTime() - startedAt;
   }
 
-  private void connect(Selector selector, Script script) throws IOException {
+  private Connection connect(Selector selector, Script script) throws IOException {
     SocketChannel channel;
     Wire wire;
     try {
@@ -86,8 +87,10 @@ final class LoadLoop {
     }
     channel.configureBlocking(false);
     SelectionKey key = channel.register(selector, 0);
-    key.attach(new Connection(key, wire, script));
+    Connection connection = new Connection(key, wire, script);
+    key.attach(connection);
     open++;
+    return connection;
   }
 
   private void loop(Selector selector) throws IOException {
@@ -172,10 +175,19 @@ final class LoadLoop {
     }
     if (received > 0 && connection.reader.accept(input.flip())) {
       lastAnswerAt = now();
-      latencies.recordValue(lastAnswerAt - connection.startAt);
-      records += connection.script.answered(connection.reader);
-      requests++;
-      proceed(connection);
+      if (connection.script.goesOnWhenRefused() && connection.reader.isOverloaded()) {
+        refused++;
+      } else {
+        latencies.recordValue(lastAnswerAt - connection.startAt);
+        records += connection.script.answered(connection.reader);
+        requests++;
+      }
+      if (connection.reader.isLast()) {
+        close(connection);
+        proceed(connect(connection.key.selector(), connection.script));
+      } else {
+        proceed(connection);
+      }
     }
   }
 
@@ -187,7 +199,7 @@ final class LoadLoop {
     final SelectionKey key;
     final Wire wire;
     final Script script;
-    final HttpResponseReader reader = new HttpResponseReader();
+    final HttpResponseReader reader;
     @Nullable
     ByteBuffer request;
     long startAt;
@@ -196,6 +208,7 @@ final class LoadLoop {
       this.key = key;
       this.wire = wire;
       this.script = script;
+      this.reader = script.reader();
     }
   }
 }

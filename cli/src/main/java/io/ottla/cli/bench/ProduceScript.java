@@ -13,6 +13,7 @@ final class ProduceScript implements Script {
   private final Endpoint endpoint;
   private final ByteBuffer[] requests;
   private final int recordsPerRequest;
+  private final boolean goesOnWhenRefused;
   private long left;
   private int turn;
 
@@ -22,12 +23,23 @@ final class ProduceScript implements Script {
     this.endpoint = endpoint;
     this.recordsPerRequest = recordsPerRequest;
     this.left = most;
+    this.goesOnWhenRefused = false;
     String first = body(format, recordsPerRequest, samples);
     this.requests = new ByteBuffer[Math.clamp(BYTES_BUILT_PER_SCRIPT / first.length(), 4, MOST_VARIANTS)];
     for (int i = 0; i < requests.length; i++) {
       requests[i] = endpoint.request("POST", "/topics/" + topic, "Content-Type: " + format.mediaType(),
           i == 0 ? first : body(format, recordsPerRequest, samples));
     }
+  }
+
+  /** For one more connection: the same requests, so that thousands take no more memory than a few. */
+  ProduceScript(ProduceScript like, int firstTurn, boolean goesOnWhenRefused) {
+    this.endpoint = like.endpoint;
+    this.recordsPerRequest = like.recordsPerRequest;
+    this.requests = like.requests;
+    this.left = like.left;
+    this.turn = firstTurn;
+    this.goesOnWhenRefused = goesOnWhenRefused;
   }
 
   static String body(RecordFormat format, int records, SampleRecords samples) {
@@ -46,7 +58,12 @@ final class ProduceScript implements Script {
 
   @Override
   public @Nullable ByteBuffer next() {
-    return left-- > 0 ? requests[turn++ % requests.length].rewind() : null;
+    return left-- > 0 ? requests[turn++ % requests.length].duplicate() : null;
+  }
+
+  @Override
+  public boolean goesOnWhenRefused() {
+    return goesOnWhenRefused;
   }
 
   @Override

@@ -13,4 +13,14 @@ interface Script {
 
   /** Judges the response to the last request and returns the records in it; throws when it is not a full success. */
   int answered(HttpResponseReader response);
+
+  /** What reads its responses. */
+  default HttpResponseReader reader() {
+    return new HttpResponseReader();
+  }
+
+  /** Whether the refusal of an overloaded server is counted, instead of being judged. */
+  default boolean goesOnWhenRefused() {
+    return false;
+  }
 }

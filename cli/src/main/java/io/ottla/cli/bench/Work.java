@@ -12,7 +12,7 @@ public record Work(String name, int callers) {
   }
 
   /** One reader of a whole topic. */
-  public static Work drain(RecordFormat format) {
+  public static Work drain(ReadFormat format) {
     return new Work("drain, " + format.word(), 1);
   }
 }

@@ -18,6 +18,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every answer counts once, and one failure ends the run. */
 class LoadLoopTest {
@@ -27,6 +30,8 @@ class LoadLoopTest {
   private final AtomicInteger requests = new AtomicInteger();
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private volatile String answer = "";
+  private volatile int secondStatus = 200;
+  private volatile boolean retryAfter;
   private HttpServer server;
 
   LoadLoopTest() throws IOException {
@@ -38,9 +43,15 @@ class LoadLoopTest {
     server.setExecutor(threads);
     server.createContext("/", exchange -> {
       exchange.getRequestBody().readAllBytes();
-      requests.incrementAndGet();
+      int status = requests.incrementAndGet() == 2 ? secondStatus : 200;
+      if (retryAfter) {
+        exchange.getResponseHeaders().set("Retry-After", "1");
+      }
       byte[] body = answer.getBytes(StandardCharsets.US_ASCII);
-      exchange.sendResponseHeaders(200, body.length);
+      if (status == 503) { // as Tomcat does
+        exchange.getResponseHeaders().set("Connection", "close");
+      }
+      exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
       exchange.close();
     });
@@ -83,11 +94,36 @@ class LoadLoopTest {
     assertThat(requests).hasValue(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {429, 503})
+  void underOverloadARefusalIsCountedApart(int status) {
+    answer = "{\"offsets\":[" + ACKNOWLEDGED + "]}";
+    secondStatus = status;
+    retryAfter = true;
+
+    Measured measured = LoadLoop.run(List.of(new ProduceScript(script(1, 5), 0, true)), Schedule.untilDone());
+
+    assertThat(measured.refused()).isEqualTo(1);
+    assertThat(measured.records()).isEqualTo(4).isEqualTo(measured.requests())
+        .isEqualTo(measured.latencies().getTotalCount());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 503, true", "true, 503, false", "true, 500, true"})
+  void anyOtherRefusalEndsTheRun(boolean overload, int status, boolean saysWhen) {
+    answer = "{\"offsets\":[" + ACKNOWLEDGED + "]}";
+    secondStatus = status;
+    retryAfter = saysWhen;
+
+    assertThatThrownBy(() -> LoadLoop.run(List.of(new ProduceScript(script(1, 5), 0, overload)), Schedule.untilDone()))
+        .isInstanceOf(CommandFailure.class).hasMessageContaining("status " + status);
+  }
+
   @Test
   void aDrainThatGetsNothingEndsTheRun() {
     answer = "[]";
 
-    assertThatThrownBy(() -> LoadLoop.run(List.of(new DrainScript(endpoint(), "t", 0, RecordFormat.JSON, 5)),
+    assertThatThrownBy(() -> LoadLoop.run(List.of(new DrainScript(endpoint(), "t", 0, ReadFormat.JSON, 5)),
         Schedule.untilDone())).isInstanceOf(CommandFailure.class).hasMessageContaining("at 0 of 5");
   }
 
