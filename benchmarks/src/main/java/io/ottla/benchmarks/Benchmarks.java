@@ -2,6 +2,7 @@ package io.ottla.benchmarks;
 
 import io.ottla.benchmarks.failover.BrokerLossCommand;
 import io.ottla.benchmarks.failover.FailoverCommand;
+import io.ottla.benchmarks.scale.RestCommand;
 import io.ottla.benchmarks.scale.ScaleCommand;
 import io.ottla.benchmarks.scale.TopicsCommand;
 import picocli.CommandLine;
@@ -9,7 +10,7 @@ import picocli.CommandLine.Command;
 
 /** Entry point; the scripts beside this module call it. */
 @Command(name = "benchmarks", mixinStandardHelpOptions = true, subcommands = {FailoverCommand.class, ScaleCommand.class,
-    BrokerLossCommand.class, TopicsCommand.class})
+    BrokerLossCommand.class, TopicsCommand.class, RestCommand.class})
 public final class Benchmarks {
   private Benchmarks() {
   }

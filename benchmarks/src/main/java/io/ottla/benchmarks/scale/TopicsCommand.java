@@ -37,8 +37,9 @@ public final class TopicsCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     String cluster = api.clusterId(url);
     System.out
-        .println("| topics of 10 partitions a second | 1,000 partitions created, s | each has taken a write, s |");
-    System.out.println("|---|---|---|");
+        .println(
+            "| topics of 10 partitions a second | 1,000 partitions created, s | each has taken a write, s | changes of a setting a second |");
+    System.out.println("|---|---|---|---|");
     for (int round = 0; round < rounds; round++) {
       String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
       long begun = System.nanoTime();
@@ -46,15 +47,26 @@ public final class TopicsCommand implements Callable<Integer> {
         create(cluster, name + "-" + i, SMALL);
       }
       double rate = SMALL_TOPICS / secondsSince(begun);
+      double changes = changesPerSecond(cluster, made.getLast());
       deleteAll(cluster);
       begun = System.nanoTime();
       create(cluster, name, LARGE);
       double created = secondsSince(begun);
       writeToEach(name);
-      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f |%n", rate, created, secondsSince(begun));
+      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f | %.1f |%n", rate, created, secondsSince(begun), changes);
       deleteAll(cluster);
     }
     return 0;
+  }
+
+  /** The floor of creating a topic: the same calls between the nodes, and nothing to do on a broker's disk. */
+  private double changesPerSecond(String cluster, String topic) throws IOException {
+    long begun = System.nanoTime();
+    for (int i = 0; i < SMALL_TOPICS; i++) {
+      require(204, api.post(url + "/v3/clusters/" + cluster + "/topics/" + topic + "/configs:alter", "application/json",
+          "{\"data\":[{\"name\":\"retention.ms\",\"value\":\"" + (3_600_000 + i) + "\"}]}", LIMIT));
+    }
+    return SMALL_TOPICS / secondsSince(begun);
   }
 
   private static double secondsSince(long nanos) {

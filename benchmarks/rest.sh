@@ -1,0 +1,11 @@
+#!/usr/bin/env bash
+# At rest: what 3 + 3 nodes without clients take, beside the bare HTTP exchanges of their Raft heartbeats.
+#   benchmarks/rest.sh [--settle 120] [--seconds 30]
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/common.sh"
+
+build benchmarks
+start_cluster
+"$java" -Xmx256m -XX:+UseSerialGC -jar "$jar" rest "$@" "$data"/run/*.pid
+echo
+echo "The nodes take $(cat "$data"/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}') MiB, resident"
