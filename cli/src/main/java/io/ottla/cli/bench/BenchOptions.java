@@ -20,7 +20,7 @@ public final class BenchOptions {
   List<Integer> connections = List.of();
   @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = "Requests a second of all callers together; latencies count from when each should have begun. Default: each caller sends the next request when it has the answer.")
   double rate;
-  @Option(names = "--overload", description = "Count the produces that are refused with 429 or 503 and Retry-After, and send the next. Default: they end the run, like any failure.")
+  @Option(names = "--overload", description = "Count the produces that are refused with 429 or 503 and Retry-After, or in part with 50302, and send the next. Default: they end the run, like any failure.")
   boolean overload;
   @Option(names = "--drain", paramLabel = "N", defaultValue = "500000", description = "Records that are read back at the end, 0 for none (default: ${DEFAULT-VALUE}).")
   public long drain;

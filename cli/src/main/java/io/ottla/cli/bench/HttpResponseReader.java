@@ -168,9 +168,9 @@ final class HttpResponseReader {
     return status;
   }
 
-  /** Whether the server has refused the request for now, and says when to come back. */
+  /** Whether the server has refused the request for now and says when to come back, or has had no room for some of its records. */
   boolean isOverloaded() {
-    return (status == 429 || status == 503) && retryAfter;
+    return status == 200 ? bodyText().contains("\"error_code\":50302") : (status == 429 || status == 503) && retryAfter;
   }
 
   /** Whether the server ends the connection behind this response. */

@@ -182,7 +182,8 @@ final class LoadLoop {
         records += connection.script.answered(connection.reader);
         requests++;
       }
-      if (connection.reader.isLast()) {
+      // Behind a request that was answered before its end, the next would be taken for its rest.
+      if (connection.reader.isLast() || (connection.request != null && connection.request.hasRemaining())) {
         close(connection);
         proceed(connect(connection.key.selector(), connection.script));
       } else {

@@ -108,6 +108,15 @@ class LoadLoopTest {
         .isEqualTo(measured.latencies().getTotalCount());
   }
 
+  @Test
+  void underOverloadARequestWithRecordsThatFoundNoRoomCountsAsRefused() {
+    answer = "{\"offsets\":[" + ACKNOWLEDGED + "," + REFUSED.replace("50003", "50302") + "]}";
+
+    Measured measured = LoadLoop.run(List.of(new ProduceScript(script(2, 3), 0, true)), Schedule.untilDone());
+
+    assertThat(List.of(measured.refused(), measured.records())).containsExactly(3L, 0L);
+  }
+
   @ParameterizedTest
   @CsvSource({"false, 503, true", "true, 503, false", "true, 500, true"})
   void anyOtherRefusalEndsTheRun(boolean overload, int status, boolean saysWhen) {
