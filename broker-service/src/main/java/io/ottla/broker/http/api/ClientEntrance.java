@@ -63,10 +63,13 @@ public final class ClientEntrance implements Entrance {
       way.go();
     } finally {
       Clients.workFor(List.of());
-      if (Quotas.CONSUME.equals(quota) && throttle.isOn()) {
-        response.flushBuffer(); // what the server still has counts as well
+      try {
+        if (Quotas.CONSUME.equals(quota) && throttle.isOn()) {
+          response.flushBuffer(); // what the server still has counts as well
+        }
+      } finally {
+        visit.charge(); // also a client that has left before the end
       }
-      visit.charge();
     }
   }
 

@@ -15,7 +15,9 @@ import org.springframework.web.filter.CorsFilter;
 /** Lets web pages from other hosts call a listener that names them. Elsewhere their browsers are told that no such call is known. */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
-  private static final List<String> ANSWERED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning");
+  private static final List<String> ANSWERED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
+      "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
+      "Unavailable-Partitions", "Group-Generation");
 
   private final IntFunction<List<String>> origins;
 
