@@ -134,7 +134,7 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
       http.setProcessorCache(produces + produces / 4); // also for other calls
       http.setExecutor(new RequestGate(new RequestQueue(request -> REQUEST_THREADS.newThread(request).start(), produces,
           MonotonicClock.system()::millis, look -> TIMER.schedule(look, QUEUE_LOOK_MS, TimeUnit.MILLISECONDS),
-          () -> memory.used(MemoryUse.PRODUCE) > memory.limit() / 4),
+          () -> (double) memory.used(MemoryUse.PRODUCE) / Math.max(1, memory.limit() - memory.standing())),
           beginning(heapBytes) / listeners.size()));
       // A client that asks before it sends a body gets a refusal at once, instead of the permission.
       http.setContinueResponseTiming("onRead");

@@ -105,6 +105,7 @@ public final class ApiFilter implements Filter {
       if (request.getContentLengthLong() > maxBodyBytes) {
         ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
       } else if (RequestQueue.waitedTooLong()) {
+        unwanted.readBeforeAnswer(request);
         response.setHeader("Retry-After", "1");
         ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
             "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
@@ -118,9 +119,12 @@ public final class ApiFilter implements Filter {
         passOn(request, response, path, chain);
       }
     }
-    RequestGate.admitted(); // a refused request keeps nobody out while its body comes
+    RequestGate.admitted();
     RequestQueue.answered();
-    unwanted.read(request, response);
+    if (UnwantedBodies.isComing(request)) {
+      RequestQueue.leave(); // a refused request keeps nobody out while its body comes
+      unwanted.read(request, response);
+    }
   }
 
   static boolean isRead(HttpServletRequest request) {

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves only so many produces at a time; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
+ * Serves only so many produces at a time, fewer when they fill the memory; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
  * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time. Any thread.
  */
 public final class RequestQueue implements Executor {
@@ -22,13 +22,20 @@ public final class RequestQueue implements Executor {
   static final long SLOW_MS = 100;
   /** An overloaded broker answers in bursts, with pauses of its collector between them, but none is as long. */
   static final long STILL_MS = 500;
+  /** Nobody keeps a place for longer, not even a connection that always has its next request ready. */
+  static final long LONGEST_MS = 2_000;
+  /** With more of the memory taken, further requests beside the slow ones would soon be refused. */
+  private static final double SCARCE = 0.25;
+  /** With more, only {@link #FEW} requests are served at a time: large ones fill the memory before they fill the places. */
+  private static final double FULL = 0.5;
+  static final int FEW = 16;
   private static final ThreadLocal<@Nullable Request> CURRENT = new ThreadLocal<>();
 
   private final Executor threads;
   private final int places;
   private final LongSupplier clockMs;
   private final Executor soon;
-  private final BooleanSupplier memoryIsScarce;
+  private final DoubleSupplier memoryTaken;
   private final Queue<Request> waiting = new ArrayDeque<>();
   /** The oldest first. */
   private final SequencedSet<Request> served = new LinkedHashSet<>();
@@ -70,15 +77,15 @@ public final class RequestQueue implements Executor {
   /**
    * @param threads run the requests, as many at a time as there are
    * @param soon runs something short after a small part of {@link #SLOW_MS}
-   * @param memoryIsScarce whether further requests beside the slow ones would soon be refused
+   * @param memoryTaken the part of the memory for requests that produces hold
    */
   public RequestQueue(Executor threads, int places, LongSupplier clockMs, Executor soon,
-      BooleanSupplier memoryIsScarce) {
+      DoubleSupplier memoryTaken) {
     this.threads = threads;
     this.places = places;
     this.clockMs = clockMs;
     this.soon = soon;
-    this.memoryIsScarce = memoryIsScarce;
+    this.memoryTaken = memoryTaken;
     this.movedMs = clockMs.getAsLong();
   }
 
@@ -123,20 +130,23 @@ public final class RequestQueue implements Executor {
   }
 
   private void left(Request request) {
+    double taken = memoryTaken.getAsDouble();
     List<Request> next;
     synchronized (this) {
       served.remove(request);
-      next = takeNext();
+      next = takeNext(1, taken);
     }
     next.forEach(threads::execute);
   }
 
-  private List<Request> takeNext() {
+  /** At most one more than have gone: a request takes its memory only a while after it was let in. */
+  private List<Request> takeNext(int gone, double taken) {
     if (waiting.isEmpty()) {
       return List.of();
     }
     List<Request> next = new ArrayList<>(1);
-    while (served.size() < places && !waiting.isEmpty()) {
+    int most = Math.min(places, taken > FULL ? FEW : Math.max(FEW, served.size() + gone + 1));
+    while (served.size() < most && !waiting.isEmpty()) {
       Request request = waiting.remove();
       request.begunMs = clockMs.getAsLong();
       served.add(request);
@@ -157,15 +167,16 @@ public final class RequestQueue implements Executor {
    * once come back at once.
    */
   private void passSlowOnes() {
-    boolean scarce = memoryIsScarce.getAsBoolean();
+    double taken = memoryTaken.getAsDouble();
     List<Request> next;
     synchronized (this) {
       long nowMs = clockMs.getAsLong();
-      boolean overloaded = scarce && nowMs - movedMs < STILL_MS;
-      while (!overloaded && !served.isEmpty() && nowMs - served.getFirst().begunMs >= SLOW_MS) {
+      int before = served.size();
+      long slowMs = taken > SCARCE && nowMs - movedMs < STILL_MS ? LONGEST_MS : SLOW_MS;
+      while (!served.isEmpty() && nowMs - served.getFirst().begunMs >= slowMs) {
         served.removeFirst();
       }
-      next = takeNext();
+      next = takeNext(before - served.size(), taken);
       watching = false;
       watch();
     }

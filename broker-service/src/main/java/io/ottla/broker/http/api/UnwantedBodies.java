@@ -19,6 +19,7 @@ final class UnwantedBodies {
   private static final int MOST = 10_000;
   private static final int LONG_MS = 30_000;
   private static final int SHORT_MS = 1_000;
+  private static final int SHORT_BYTES = 256 * 1024;
   /** Where the bodies go. One for all requests, since nobody reads it: refused ones must not take memory. */
   private static final byte[] NOWHERE = new byte[64 * 1024];
 
@@ -34,13 +35,22 @@ final class UnwantedBodies {
     this.nanoTime = nanoTime;
   }
 
-  /** Reads the rest of a request that is answered. A client that waits for permission to send has nothing on its way. */
-  void read(HttpServletRequest request, HttpServletResponse response) throws IOException {
+  /** Whether more of the body is on its way. A client that waits for permission to send has nothing there. */
+  static boolean isComing(HttpServletRequest request) throws IOException {
     boolean hasBody = request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null;
     boolean waits = request.getHeader("Expect") != null && request.getAttribute(ApiFilter.BODY_BEGUN) == null;
-    if (!hasBody || waits || request.getInputStream().isFinished()) {
-      return;
+    return hasBody && !waits && !request.getInputStream().isFinished();
+  }
+
+  /** Reads a short body that is about to be refused: Tomcat ends the connection behind an answer that leaves before the body has come. */
+  void readBeforeAnswer(HttpServletRequest request) throws IOException {
+    if (request.getContentLengthLong() > 0 && request.getContentLengthLong() <= SHORT_BYTES && isComing(request)) {
+      read(request, longPlaces, LONG_MS);
     }
+  }
+
+  /** Reads the rest of a request that is answered. */
+  void read(HttpServletRequest request, HttpServletResponse response) throws IOException {
     response.flushBuffer();
     if (!read(request, longPlaces, LONG_MS)) {
       read(request, shortPlaces, SHORT_MS);

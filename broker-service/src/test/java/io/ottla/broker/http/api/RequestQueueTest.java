@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,8 +24,8 @@ final class RequestQueueTest {
   private final Queue<Runnable> begun = new ArrayDeque<>();
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private long nowMs;
-  private boolean memoryIsScarce;
-  private final RequestQueue queue = new RequestQueue(begun::add, 2, () -> nowMs, timers::add, () -> memoryIsScarce);
+  private double memoryTaken;
+  private final RequestQueue queue = new RequestQueue(begun::add, 2, () -> nowMs, timers::add, () -> memoryTaken);
   private final List<Integer> order = new ArrayList<>();
 
   private void arrive(int requests) {
@@ -41,20 +42,26 @@ final class RequestQueueTest {
   /** So many requests of one connection, each of which is there when the one before has its answer. */
   private List<MockHttpServletResponse> send(int requests, String method, String path, Runnable handler) {
     List<MockHttpServletResponse> responses = Stream.generate(MockHttpServletResponse::new).limit(requests).toList();
-    ApiFilter filter = new ApiFilter(1_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(), () -> (_, _) -> {
-      handler.run();
-      return true;
-    }, _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {});
+    send(handler, () -> new MockHttpServletRequest(method, path), responses);
+    return responses;
+  }
+
+  private void send(Runnable handler, Supplier<MockHttpServletRequest> requests,
+      List<MockHttpServletResponse> responses) {
+    ApiFilter filter = new ApiFilter(1_000_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(),
+        () -> (_, _) -> {
+          handler.run();
+          return true;
+        }, _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {});
     queue.execute(() -> {
       try {
         for (MockHttpServletResponse response : responses) {
-          filter.doFilter(new MockHttpServletRequest(method, path), response, new MockFilterChain());
+          filter.doFilter(requests.get(), response, new MockFilterChain());
         }
       } catch (IOException | ServletException e) {
         throw new AssertionError(e);
       }
     });
-    return responses;
   }
 
   @Test
@@ -86,12 +93,42 @@ final class RequestQueueTest {
   @CsvSource({"true, 499, 2", "true, 500, 4", "false, 100, 4"})
   void slowRequestsKeepTheirPlacesOnlyWhileMemoryIsScarceAndOthersAreAnswered(boolean scarce, long laterMs,
       int running) {
-    memoryIsScarce = scarce;
+    memoryTaken = scarce ? 0.3 : 0.2;
     send("POST", "/topics/t", () -> {});
     arrive(8);
     nowMs = 900;
     begun.remove().run();
     nowMs += laterMs;
+    timers.remove().run();
+    assertThat(begun).hasSize(running);
+  }
+
+  @Test
+  void whileMemoryIsFullFewAreServedAndThenMoreOneByOne() {
+    RequestQueue large = new RequestQueue(begun::add, 100, () -> nowMs, timers::add, () -> memoryTaken);
+    for (int i = 0; i < 500; i++) {
+      large.execute(() -> {});
+    }
+    memoryTaken = 0.6;
+    for (int i = 0; i < 200; i++) {
+      begun.remove().run();
+    }
+    assertThat(begun).hasSize(RequestQueue.FEW);
+    memoryTaken = 0.4;
+    for (int i = 0; i < 10; i++) {
+      begun.remove().run();
+    }
+    assertThat(begun).hasSize(RequestQueue.FEW + 10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1999, 2", "2000, 3"})
+  void answersToOthersKeepNobodyInAPlaceForEver(long afterMs, int running) {
+    memoryTaken = 0.3;
+    send("POST", "/topics/t", () -> {});
+    arrive(8);
+    nowMs = afterMs;
+    begun.remove().run();
     timers.remove().run();
     assertThat(begun).hasSize(running);
   }
@@ -112,6 +149,29 @@ final class RequestQueueTest {
     arrive(3);
     begun.remove().run();
     assertThat(order).containsExactly(1, 1, 1);
+  }
+
+  /** Or Tomcat would end the connection. Of a long body that is the lesser evil. */
+  @ParameterizedTest
+  @CsvSource({"100, true", "300000, false"})
+  void aShortBodyIsReadBeforeItsRefusalLeaves(int bytes, boolean readBefore) {
+    MockHttpServletRequest request = new MockHttpServletRequest("POST", "/topics/t");
+    request.setContent(new byte[bytes]);
+    List<Boolean> read = new ArrayList<>();
+    MockHttpServletResponse response = new MockHttpServletResponse() {
+      @Override
+      public void flushBuffer() {
+        read.add(request.getInputStream().isFinished());
+      }
+    };
+    arrive(2);
+    send(() -> {}, () -> request, List.of(response));
+    nowMs = 2 * RequestQueue.MAX_WAIT_MS;
+    while (!begun.isEmpty()) {
+      begun.remove().run();
+    }
+    assertThat(response.getStatus()).isEqualTo(429);
+    assertThat(read).startsWith(readBefore);
   }
 
   @Test
