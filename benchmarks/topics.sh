@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# New partitions: 100 topics of 10, then one of 1,000 until each of its partitions has taken a write.
+# New partitions: 100 topics of 10, then one of 1,000 until each of its partitions has taken a write; as their floor, changes of a setting.
 #   benchmarks/topics.sh [--rounds 3]
 #   OTTLA_URL=http://host:8082   a broker that runs, instead of a cluster of its own
 set -euo pipefail

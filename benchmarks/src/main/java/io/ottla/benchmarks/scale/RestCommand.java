@@ -52,18 +52,17 @@ public final class RestCommand implements Callable<Integer> {
 
   /** WebClient to Tomcat in this one process: no JSON, no signature, no Raft. */
   private double ofBareExchanges() {
-    try (InternalServer server = InternalServer.start("127.0.0.1", 0)) {
-      server.route("POST", "/echo",
-          (request, response) -> request.getInputStream().transferTo(response.getOutputStream()));
-      WebClient client = WebClient.create("http://127.0.0.1:" + server.port());
-      Runnable exchange = () -> client.post().uri("/echo").contentType(MediaType.APPLICATION_JSON)
-          .bodyValue(new byte[BODY_BYTES]).retrieve().bodyToMono(byte[].class).block();
-      for (int i = 0; i < WARM_UP_EXCHANGES; i++) {
-        exchange.run();
-      }
-      beat(exchange); // the compilers come to their end
-      return percent(List.of(ProcessHandle.current()), () -> beat(exchange));
+    InternalServer server = InternalServer.start("127.0.0.1", 0); // ends with the process
+    server.route("POST", "/echo",
+        (request, response) -> request.getInputStream().transferTo(response.getOutputStream()));
+    WebClient client = WebClient.create("http://127.0.0.1:" + server.port());
+    Runnable exchange = () -> client.post().uri("/echo").contentType(MediaType.APPLICATION_JSON)
+        .bodyValue(new byte[BODY_BYTES]).retrieve().bodyToMono(byte[].class).block();
+    for (int i = 0; i < WARM_UP_EXCHANGES; i++) {
+      exchange.run();
     }
+    beat(exchange); // the compilers come to their end
+    return percent(List.of(ProcessHandle.current()), () -> beat(exchange));
   }
 
   private void beat(Runnable exchange) {
