@@ -65,3 +65,8 @@ clean_up_processes() {
   if [ $status -eq 0 ] && [ -z "${OTTLA_BENCH_KEEP:-}" ]; then rm -rf "$data"; else echo "logs and data are in $data" >&2; fi
   exit $status
 }
+
+# Memory of the nodes that `ottla up` has started in a directory.
+resident_mib() {
+  cat "$1"/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}'
+}

@@ -108,4 +108,4 @@ attended "$java" -Xmx1g -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$roo
   "$root/benchmarks/kafka/KafkaBench.java" "${load[@]}" --data "$data" --version-of-kafka "$version" \
   --bootstrap "127.0.0.1:${brokers[0]},127.0.0.1:${brokers[1]},127.0.0.1:${brokers[2]}" --url "$urls"
 echo
-echo "Ottla's nodes take $(cat "$data"/ottla/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}') MiB, resident"
+echo "Ottla's nodes take $(resident_mib "$data/ottla") MiB, resident"

@@ -8,4 +8,4 @@ build benchmarks
 start_cluster
 "$java" -Xmx256m -XX:+UseSerialGC -jar "$jar" rest "$@" "$data"/run/*.pid
 echo
-echo "The nodes take $(cat "$data"/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}') MiB, resident"
+echo "The nodes take $(resident_mib "$data") MiB, resident"

@@ -1,5 +1,18 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.text.ChecksummedText;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.port.CheckpointDirectory;
 import io.ottla.broker.log.port.StorageFullException;
@@ -7,20 +20,6 @@ import io.ottla.common.config.Durability;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.text.ChecksummedText;
-import java.io.IOException;
-import java.util.Collection;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a log directory remembers about the broker's membership: the last registration it belonged to, and the manifest of replicas it
@@ -37,8 +36,7 @@ public final class DirectoryState {
   private static final long TIME_NOTED_MS = 30_000;
 
   private final CheckpointDirectory directory;
-  /** Each replica with its line: all are written again whenever one comes or goes. */
-  private SortedMap<TopicIdPartition, String> manifest = new TreeMap<>();
+  private final SortedSet<TopicIdPartition> manifest = new TreeSet<>();
   private final SortedSet<UUID> failed = new TreeSet<>();
   private boolean manifestReadable = true;
   private boolean manifestStored;
@@ -69,8 +67,8 @@ public final class DirectoryState {
     manifestStored = true;
     for (String line : lines) {
       int space = line.indexOf(' ');
-      manifest.put(new TopicIdPartition(UUID.fromString(line.substring(0, space)),
-          Integer.parseInt(line.substring(space + 1))), line);
+      manifest.add(new TopicIdPartition(UUID.fromString(line.substring(0, space)),
+          Integer.parseInt(line.substring(space + 1))));
     }
   }
 
@@ -97,7 +95,7 @@ public final class DirectoryState {
 
   /** Whether every replica of the manifest is among those found, and the manifest itself is readable. */
   public synchronized boolean isComplete(Collection<TopicIdPartition> found) {
-    SortedSet<TopicIdPartition> missing = new TreeSet<>(manifest.keySet());
+    SortedSet<TopicIdPartition> missing = new TreeSet<>(manifest);
     missing.removeAll(found);
     if (!missing.isEmpty() || !manifestReadable) {
       LOG.error("event=manifest_incomplete readable={} missing={}", manifestReadable, missing);
@@ -107,12 +105,12 @@ public final class DirectoryState {
 
   /** The replicas the manifest lists. */
   public synchronized Set<TopicIdPartition> replicas() {
-    return Set.copyOf(manifest.keySet());
+    return Set.copyOf(manifest);
   }
 
   /** Whether the manifest lists this replica. */
   public synchronized boolean lists(TopicIdPartition id) {
-    return manifest.containsKey(id);
+    return manifest.contains(id);
   }
 
   /** Whether nothing was ever recorded here: the directory is new, and vouches for nothing. */
@@ -165,15 +163,13 @@ public final class DirectoryState {
 
   /** Makes the manifest list exactly these replicas. */
   public synchronized void replaceManifest(Collection<TopicIdPartition> replicas) {
-    Set<TopicIdPartition> added = new HashSet<>(replicas);
-    SortedMap<TopicIdPartition, String> next = new TreeMap<>(manifest);
-    boolean removed = next.keySet().removeIf(id -> !added.remove(id));
-    if (manifestStored && !removed && added.isEmpty()) {
+    SortedSet<TopicIdPartition> next = new TreeSet<>(replicas);
+    if (manifestStored && next.equals(manifest)) {
       return;
     }
-    added.forEach(id -> next.put(id, id.topicId() + " " + id.partition()));
-    write(MANIFEST_FILE, List.copyOf(next.values()));
-    manifest = next;
+    write(MANIFEST_FILE, next.stream().map(id -> id.topicId() + " " + id.partition()).toList());
+    manifest.clear();
+    manifest.addAll(next);
     manifestReadable = true;
     manifestStored = true;
   }

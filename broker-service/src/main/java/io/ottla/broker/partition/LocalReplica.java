@@ -24,7 +24,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers and forces. The requests
@@ -136,8 +135,7 @@ public final class LocalReplica {
       waiters.abandon("the leadership ended before the acks");
     }
     if (newRole) {
-      // The first roles of a new partition are told by the one line about its topic's logs.
-      LOG.atLevel(view.state().partitionEpoch() == 0 && log.logEndOffset() == 0 ? Level.DEBUG : Level.INFO).log(
+      LOG.info(
           "event=role partition={} topic={} role={} leader={} leaderEpoch={} partitionEpoch={} isr={} leo={} hw={}",
           id, topic, transition, view.state().leader(), view.state().leaderEpoch(), view.state().partitionEpoch(),
           view.state().isr(), log.logEndOffset(), core.highWatermark());

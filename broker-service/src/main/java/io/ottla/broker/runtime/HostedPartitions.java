@@ -1,5 +1,23 @@
 package io.ottla.broker.runtime;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.NewLog;
@@ -20,22 +38,6 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The replicas in this broker's log directories, and the ones in service. Changed by one thread at a time; looked up by any. A log is matched
@@ -264,7 +266,7 @@ final class HostedPartitions {
   }
 
   private Set<TopicIdPartition> replicasIn(LogDir dir) {
-    Set<TopicIdPartition> all = HashSet.newHashSet(hosted.size());
+    Set<TopicIdPartition> all = new TreeSet<>();
     replicas().stream().filter(replica -> replica.dir() == dir).forEach(replica -> all.add(replica.id()));
     all.addAll(offline.in(dir));
     return all;

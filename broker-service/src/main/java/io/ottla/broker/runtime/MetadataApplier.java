@@ -168,9 +168,7 @@ public final class MetadataApplier implements MetadataListener {
     mine.forEach((id, state) -> {
       LocalReplica hosted = partitions.replica(id);
       TopicImage topic = now.topic(id.topicId()).orElse(null);
-      // A new log has its first epoch on disk already.
-      if (state.leader() == session.brokerId() && state.leaderEpoch() > 0 && topic != null && hosted != null
-          && hosted.serves()
+      if (state.leader() == session.brokerId() && topic != null && hosted != null && hosted.serves()
           && hosted.snapshot().leaderEpoch() < state.leaderEpoch() && !offline.contains(id)) {
         PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
         begins.add(() -> beginToLead(hosted, view));

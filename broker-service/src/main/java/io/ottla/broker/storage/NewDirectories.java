@@ -23,8 +23,6 @@ import java.util.stream.Stream;
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;
-  /** Naming files waits for no disk: a thread for fewer directories costs more than it gains. */
-  private static final int NAMED_BY_A_THREAD = 64;
 
   private final Map<Path, NewPartition> wanted;
   private final Map<Content, Path> originals = new HashMap<>();
@@ -52,10 +50,9 @@ final class NewDirectories {
   static void make(Map<Path, NewPartition> wanted) throws IOException {
     NewDirectories all = new NewDirectories(wanted);
     // All names first: a force takes along what was done in other directories before it.
-    int namers = Math.ceilDiv(wanted.size(), NAMED_BY_A_THREAD);
-    all.each(namers, all::nameFiles);
-    all.each(namers, all::linkFiles);
-    all.each(wanted.size(), all::force);
+    all.each(all::nameFiles);
+    all.each(all::linkFiles);
+    all.each(all::force);
   }
 
   private void nameFiles(Path path, NewPartition content) throws IOException {
@@ -109,17 +106,11 @@ final class NewDirectories {
   }
 
   /** Does this step with all; on return no thread is at it any more. Virtual threads: starting others takes longer than the step. */
-  private void each(int threads, Step step) throws IOException {
-    if (threads == 1) {
-      for (Map.Entry<Path, NewPartition> one : wanted.entrySet()) {
-        step.at(one.getKey(), one.getValue());
-      }
-      return;
-    }
+  private void each(Step step) throws IOException {
     Queue<Map.Entry<Path, NewPartition>> left = new ConcurrentLinkedQueue<>(wanted.entrySet());
     try {
       CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> run(step, left),
-          Thread::startVirtualThread)).limit(Math.min(threads, MAX_THREADS)).toArray(CompletableFuture[]::new))
+          Thread::startVirtualThread)).limit(Math.min(wanted.size(), MAX_THREADS)).toArray(CompletableFuture[]::new))
           .join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof UncheckedIOException failed) {

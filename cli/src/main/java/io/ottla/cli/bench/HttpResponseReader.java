@@ -170,7 +170,9 @@ final class HttpResponseReader {
 
   /** Whether the server has refused the request for now and says when to come back, or has had no room for some of its records. */
   boolean isOverloaded() {
-    return status == 200 ? bodyText().contains("\"error_code\":50302") : (status == 429 || status == 503) && retryAfter;
+    String text = bodyText();
+    return !text.contains("\"outcome\":\"unknown\"")
+        && (status == 200 ? text.contains("\"error_code\":50302") : (status == 429 || status == 503) && retryAfter);
   }
 
   /** Whether the server ends the connection behind this response. */

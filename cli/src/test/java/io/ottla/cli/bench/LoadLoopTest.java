@@ -129,6 +129,16 @@ class LoadLoopTest {
   }
 
   @Test
+  void anUnknownOutcomeIsNoRefusal() {
+    answer = "{\"offsets\":[" + ACKNOWLEDGED + "],\"outcome\":\"unknown\"}";
+    secondStatus = 503;
+    retryAfter = true;
+
+    assertThatThrownBy(() -> LoadLoop.run(List.of(new ProduceScript(script(1, 5), 0, true)), Schedule.untilDone()))
+        .isInstanceOf(CommandFailure.class).hasMessageContaining("status 503");
+  }
+
+  @Test
   void aDrainThatGetsNothingEndsTheRun() {
     answer = "[]";
 

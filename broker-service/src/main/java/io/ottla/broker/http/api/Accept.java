@@ -83,9 +83,12 @@ public final class Accept {
   /** Whether the client names record batches, and prefers nothing else. One that leaves the choice gets JSON. */
   public static boolean prefersBatches(HttpServletRequest request) {
     String header = header(request);
+    if (header == null || !header.toLowerCase(Locale.ROOT).contains(MediaTypes.BATCHES)) {
+      return false;
+    }
     float batches = 0;
     float best = 0;
-    for (Range range : header == null ? List.<Range>of() : ranges(header)) {
+    for (Range range : ranges(header)) {
       batches = range.type().equals(MediaTypes.BATCHES) ? range.quality() : batches;
       best = range.isGeneric() || EmbeddedFormat.named(range.type()) != null ? Math.max(best, range.quality()) : best;
     }

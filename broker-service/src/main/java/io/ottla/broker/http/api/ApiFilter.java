@@ -105,8 +105,8 @@ public final class ApiFilter implements Filter {
       if (request.getContentLengthLong() > maxBodyBytes) {
         ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
       } else if (RequestQueue.waitedTooLong()) {
+        RequestGate.admitted(); // its body may come slowly
         unwanted.readBeforeAnswer(request);
-        response.setHeader("Retry-After", "1");
         ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
             "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
       } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {

@@ -78,7 +78,7 @@ public final class ErrorAnswer {
     response.setStatus(status);
     response.setContentType(type(request, status));
     response.setContentLength(body.length());
-    if (status == 503) {
+    if (status == 503 || (status == 429 && !response.containsHeader("Retry-After"))) {
       response.setHeader("Retry-After", "1");
     }
     body.writeTo(response.getOutputStream());

@@ -12,8 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves only so many produces at a time, fewer when they fill the memory; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
- * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time. Any thread.
+ * Serves only so many produces at a time; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
+ * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time.  While produces hold much memory, fewer
+ * are let in. Any thread.
  */
 public final class RequestQueue implements Executor {
   /** A produce that has waited for longer is refused. */
@@ -21,7 +22,7 @@ public final class RequestQueue implements Executor {
   /** A request that takes longer may wait for a slow client or a sick partition, and is not to keep others out. */
   static final long SLOW_MS = 100;
   /** An overloaded broker answers in bursts, with pauses of its collector between them, but none is as long. */
-  static final long STILL_MS = 500;
+  static final long STALLED_MS = 500;
   /** Nobody keeps a place for longer, not even a connection that always has its next request ready. */
   static final long LONGEST_MS = 2_000;
   /** With more of the memory taken, further requests beside the slow ones would soon be refused. */
@@ -40,8 +41,7 @@ public final class RequestQueue implements Executor {
   /** The oldest first. */
   private final SequencedSet<Request> served = new LinkedHashSet<>();
   private boolean watching;
-  /** When a request last got its answer. */
-  private volatile long movedMs;
+  private volatile long lastAnswerMs;
 
   private final class Request implements Runnable {
     private final Runnable work;
@@ -65,7 +65,7 @@ public final class RequestQueue implements Executor {
 
     void answered() {
       answered = true;
-      movedMs = clockMs.getAsLong();
+      lastAnswerMs = clockMs.getAsLong();
     }
 
     void leave() {
@@ -86,7 +86,7 @@ public final class RequestQueue implements Executor {
     this.clockMs = clockMs;
     this.soon = soon;
     this.memoryTaken = memoryTaken;
-    this.movedMs = clockMs.getAsLong();
+    this.lastAnswerMs = clockMs.getAsLong();
   }
 
   @Override
@@ -130,22 +130,20 @@ public final class RequestQueue implements Executor {
   }
 
   private void left(Request request) {
-    double taken = memoryTaken.getAsDouble();
     List<Request> next;
     synchronized (this) {
-      served.remove(request);
-      next = takeNext(1, taken);
+      next = takeNext(served.remove(request) ? 1 : 0);
     }
     next.forEach(threads::execute);
   }
 
   /** At most one more than have gone: a request takes its memory only a while after it was let in. */
-  private List<Request> takeNext(int gone, double taken) {
+  private List<Request> takeNext(int gone) {
     if (waiting.isEmpty()) {
       return List.of();
     }
     List<Request> next = new ArrayList<>(1);
-    int most = Math.min(places, taken > FULL ? FEW : Math.max(FEW, served.size() + gone + 1));
+    int most = Math.min(places, memoryTaken.getAsDouble() > FULL ? FEW : Math.max(FEW, served.size() + gone + 1));
     while (served.size() < most && !waiting.isEmpty()) {
       Request request = waiting.remove();
       request.begunMs = clockMs.getAsLong();
@@ -163,20 +161,19 @@ public final class RequestQueue implements Executor {
   }
 
   /**
-   * On an overloaded broker every request is slow, but the queue moves. To let more in would only fill the memory, and clients that are refused at
+   * On an overloaded broker every request is slow, but answers keep leaving. To let more in would only fill the memory, and clients that are refused at
    * once come back at once.
    */
   private void passSlowOnes() {
-    double taken = memoryTaken.getAsDouble();
     List<Request> next;
     synchronized (this) {
       long nowMs = clockMs.getAsLong();
       int before = served.size();
-      long slowMs = taken > SCARCE && nowMs - movedMs < STILL_MS ? LONGEST_MS : SLOW_MS;
+      long slowMs = memoryTaken.getAsDouble() > SCARCE && nowMs - lastAnswerMs < STALLED_MS ? LONGEST_MS : SLOW_MS;
       while (!served.isEmpty() && nowMs - served.getFirst().begunMs >= slowMs) {
         served.removeFirst();
       }
-      next = takeNext(before - served.size(), taken);
+      next = takeNext(before - served.size());
       watching = false;
       watch();
     }

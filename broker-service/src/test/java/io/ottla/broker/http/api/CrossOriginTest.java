@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,6 +37,13 @@ class CrossOriginTest {
     } else {
       assertThat(answer).doesNotContain("Access-Control-Allow");
     }
+  }
+
+  @Test
+  void aPageMaySeeHowToReadOn() throws IOException {
+    assertThat(
+        head("GET", Dialect.STRIMZI, SHOP).lines().filter(line -> line.startsWith("Access-Control-Expose-Headers")))
+        .singleElement().asString().contains("Link", " Start-Offset", "Next-Offset", "Next-Cursor");
   }
 
   /** Java's own client sends no such headers. */
