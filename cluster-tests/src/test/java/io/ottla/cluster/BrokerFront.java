@@ -28,7 +28,8 @@ record BrokerFront(AdminGateway admin, ClusterRecordGateway records, GroupGatewa
     return new BrokerFront(admin,
         new ClusterRecordGateway(view, node::partitions,
             at -> new PeerPartitionService(peers.to(at), view.brokerId(), view::clusterId, node.rights()::clients),
-            clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {}),
+            clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {},
+            peers.turns()),
         new ClusterGroupGateway(view, node::groups,
             at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients), admin, clock,
             () -> true));

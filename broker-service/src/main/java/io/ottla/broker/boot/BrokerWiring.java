@@ -103,7 +103,7 @@ public class BrokerWiring {
     return new ClusterRecordGateway(view, node::partitions,
         at -> new PeerPartitionService(peers.to(at), config.nodeId(), view::clusterId, node.rights()::clients), clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
-        new ProducerIdManager(node.controllers(), view, clock), metrics::queued);
+        new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.turns());
   }
 
   @Bean

@@ -2,6 +2,7 @@ package io.ottla.broker.gateway;
 
 import io.ottla.common.process.Cork;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.process.Turns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -13,12 +14,18 @@ import java.util.concurrent.locks.LockSupport;
 final class BatchSender {
   private static final long CHECK_NANOS = 20_000_000;
 
+  private final Turns turns;
   private final Linger linger = new Linger();
   private final Runnable startTurn = this::startTurn;
   private List<Runnable> ready = new ArrayList<>();
   private List<PartitionBatcher> watched = new ArrayList<>();
   private boolean turnStarted;
   private boolean watching;
+
+  /** @param turns where batches are sent if they are few; otherwise a virtual thread does that */
+  BatchSender(Turns turns) {
+    this.turns = turns;
+  }
 
   /** The batcher has a batch to send. Those of one {@link Cork} are in the same turn. */
   void schedule(PartitionBatcher batcher) {
@@ -35,15 +42,29 @@ final class BatchSender {
       }
       turnStarted = true;
     }
-    NodeThreads.startVirtual("ottla-produce", this::turn);
+    long lingerNanos = linger.nanos();
+    if (lingerNanos > 0 || !offerTurn()) {
+      NodeThreads.startVirtual("ottla-produce", () -> lingerThenTurn(lingerNanos));
+    }
+  }
+
+  private void lingerThenTurn(long lingerNanos) {
+    LockSupport.parkNanos(lingerNanos);
+    if (!offerTurn()) {
+      turn();
+    }
+  }
+
+  private boolean offerTurn() {
+    boolean few;
+    synchronized (this) {
+      few = ready.size() <= Turns.MAX_STEPS;
+    }
+    return few && turns.offer(this::turn);
   }
 
   /** The next turn does not wait for the end of this one, which a slow disk may hold up. */
   private void turn() {
-    long lingerNanos = linger.nanos();
-    if (lingerNanos > 0) {
-      LockSupport.parkNanos(lingerNanos);
-    }
     List<Runnable> sends;
     synchronized (this) {
       sends = ready;

@@ -11,6 +11,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.process.Turns;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
@@ -40,7 +41,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final BrokerView view;
   private final LeaderRouter router;
   private final LeaderNews news = new LeaderNews();
-  private final BatchSender sender = new BatchSender();
+  private final BatchSender sender;
   private final Map<UUID, ProduceRules> rules = new ConcurrentHashMap<>();
   private final MonotonicClock clock;
   private final GatewayLimits limits;
@@ -53,10 +54,12 @@ public final class ClusterRecordGateway implements RecordGateway {
    * @param peers a peer's partitions by its INTERNAL endpoint
    * @param producerIds under which batches are sent, so that they can be sent again
    * @param queued told how many nanoseconds each batch has waited for its turn
+   * @param turns for sending small batches
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       Function<Endpoint, PartitionService> peers,
-      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued) {
+      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, Turns turns) {
+    this.sender = new BatchSender(turns);
     this.view = view;
     this.router = new LeaderRouter(view, local, peers, clock);
     this.clock = clock;

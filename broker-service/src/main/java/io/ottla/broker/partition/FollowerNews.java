@@ -4,14 +4,14 @@ import io.ottla.common.process.Cork;
 import io.ottla.common.process.NodeThreads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of which there is something to say to one follower. A thread that is about to answer it sleeps here until one has records or
- * another role, or, after a short while that lets records travel along, a high watermark the follower does not know. Any thread.
+ * The partitions of which there is something to say to one follower. Its answer is due when one has records or another role, or, after a short while
+ * that lets records travel along, a high watermark the follower does not know. Any thread.
  */
 public final class FollowerNews {
   private static final long SOON_NANOS = 50_000_000L;
@@ -19,12 +19,11 @@ public final class FollowerNews {
   private static final long NOW = Long.MIN_VALUE;
   private static final ScheduledThreadPoolExecutor TIMER = NodeThreads.timer("ottla-fetch-timer");
 
-  private final Runnable wakeSleeper = this::wakeSleeper;
   private List<DelayedFetch> fetches = new ArrayList<>();
   private long dueNanos = NEVER;
   /** When the timer looks next. Nearly all waits end before their time, so it is not set and cancelled for each. */
   private long alarmNanos = NEVER;
-  private volatile @Nullable Thread sleeper;
+  private @Nullable CompletableFuture<Boolean> waiting;
   private volatile long heardMs;
 
   /** The follower has asked again, so it still waits for all that it was not told yet. */
@@ -44,20 +43,29 @@ public final class FollowerNews {
     tellBy(now ? NOW : System.nanoTime() + SOON_NANOS);
   }
 
-  /** Wakes the sleeper, and lets nobody sleep before the next {@link #take}. */
+  /** Ends the wait, and lets none begin before the next {@link #take}. */
   public synchronized void wake() {
     tellBy(NOW);
   }
 
   private void tellBy(long nanos) {
     dueNanos = Math.min(dueNanos, nanos);
-    if (sleeper == null) {
-      return;
-    }
     if (dueNanos == NOW) {
-      Cork.defer(wakeSleeper); // batches that are appended together go in one answer
-    } else {
+      endWait();
+    } else if (waiting != null) {
       setAlarm();
+    }
+  }
+
+  /** Not at once: the caller holds a partition's lock, and batches that are appended together go in one answer. */
+  private void endWait() {
+    CompletableFuture<Boolean> ended = waiting;
+    waiting = null;
+    if (ended != null) {
+      Runnable answer = () -> ended.complete(true);
+      if (!Cork.inThisTurn(answer)) {
+        Cork.defer(() -> NodeThreads.startVirtual("internal-stream", answer));
+      }
     }
   }
 
@@ -80,29 +88,17 @@ public final class FollowerNews {
     return dueNanos <= System.nanoTime();
   }
 
-  private void wakeSleeper() {
-    LockSupport.unpark(sleeper);
-  }
-
-  /** Sleeps until there is a reason to answer, or the time is up. One thread at a time. */
-  public void await(long deadlineNanos) throws InterruptedException {
-    while (mustSleep(deadlineNanos)) {
-      LockSupport.park(this);
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
-  }
-
-  private synchronized boolean mustSleep(long deadlineNanos) {
+  /** Completes when there is a reason to answer, or the time is up, on a thread that may read files. A wait that came before is over. */
+  public synchronized CompletableFuture<Boolean> dueBy(long deadlineNanos) {
+    endWait();
     dueNanos = Math.min(dueNanos, deadlineNanos);
-    if (isDue()) {
-      sleeper = null;
-      return false;
+    if (isDue() && !Cork.isTurn()) {
+      return CompletableFuture.completedFuture(true);
     }
-    sleeper = Thread.currentThread();
-    setAlarm();
-    return true;
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    waiting = due;
+    tellBy(isDue() ? NOW : NEVER);
+    return due;
   }
 
   /** What there was so far. */

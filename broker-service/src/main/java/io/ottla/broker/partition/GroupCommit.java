@@ -14,7 +14,7 @@ public final class GroupCommit {
   private GroupCommit() {
   }
 
-  /** Called by the force loop and, for its own appends, by a fetcher. Where no ack waits for a force, forces are too rare to share one. */
+  /** Called by the force loop, a turn and, for its own appends, a fetcher. Where no ack waits for a force, forces are too rare to share one. */
   public static void force(Collection<LocalReplica> replicas) {
     Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();
     for (LocalReplica replica : replicas) {
@@ -42,7 +42,7 @@ public final class GroupCommit {
       return;
     }
     if (left.size() < logs.size()) {
-      replicas.getFirst().context().observer().forced(dir.name(), System.nanoTime() - begunNanos);
+      replicas.getFirst().forced(System.nanoTime() - begunNanos);
     }
     for (LocalReplica replica : replicas) {
       if (!left.contains(replica.log())) {

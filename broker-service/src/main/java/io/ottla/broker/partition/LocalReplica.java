@@ -216,9 +216,15 @@ public final class LocalReplica {
       long begunNanos = System.nanoTime();
       if (log.force() > durable) {
         dir.offsetsMoved();
-        context.observer().forced(dir.name(), System.nanoTime() - begunNanos);
+        forced(System.nanoTime() - begunNanos);
       }
     });
+  }
+
+  /** Notes how long a force of its directory took. */
+  void forced(long nanos) {
+    dir.forces().forced(nanos);
+    context.observer().forced(dir.name(), nanos);
   }
 
   /** Answers what waited for appends that have become durable in another way. */

@@ -346,13 +346,20 @@ public final class Partition {
     });
   }
 
-  /** Adds the records from an offset on. */
-  public FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes) {
+  /**
+   * Adds the records from an offset on.
+   *
+   * @param mostBytes if there are more to send than that, none are read, and null is returned
+   */
+  public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int mostBytes) {
     if (part.error() != null || part.diverged() != null || log.logEndOffset() <= fromOffset) {
       return part;
     }
     try {
       LogSlice slice = log.read(fromOffset, maxBytes, Long.MAX_VALUE);
+      if (slice.sizeInBytes() > mostBytes) {
+        return null;
+      }
       return slice.isEmpty() ? part : part.with(log.verified(slice));
     } catch (SliceGoneException | OttlaException e) {
       // Truncated meanwhile: the leadership is over.

@@ -6,6 +6,7 @@ import io.ottla.common.wire.FetchRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Serves followers, each in its session. Any thread that may block. */
@@ -21,23 +22,17 @@ final class FetchHandler {
     this.clock = clock;
   }
 
-  FetchReply handle(FetchRequest request, HeldMemory memory) throws InterruptedException {
+  CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
     FetchRequest.Session asked = request.session();
-    if (asked != null && asked.round() == FetchRequest.Session.HURRY) {
-      return new FetchReply(List.of(), hurry(request.brokerId(), asked.id()));
+    if (asked == null) {
+      FetchSession once = create();
+      return once.answer(request, false, memory).whenComplete((_, _) -> once.close());
     }
-    FetchSession session = asked == null ? create() : session(request.brokerId(), asked);
-    if (session == null) {
-      return new FetchReply(List.of(), false);
+    if (asked.round() == FetchRequest.Session.HURRY) {
+      return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(request.brokerId(), asked.id())));
     }
-    try {
-      FetchReply reply = session.answer(request, asked != null, memory);
-      return reply == null ? new FetchReply(List.of(), false) : reply;
-    } finally {
-      if (asked == null) {
-        session.close();
-      }
-    }
+    FetchSession session = session(request.brokerId(), asked);
+    return session == null ? FetchSession.over() : session.answer(request, true, memory);
   }
 
   private synchronized boolean hurry(int follower, long id) {

@@ -1,14 +1,14 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.broker.lifecycle.BrokerSession;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.process.Turns;
+import io.ottla.common.time.MonotonicClock;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-
-import io.ottla.broker.lifecycle.BrokerSession;
-import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.time.MonotonicClock;
 
 /**
  * What all fetchers share.
@@ -16,10 +16,11 @@ import io.ottla.common.time.MonotonicClock;
  * @param endpoints INTERNAL address of a broker by id
  * @param requestSeq numbers every fetch of this process, so that a leader recognises old ones
  * @param memory what the answers are taken from
+ * @param turns for small answers
  */
 record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings settings, LeaderFetchCalls calls,
     IntFunction<Optional<Endpoint>> endpoints, AtomicLong requestSeq, Consumer<Throwable> fatal,
-    MemoryBudget memory) {
+    MemoryBudget memory, Turns turns) {
   long nextRequestSeq() {
     return requestSeq.incrementAndGet();
   }

@@ -8,6 +8,8 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.process.Cork;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.process.Turns;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,26 +49,28 @@ final class FetchSession {
     return !closed && round == nextRound++;
   }
 
-  /** Notes the follower's progress, and answers at once or when there is something to say; null when this was closed. */
-  @Nullable
-  FetchReply answer(FetchRequest request, boolean goesOn, HeldMemory memory) throws InterruptedException {
-    long deadlineNanos = System.nanoTime() + request.maxWaitMs() * 1_000_000L;
+  /** The answer to a request whose session is not there. */
+  static CompletableFuture<FetchReply> over() {
+    return CompletableFuture.completedFuture(new FetchReply(List.of(), false));
+  }
+
+  /** Notes the follower's progress, and answers at once or when there is something to say. No thread waits for that. */
+  CompletableFuture<FetchReply> answer(FetchRequest request, boolean goesOn, HeldMemory memory) {
+    long nowNanos = System.nanoTime();
     List<Answer> answers = new ArrayList<>();
     Cork.around(() -> begin(request, answers)); // the acks that this request completes leave together
-    if (answers.isEmpty()) {
-      news.await(deadlineNanos);
-    }
-    synchronized (this) {
-      if (closed) {
-        return null;
-      }
-      for (DelayedFetch fetch : news.take()) {
-        if (waiting.remove(id(fetch.asked()), fetch)) {
-          answers.add(new Answer(fetch.asked(), collect(fetch)));
-        }
+    return news.dueBy(nowNanos + (answers.isEmpty() ? request.maxWaitMs() * 1_000_000L : 0))
+        .thenCompose(_ -> addNews(answers) ? reply(request, answers, goesOn, memory) : over());
+  }
+
+  /** False when this was closed. */
+  private synchronized boolean addNews(List<Answer> answers) {
+    for (DelayedFetch fetch : news.take()) {
+      if (waiting.remove(id(fetch.asked()), fetch)) {
+        answers.add(new Answer(fetch.asked(), collect(fetch)));
       }
     }
-    return reply(request, answers, goesOn, memory);
+    return !closed;
   }
 
   /** What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any more. */
@@ -124,22 +129,40 @@ final class FetchSession {
     return hosted.collect(fetch.asked());
   }
 
-  private FetchReply reply(FetchRequest request, List<Answer> answers, boolean goesOn,
+  /** Many records are not read on a thread that others wait for. */
+  private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
       HeldMemory memory) {
+    List<FetchedPartition> parts = read(request, answers, memory,
+        Cork.isShared() ? Turns.MAX_BYTES : Integer.MAX_VALUE);
+    if (parts != null) {
+      return CompletableFuture.completedFuture(new FetchReply(parts, goesOn));
+    }
+    return CompletableFuture.completedFuture(answers).thenComposeAsync(_ -> reply(request, answers, goesOn, memory),
+        task -> NodeThreads.startVirtual("internal-stream", task));
+  }
+
+  /** The answers with their records; null when these are more than so many bytes. */
+  private @Nullable List<FetchedPartition> read(FetchRequest request, List<Answer> answers, HeldMemory memory,
+      int mostBytes) {
     List<FetchedPartition> parts = new ArrayList<>(answers.size());
     int room = memory.page(request.maxBytes());
+    int bytes = 0;
     for (Answer answer : answers) {
       FetchRequest.Partition asked = answer.asked();
       FetchedPartition part = answer.part();
       Partition hosted = part.error() == null ? hosted(asked) : null;
-      if (hosted != null && room > 0) {
-        part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room, asked.maxBytes()));
-        room -= part.sizeInBytes();
+      if (hosted != null && bytes < room) {
+        part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room - bytes, asked.maxBytes()),
+            mostBytes - bytes);
+        if (part == null) {
+          return null;
+        }
+        bytes += part.sizeInBytes();
         memory.holdAnyway(memory.bytes() + part.sizeInBytes());
       }
       parts.add(part);
     }
-    return new FetchReply(parts, goesOn);
+    return parts;
   }
 
   /** Answers the request under way, or the next one, without waiting for news. Any thread. */

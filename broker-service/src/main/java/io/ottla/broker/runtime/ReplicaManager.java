@@ -37,6 +37,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.process.Turns;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.ReplicaStatusResponse;
@@ -81,11 +82,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
    * @param fatal told of failures after which the process must end: the last log directory, or a broken invariant
    * @param memory what clients and other nodes can make this broker hold
    * @param observer counts what happens to the partitions
+   * @param turns for small answers of leaders
    */
   public record Parts(List<LogDir> dirs, LogConfig logDefaults, BrokerSettings settings, BrokerSession session,
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
-      PartitionObserver observer) {}
+      PartitionObserver observer, Turns turns) {}
 
   /** Starts no thread yet. */
   public ReplicaManager(Parts parts) {
@@ -126,7 +128,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     FetchSettings fetching = new FetchSettings(settings.fetchWaitMs(), settings.fetchMaxBytes(),
         settings.fetchResponseMaxBytes(), sync);
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
-        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory()), FetcherLoop::start);
+        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.turns()), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica), isrLoop::send,
         threads,
         action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), ReplicaManager::together,
@@ -240,11 +242,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return "broker " + session.brokerId() + " does not host " + partition;
   }
 
-  /**
-   * Serves a follower, with fewer records at once when there is little memory, but always some. Blocks up to its wait; callers run on virtual
-   * threads.
-   */
-  public FetchReply fetch(FetchRequest request, HeldMemory memory) throws InterruptedException {
+  /** Serves a follower within its wait, with fewer records at once when there is little memory, but always some. */
+  public CompletableFuture<FetchReply> fetch(FetchRequest request, HeldMemory memory) {
     return fetchHandler.handle(request, memory);
   }
 

@@ -24,6 +24,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.process.Turns;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
@@ -67,7 +68,7 @@ class ClusterRecordGatewayTest {
   private final ClusterRecordGateway gateway = new ClusterRecordGateway(view, () -> local, endpoint -> {
     assertThat(endpoint.port()).isEqualTo(PEER);
     return peer;
-  }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {});
+  }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
   private final AtomicLong producerIds = new AtomicLong(1_000);
   private volatile boolean idsGone;
   private ClusterRecordGateway stopping = gateway;
@@ -695,7 +696,7 @@ class ClusterRecordGatewayTest {
       }
     };
     stopping = new ClusterRecordGateway(view, () -> parking, _ -> parking, MonotonicClock.system(),
-        new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {});
+        new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
     assertThat(stopping.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 600_000, null)).records())
         .isEmpty();
   }

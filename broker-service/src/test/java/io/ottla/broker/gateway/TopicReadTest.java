@@ -15,6 +15,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.process.Turns;
 import io.ottla.common.record.Record;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,7 @@ class TopicReadTest {
   private final FakePartitions local = new FakePartitions();
   private final FakePartitions peer = new FakePartitions();
   private final ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> local, endpoint -> peer,
-      MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {});
+      MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {}, Turns.NONE);
 
   private static final class View implements BrokerView {
     private final MetadataImage image = build();

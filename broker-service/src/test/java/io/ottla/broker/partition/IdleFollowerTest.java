@@ -34,7 +34,7 @@ class IdleFollowerTest {
   private static final long LAG_MS = 10_000;
   private static final long LATER_MS = 25_000;
   private static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 2), 0);
-  private static final BrokerStates BROKERS = new BrokerStates() {
+  static final BrokerStates BROKERS = new BrokerStates() {
     @Override
     public long brokerEpoch(int brokerId) {
       return 1;

@@ -21,6 +21,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.process.Turns;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.time.MonotonicClock;
@@ -69,14 +70,10 @@ class FailoverTest {
 
   private CompletableFuture<LeaderFetchCalls.Reply> fetch(Endpoint from, FetchRequest request) {
     return CompletableFuture.supplyAsync(() -> {
-      try {
-        FetchReply reply = host(from.port() - 9_000).manager.fetch(request, HeldMemory.unlimited());
-        ByteArrayOutputStream payload = new ByteArrayOutputStream();
-        reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
-        return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
-      } catch (InterruptedException e) {
-        throw new IllegalStateException(e);
-      }
+      FetchReply reply = host(from.port() - 9_000).manager.fetch(request, HeldMemory.unlimited()).join();
+      ByteArrayOutputStream payload = new ByteArrayOutputStream();
+      reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
+      return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
     }, Thread::startVirtualThread);
   }
 
@@ -219,7 +216,7 @@ class FailoverTest {
       Unreliable own = new Unreliable(1);
       ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> own, peer -> new Unreliable(2),
           MonotonicClock.system(), new GatewayLimits(2, 100_000, 5_000),
-          () -> OptionalLong.of(ids.getAndIncrement()), _ -> {});
+          () -> OptionalLong.of(ids.getAndIncrement()), _ -> {}, Turns.NONE);
       List<Future<List<Long>>> clients = new ArrayList<>();
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int c = 0; c < CLIENTS; c++) {

@@ -2,6 +2,7 @@ package io.ottla.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.LocalReplica;
@@ -10,17 +11,21 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.process.Cork;
+import io.ottla.common.process.LoopTurns;
+import io.ottla.common.process.Turns;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
-import java.nio.charset.StandardCharsets;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FetchSessionTest {
   private static final int PARTITIONS = 4;
   private static final int LONG_MS = 60_000;
+  private static final int MANY_BYTES = 500_000;
 
   @TempDir
   private Path root;
@@ -56,12 +62,20 @@ class FetchSessionTest {
   }
 
   private CompletableFuture<AppendOutcome> append(int partition) {
+    return append(partition, 1);
+  }
+
+  private CompletableFuture<AppendOutcome> append(int partition, int bytes) {
     BatchBuilder batch = new BatchBuilder(200);
-    batch.add(System.currentTimeMillis(), null, "x".getBytes(StandardCharsets.UTF_8), List.of());
+    batch.add(System.currentTimeMillis(), null, new byte[bytes], List.of());
     return leader.manager.append(new TopicIdPartition(topic, partition), batch.build(Compression.NONE), -1, LONG_MS);
   }
 
-  private FetchResponse fetch(int waitMs, FetchRequest.Session session, int... partitions) throws InterruptedException {
+  private FetchResponse fetch(int waitMs, FetchRequest.Session session, int... partitions) {
+    return ask(waitMs, session, partitions).join().header();
+  }
+
+  private CompletableFuture<FetchReply> ask(int waitMs, FetchRequest.Session session, int... partitions) {
     List<FetchRequest.Partition> asked = new ArrayList<>();
     for (int partition : partitions) {
       long at = offsets[partition];
@@ -70,7 +84,7 @@ class FetchSessionTest {
     }
     return leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2,
         log.image().broker(2).orElseThrow().brokerEpoch(), seq.incrementAndGet(), waitMs, 1, 100_000, asked, session),
-        HeldMemory.unlimited()).header();
+        HeldMemory.unlimited());
   }
 
   private int leaderEpoch(int partition) {
@@ -146,7 +160,7 @@ class FetchSessionTest {
     FetchRequest.Partition other = new FetchRequest.Partition(new UUID(8, 8), 0, new UUID(6, 0), 0, 0, -1, 0, 0, 0,
         10_000);
     FetchResponse answer = leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2, 1, 1, LONG_MS, 1, 100_000,
-        List.of(odd, other), round(0)), HeldMemory.unlimited()).header();
+        List.of(odd, other), round(0)), HeldMemory.unlimited()).join().header();
     assertThat(answer.partitions()).hasSize(2).allMatch(part -> part.error() == ErrorCode.UNKNOWN_LEADER_EPOCH);
     assertThat(partitions(fetch(0, round(1)))).isEmpty();
   }
@@ -168,17 +182,47 @@ class FetchSessionTest {
   @Test
   void aNewSessionEndsTheOldOnesWait() throws Exception {
     fetch(0, round(0), 0, 1);
-    CompletableFuture<FetchResponse> old = CompletableFuture.supplyAsync(() -> {
-      try {
-        return fetch(LONG_MS, round(1));
-      } catch (InterruptedException e) {
-        throw new IllegalStateException(e);
-      }
-    });
-    while (!old.isDone()) {
-      fetch(0, new FetchRequest.Session(10, 0), 0, 1);
-    }
-    assertThat(old.get().sessionGoesOn()).isFalse();
+    CompletableFuture<FetchReply> old = ask(LONG_MS, round(1));
+    assertThat(old).isNotDone();
+    fetch(0, new FetchRequest.Session(10, 0), 0, 1);
+    assertThat(old.get().header().sessionGoesOn()).isFalse();
+  }
+
+  /** It would hold its memory for ever. */
+  @Test
+  @Timeout(LONG_MS / 2_000)
+  void aRequestThatIsOvertakenIsAnswered() throws Exception {
+    fetch(0, round(0), 0, 1);
+    CompletableFuture<FetchReply> old = ask(LONG_MS, round(1));
+    fetch(0, round(2));
+    assertThat(partitions(old.get().header())).isEmpty();
+  }
+
+  /** Many would keep the turn's thread from what other followers confirm. The time limit may strike in any one round. */
+  @Test
+  void fewRecordsAreReadInATurnAndManyNever() {
+    append(0);
+    append(1, Turns.MAX_BYTES / 2);
+    append(2, MANY_BYTES);
+    assertThat(IntStream.range(0, 100).anyMatch(_ -> isAnsweredInTurn(0, 1))).isTrue();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    isAnsweredInTurn(1, 2); // loads classes
+    long before = threads.getCurrentThreadAllocatedBytes();
+    isAnsweredInTurn(1, 2);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MANY_BYTES);
+  }
+
+  private boolean isAnsweredInTurn(int... partitions) {
+    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+    CompletableFuture<Boolean> inTurn = new CompletableFuture<>();
+    CompletableFuture<FetchReply> answer = new CompletableFuture<>();
+    turns.offer(() -> ask(LONG_MS, round(0), partitions).thenAccept(reply -> {
+      inTurn.complete(Cork.isTurn());
+      answer.complete(reply);
+    }));
+    turns.take();
+    assertThat(answer.join().records()).hasSameSizeAs(partitions);
+    return inTurn.join();
   }
 
   @Test

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.process.Cork;
+import io.ottla.common.process.LoopTurns;
+import io.ottla.common.process.Turns;
+import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
 import java.io.IOException;
@@ -18,18 +22,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a follower asks for. The leader is this test. */
 class FetcherSessionTest {
   private static final int PARTITIONS = 3;
+  private static final int LEADER_EPOCH_AT = 12;
 
   @TempDir
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
 
-  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer) {
+  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer, boolean inTurn) {
+
     int round() {
       return Objects.requireNonNull(request.session()).round();
     }
@@ -57,7 +64,7 @@ class FetcherSessionTest {
   private LeaderFetchCalls calls() {
     return (leader, request, timeout) -> {
       CompletableFuture<LeaderFetchCalls.Reply> answer = new CompletableFuture<>();
-      calls.add(new Call(request, answer));
+      calls.add(new Call(request, answer, Cork.isTurn()));
       return answer;
     };
   }
@@ -81,6 +88,42 @@ class FetcherSessionTest {
       Call joined = next();
       assertThat(joined.round()).isEqualTo(waits.round() + 1);
       assertThat(joined.request().partitions()).extracting(FetchRequest.Partition::topicId).containsExactly(more);
+    }
+  }
+
+  /** The time limit may strike in any one round; the loop's thread then goes on. */
+  @Test
+  @Timeout(60)
+  void smallAnswersAreForcedAndConfirmedInTurnsAndLargeOnesNever() throws Exception {
+    UUID topic = log.create("t", 1, 1, 2);
+    log.change(topic, 0, List.of(1, 2), 2);
+    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
+    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+    Turns atOnce = step -> {
+      turns.offer(step);
+      turns.take();
+      return true;
+    };
+    try (TestHost follower = new TestHost(root, 1, 1, calls(), atOnce)) {
+      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
+      Call call = settled();
+      for (int offset = 0; offset < 40; offset++) {
+        boolean large = offset % 10 == 9;
+        BatchBuilder batch = new BatchBuilder(64);
+        batch.add(1, null, new byte[large ? Turns.MAX_BYTES : 1], List.of());
+        ByteBuffer bytes = batch.build().putLong(0, offset).putInt(LEADER_EPOCH_AT, epoch);
+        call.answer().complete(new LeaderFetchCalls.Reply(new FetchResponse(
+            List.of(new FetchResponse.Partition(topic, 0, null, epoch, 0, 0, null, bytes.remaining())), true), bytes));
+        call = next();
+        assertThat(call.request().partitions().getFirst().durableOffset()).isEqualTo(offset + 1);
+        assertThat(large && call.inTurn()).isFalse();
+      }
+      // Without records, so that it does not depend on how quick this disk is.
+      while (!call.inTurn()) {
+        call.answer(true);
+        call = next();
+      }
+      assertThat(follower.failures).isEmpty();
     }
   }
 

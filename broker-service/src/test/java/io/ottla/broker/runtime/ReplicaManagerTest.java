@@ -402,7 +402,7 @@ class ReplicaManagerTest {
           new FetchRequest(MetadataLog.CLUSTER, 2, image.broker(2).orElseThrow().brokerEpoch(), 1, 0, 1, 1_000,
               List.of(asked)),
           HeldMemory.unlimited())
-          .header().partitions().getFirst();
+          .join().header().partitions().getFirst();
 
       assertThat(told.error()).isEqualTo(ErrorCode.OFFSET_TRIMMED);
       assertThat(told.logStartOffset()).isEqualTo(1);

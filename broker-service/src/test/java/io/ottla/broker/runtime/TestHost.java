@@ -21,6 +21,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.process.Turns;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.time.MonotonicClock;
@@ -69,22 +70,27 @@ final class TestHost implements AutoCloseable {
   }
 
   TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders) throws IOException, InterruptedException {
-    this(config(root, id, "sync"), brokerEpoch, leaders,
+    this(root, id, brokerEpoch, leaders, Turns.NONE);
+  }
+
+  TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders, Turns turns)
+      throws IOException, InterruptedException {
+    this(config(root, id, "sync"), brokerEpoch, leaders, turns,
         List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, id, new UUID(2, id))));
   }
 
   /** Broker 1, alone, in another durability mode than {@code sync}. */
   TestHost(Path root, long brokerEpoch, String durability) throws IOException, InterruptedException {
-    this(config(root, ID, durability), brokerEpoch, NOBODY,
+    this(config(root, ID, durability), brokerEpoch, NOBODY, Turns.NONE,
         List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, ID, new UUID(2, ID))));
   }
 
   /** Broker 1, alone, with these log directories. */
   TestHost(Path root, long brokerEpoch, List<? extends LogDirectory> directories) throws InterruptedException {
-    this(config(root, ID, "sync"), brokerEpoch, NOBODY, directories);
+    this(config(root, ID, "sync"), brokerEpoch, NOBODY, Turns.NONE, directories);
   }
 
-  private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders,
+  private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, Turns turns,
       List<? extends LogDirectory> directories) throws InterruptedException {
     List<StartedDirectory> evidence = new ArrayList<>();
     for (LogDirectory directory : directories) {
@@ -105,7 +111,7 @@ final class TestHost implements AutoCloseable {
     ControllerCalls controllers = new AbsentControllers(brokerEpoch);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
-        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE));
+        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, turns));
     manager.onStorageNews(news::release);
     manager.start();
   }

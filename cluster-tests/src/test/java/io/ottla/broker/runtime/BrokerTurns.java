@@ -20,6 +20,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.process.Turns;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.AlterPartitionsRequest;
 import io.ottla.common.wire.AlterPartitionsResponse;
@@ -81,7 +82,7 @@ public final class BrokerTurns {
         parts.followersForce());
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
       throw new IllegalStateException("fetches are carried by whoever takes the turns");
-    }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited()), loop -> {});
+    }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), Turns.NONE), loop -> {});
     Purgatory purgatory = new Purgatory() {
       @Override
       public Future<?> after(long delayMs, Runnable expire) {
@@ -91,7 +92,7 @@ public final class BrokerTurns {
     this.manager = new ReplicaManager(
         new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SessionTurns.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
-            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE),
+            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, Turns.NONE),
         new Workers(purgatory, forces::add,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), actions -> actions.forEach(Runnable::run),
@@ -161,13 +162,13 @@ public final class BrokerTurns {
   /** The next fetch from a leader, null when nothing is due. */
   public @Nullable Fetch ask(int leader) {
     FetcherLoop loop = fetchers.loops().get(leader);
-    FetchRequest request = loop == null ? null : loop.next(clock.millis());
+    FetchRequest request = loop == null ? null : loop.rounds().next(clock.millis());
     return loop == null || request == null ? null : new Fetch(loop, request);
   }
 
   /** Serves a follower. */
   public LeaderFetchCalls.Reply serve(FetchRequest request) throws InterruptedException {
-    FetchReply reply = manager.fetch(request, HeldMemory.unlimited());
+    FetchReply reply = manager.fetch(request, HeldMemory.unlimited()).join();
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
     reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
     return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
@@ -175,7 +176,7 @@ public final class BrokerTurns {
 
   /** Takes over what a leader sent, and forces it. */
   public void apply(Fetch fetch, LeaderFetchCalls.Reply reply) {
-    fetch.loop.apply(reply);
+    fetch.loop.rounds().force(fetch.loop.rounds().append(reply));
   }
 
   // ---- forcing

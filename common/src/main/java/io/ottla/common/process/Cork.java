@@ -1,8 +1,7 @@
 package io.ottla.common.process;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,33 +26,61 @@ public final class Cork {
   private static final AtomicBoolean SWEEPING = new AtomicBoolean();
   private static final ScheduledThreadPoolExecutor TIMER = NodeThreads.timer("ottla-cork");
 
-  private Iterator<Runnable> steps;
+  private final ArrayDeque<Runnable> steps;
   private final List<Runnable> held = new ArrayList<>(4);
+  /** Of a turn only: steps for when the held actions are done. */
+  private final List<Runnable> last = new ArrayList<>();
+  /** Null but in a turn. */
+  private final @Nullable Runnable relief;
   private boolean watched;
   private boolean seen;
   private boolean released;
+  private boolean tooLong;
 
-  private Cork(Iterator<Runnable> steps) {
-    this.steps = steps;
+  private Cork(List<Runnable> steps, @Nullable Runnable relief) {
+    this.steps = new ArrayDeque<>(steps);
+    this.relief = relief;
   }
 
   /** Does the work on this thread, then what it has deferred, also if it fails. Inside another cork that is left to the outer one. */
   public static void around(Runnable work) {
     if (CURRENT.get() == null) {
-      new Cork(Collections.emptyIterator()).run(work);
+      new Cork(List.of(), null).run(work);
     } else {
       work.run();
     }
   }
 
-  /** Does steps that do not depend on each other, on a thread that has no cork yet. Some may still run elsewhere on return. */
+  /** Does steps that do not depend on each other, in a turn or on a thread that has no cork yet. Some may still be to come on return. */
   public static void each(List<Runnable> steps) {
-    Cork cork = new Cork(steps.iterator());
+    if (isShared()) {
+      steps.stream().filter(step -> !inThisTurn(step)).forEach(Cork::elsewhere);
+      return;
+    }
+    Cork cork = new Cork(steps, null);
     Runnable first = cork.nextStep();
     if (steps.size() > 1) {
       cork.watch();
     }
     cork.run(first);
+  }
+
+  /**
+   * Does one of the {@link Turns}: its steps, what they hold, its {@linkplain #endTurnWith last steps}, what these hold.
+   *
+   * @param relief run by another thread when the time limit strikes, before this returns false
+   */
+  static boolean turn(List<Runnable> first, Runnable relief) {
+    for (List<Runnable> steps = first; !steps.isEmpty();) {
+      Cork cork = new Cork(steps, relief);
+      cork.watch();
+      cork.run(cork.nextStep());
+      steps = cork.takeLast();
+      if (cork.tookTooLong()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Does it at the end of this thread's cork, once however often it is given, and on any thread; without a cork at once. */
@@ -64,16 +91,47 @@ public final class Cork {
     }
   }
 
+  /** Whether others may wait for this thread to end its step. */
+  public static boolean isShared() {
+    return CURRENT.get() != null;
+  }
+
+  /** Whether this thread takes one of the {@link Turns}, and is within its time. */
+  public static boolean isTurn() {
+    Cork cork = CURRENT.get();
+    return cork != null && cork.isOpenTurn();
+  }
+
+  /** Adds a step behind the others of this thread's turn; false when there is no turn. */
+  public static boolean inThisTurn(Runnable step) {
+    Cork cork = CURRENT.get();
+    return cork != null && cork.add(step, false);
+  }
+
+  /** Adds a step, once however often it is given, for when all that this thread's turn holds has left; false when there is no turn. */
+  public static boolean endTurnWith(Runnable step) {
+    Cork cork = CURRENT.get();
+    return cork != null && cork.add(step, true);
+  }
+
   private void run(@Nullable Runnable first) {
     CURRENT.set(this);
     try {
       for (Runnable step = first; step != null; step = nextStep()) {
-        step.run();
+        if (relief == null) {
+          step.run();
+        } else {
+          perform(step);
+        }
       }
     } finally {
       CURRENT.set(null);
       release().forEach(Cork::perform);
     }
+  }
+
+  static void elsewhere(Runnable action) {
+    NodeThreads.startVirtual("ottla-uncork", () -> perform(action));
   }
 
   /** One that fails must not keep the others, which are other requests', from being done. */
@@ -86,7 +144,33 @@ public final class Cork {
   }
 
   private synchronized @Nullable Runnable nextStep() {
-    return steps.hasNext() ? steps.next() : null;
+    return steps.poll();
+  }
+
+  private synchronized boolean isOpenTurn() {
+    return relief != null && !released;
+  }
+
+  private synchronized boolean add(Runnable step, boolean asLast) {
+    if (!isOpenTurn()) {
+      return false;
+    }
+    if (!asLast) {
+      steps.add(step);
+    } else if (!last.contains(step)) {
+      last.add(step);
+    }
+    return true;
+  }
+
+  private synchronized List<Runnable> takeLast() {
+    List<Runnable> taken = List.copyOf(last);
+    last.clear();
+    return taken;
+  }
+
+  private synchronized boolean tookTooLong() {
+    return tooLong;
   }
 
   private synchronized boolean hold(Runnable action) {
@@ -103,8 +187,8 @@ public final class Cork {
       return List.of();
     }
     released = true;
-    steps.forEachRemaining(held::add);
-    steps = Collections.emptyIterator(); // they hold records, and the timer holds this
+    held.addAll(steps);
+    steps.clear(); // they hold records, and the timer holds this
     return held;
   }
 
@@ -131,8 +215,13 @@ public final class Cork {
   }
 
   private synchronized boolean releaseIfOld() {
-    if (seen) {
-      release().forEach(action -> NodeThreads.startVirtual("ottla-uncork", () -> perform(action)));
+    if (seen && !released) {
+      tooLong = true;
+      if (relief != null) {
+        relief.run();
+      }
+      release().forEach(Cork::elsewhere);
+      takeLast().forEach(Cork::elsewhere);
     }
     seen = true;
     return released;

@@ -6,6 +6,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.Cork;
+import io.ottla.common.process.Turns;
 import jakarta.servlet.http.WebConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's connection at the server. The loop's thread reads, and hands calls to virtual threads; answers are written by the
+ * A peer's connection at the server. The loop's thread reads, and serves short calls in its turns and hands others to virtual threads; answers are written by the
  * threads that give them, through the container.
  */
 public final class ServerConnection
@@ -49,7 +50,7 @@ public final class ServerConnection
   private final FrameReader reader = new FrameReader(this);
   private final FrameWriter writer = new FrameWriter(queue, this);
   private final Map<Long, HeldMemory> incoming = new ConcurrentHashMap<>();
-  /** Calls of the present read that share a thread. Of the loop's thread. */
+  /** Calls of the present read that no turn takes, and that share a thread. Of the loop's thread. */
   private List<Runnable> together = new ArrayList<>();
   private @Nullable StreamServer server;
   private @Nullable CertifiedNode caller;
@@ -192,9 +193,9 @@ public final class ServerConnection
     HeldMemory memory = Objects.requireNonNull(incoming.remove(id));
     ServedCall call = servedCall(id, memory::close);
     Runnable serve = () -> route.serve(call, body, memory);
-    if (route.waits() || body.length > FrameReader.MAX_PART_BYTES) {
+    if (route.waits() || body.length > Turns.MAX_BYTES) {
       THREADS.newThread(serve).start();
-    } else {
+    } else if (!server().loop().turns().offer(serve)) {
       together.add(serve);
     }
   }

@@ -3,7 +3,9 @@ package io.ottla.common.stream;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.process.LoopTurns;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.process.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The thread that reads from all peers, whoever has connected, and watches over deadlines, and the clients it serves. Any thread. */
+/** The thread that reads from all peers, whoever has connected, watches over deadlines and takes {@link Turns}, and the clients it serves. Any thread. */
 public final class StreamLoop implements AutoCloseable {
   private static final long TICK_MS = 50;
   /** Shorter than the server's patience, so that no call meets a connection that the server is about to close. */
@@ -29,7 +31,7 @@ public final class StreamLoop implements AutoCloseable {
   private final Selector selector;
   private final Map<Endpoint, StreamClient> clients = new ConcurrentHashMap<>();
   private final Set<Reading> connections = ConcurrentHashMap.newKeySet();
-  private final Thread thread;
+  private final LoopTurns turns;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
   /** Connections of which there may be more to read. Of the thread. */
   private Set<Reading> unfinished = new HashSet<>();
@@ -50,7 +52,17 @@ public final class StreamLoop implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    thread = NodeThreads.start("ottla-stream", this::run);
+    turns = new LoopTurns(this::nowMs, selector::wakeup, this::startThread);
+    startThread();
+  }
+
+  private void startThread() {
+    NodeThreads.start("ottla-stream", this::run);
+  }
+
+  /** For what follows from small messages, and leads to them. */
+  public Turns turns() {
+    return turns;
   }
 
   /** For peers without a stream; made when the first of them is met. */
@@ -123,8 +135,9 @@ public final class StreamLoop implements AutoCloseable {
     long tickMs = nowMs();
     while (!closed) {
       try {
-        if (unfinished.isEmpty()) {
+        if (unfinished.isEmpty() && turns.maySleep()) {
           selector.select(this::ready, connections.isEmpty() ? 0 : TICK_MS);
+          turns.awake();
         } else {
           Set<Reading> again = unfinished;
           unfinished = new HashSet<>();
@@ -139,6 +152,9 @@ public final class StreamLoop implements AutoCloseable {
         tickMs = nowMs;
         connections.removeIf(one -> one.expire(nowMs, nowMs - IDLE_MS));
       }
+      if (!turns.take()) {
+        return;
+      }
     }
   }
 
@@ -149,6 +165,7 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   private void ready(SelectionKey key) {
+    turns.awake();
     Reading connection = (Reading) key.attachment();
     try {
       if (key.isWritable()) {
@@ -166,6 +183,7 @@ public final class StreamLoop implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    turns.close();
     selector.wakeup();
     connections.forEach(one -> one.close(null));
     synchronized (this) {

@@ -32,7 +32,7 @@ public final class StreamServer implements InternalHandler {
   private final StreamLoop loop;
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
 
-  /** Serves calls of one kind, on a virtual thread. */
+  /** Serves calls of one kind. */
   @FunctionalInterface
   public interface Handler {
     /**
@@ -69,7 +69,7 @@ public final class StreamServer implements InternalHandler {
     return this;
   }
 
-  /** Serves calls whose handler waits for no other node. Small ones that arrive together share a thread and a {@link Cork}. */
+  /** Serves calls whose handler waits for no other node. Small ones that arrive together share a {@link Cork}, mostly in a turn of the loop. */
   public StreamServer routeTogether(int kind, MemoryUse use, int maxBytes, Handler handler) {
     routes.put(kind, new Route(use, maxBytes, false, handler));
     return this;

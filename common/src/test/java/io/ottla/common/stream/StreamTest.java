@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -248,7 +249,29 @@ class StreamTest {
       });
       assertThat(calls.getLast().get().body()).hasSize(19);
       assertThat(calls.getFirst()).isNotDone();
+    }
+  }
 
+  /** The one thread reads the calls and their answers here. */
+  @Test
+  void aCallThatHangsInATurnKeepsNoLaterOneWaiting() throws Exception {
+    Semaphore begun = new Semaphore(0);
+    Semaphore disk = new Semaphore(0);
+    try (InternalServer other = InternalServer.start("127.0.0.1", 0)) {
+      new StreamServer(memory, loop).routeTogether(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
+        if (body.length == 0) {
+          begun.release();
+          disk.acquire();
+        }
+        call.answer(ByteBuffer.wrap(body));
+      }).addTo(other);
+      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", other.port()));
+      CompletableFuture<PeerResponse> hangs = to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(0));
+      begun.acquire();
+      assertThat(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)).get().body()).hasSize(1);
+      disk.release();
+      assertThat(hangs.get().ok()).isTrue();
+      assertThat(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(2)).get().body()).hasSize(2);
     }
   }
 

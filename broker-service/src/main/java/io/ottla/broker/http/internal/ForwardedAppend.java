@@ -8,6 +8,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.process.Cork;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.security.AclOperation;
@@ -99,7 +100,7 @@ final class ForwardedAppend {
     if (unanswered.decrementAndGet() > 0) {
       return;
     }
-    if (Thread.currentThread().isVirtual()) {
+    if (Thread.currentThread().isVirtual() || Cork.isTurn()) {
       answer();
     } else {
       NodeThreads.startVirtual("internal-stream", this::answer);

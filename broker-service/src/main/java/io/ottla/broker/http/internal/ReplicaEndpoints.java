@@ -46,7 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Routes of the internal server that concern this broker's replicas. Calls run on virtual threads, and all but appends may wait for other nodes. */
+/** Routes of the internal server that concern this broker's replicas. All calls but fetches and appends have a virtual thread, and may wait there. */
 public final class ReplicaEndpoints {
 
   private static final int MAX_JSON_BYTES = 16 * 1024 * 1024;
@@ -80,14 +80,15 @@ public final class ReplicaEndpoints {
   /** Adds the routes. Before, callers are told that this node is still starting. */
   public void addTo(InternalServer server) {
     server.route("GET", "/replica/v1/status", this::status);
-    new StreamServer(memory, streams).route(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
+    new StreamServer(memory, streams)
+        .routeTogether(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
         .routeTogether(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .route(ReplicaCalls.READ, MemoryUse.FORWARDED_READ, MAX_JSON_BYTES, this::read)
         .route(ReplicaCalls.DELETE_RECORDS, MemoryUse.FORWARDED_PRODUCE, MAX_JSON_BYTES, this::deleteRecords)
         .addTo(server);
   }
 
-  private void fetch(ServedCall call, byte[] body, HeldMemory held) throws InterruptedException {
+  private void fetch(ServedCall call, byte[] body, HeldMemory held) {
     FetchRequest fetch;
     try {
       fetch = BinaryHeaders.fetchRequest(body);
@@ -96,8 +97,12 @@ public final class ReplicaEndpoints {
     }
     requireCluster(fetch.clusterId());
     call.caller().require(fetch.clusterId(), Role.BROKER, fetch.brokerId());
-    FetchReply reply = replicas.fetch(fetch, held);
-    send(call, BinaryHeaders.write(reply.header(), BinaryHeaders.isBinary(body)), reply.records());
+    boolean binary = BinaryHeaders.isBinary(body);
+    CompletableFuture<FetchReply> coming = replicas.fetch(fetch, held);
+    coming.whenComplete((_, _) -> call.serve(() -> {
+      FetchReply reply = coming.join();
+      send(call, BinaryHeaders.write(reply.header(), binary), reply.records());
+    }));
   }
 
   private static void answer(ServedCall call, Object header, List<ByteBuffer> batches) {

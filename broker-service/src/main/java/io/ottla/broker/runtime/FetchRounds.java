@@ -1,0 +1,203 @@
+package io.ottla.broker.runtime;
+
+import io.ottla.broker.log.EpochEnd;
+import io.ottla.broker.partition.GroupCommit;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.replica.FollowerAnswer;
+import io.ottla.broker.replica.FollowerReplica;
+import io.ottla.broker.replica.FollowerStep;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.FetchResponse;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a follower asks one leader, and what it does with the answers: ask, append, force, ask again; the next request tells the leader what is durable
+ * here. A partition in trouble is left out for a while and does not hold up the others. One thread at a time; any may add and remove partitions.
+ */
+final class FetchRounds {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FetchRounds.class);
+  /** For a leader that does not know yet that it leads: it is about to read the same metadata. */
+  private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 10;
+
+  private final int leaderId;
+  private final FetchServices services;
+  private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
+  /** Those that a request of this session still has to name. A round looks at no others, so idle partitions cost it nothing. */
+  private final SortedSet<TopicIdPartition> toAsk = new TreeSet<>();
+  private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
+  private FetchRequest.Session session = new FetchRequest.Session(0, 0);
+  private boolean sessionGoesOn;
+
+  FetchRounds(int leaderId, FetchServices services) {
+    this.leaderId = leaderId;
+    this.services = services;
+  }
+
+  void add(LocalReplica replica) {
+    partitions.put(replica.id(), new Followed(replica));
+    added.add(replica.id());
+  }
+
+  void remove(TopicIdPartition id) {
+    partitions.remove(id);
+  }
+
+  /**
+   * The next request, null when nothing is due. In a session the leader remembers what it has not answered yet. A session whose last request was
+   * not answered is over: what the leader had to say may be lost.
+   */
+  @Nullable
+  FetchRequest next(long nowMs) {
+    boolean anew = !sessionGoesOn;
+    if (anew) {
+      partitions.values().forEach(one -> one.asked = null);
+      toAsk.addAll(partitions.keySet());
+    }
+    for (TopicIdPartition id = added.poll(); id != null; id = added.poll()) {
+      toAsk.add(id);
+    }
+    List<FetchRequest.Partition> parts = new ArrayList<>();
+    toAsk.removeIf(id -> ask(id, nowMs, parts));
+    boolean waits = !anew && partitions.size() > toAsk.size();
+    return parts.isEmpty() && !waits ? null : request(parts, anew, nowMs);
+  }
+
+  /** Names a partition if it is due; true when there is nothing more to say of it until the leader has answered. */
+  private boolean ask(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
+    Followed followed = partitions.get(id);
+    if (followed == null || followed.isKnownToBeDurable()) {
+      return true;
+    }
+    if (followed.dueMs > nowMs) {
+      return false;
+    }
+    FollowerReplica.Position at = followed.replica.positionFor(leaderId);
+    if (at == null) {
+      partitions.remove(id, followed);
+      return true;
+    }
+    followed.asked = at;
+    parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
+        at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
+        services.settings().maxPartitionBytes()));
+    return followed.isKnownToBeDurable();
+  }
+
+  private FetchRequest request(List<FetchRequest.Partition> parts, boolean anew, long nowMs) {
+    FetchSettings settings = services.settings();
+    long seq = services.nextRequestSeq();
+    session = anew ? new FetchRequest.Session(seq, 0)
+        : new FetchRequest.Session(session.id(), session.round() + 1);
+    sessionGoesOn = false;
+    // One that is left out for a while is not to wait for the others.
+    int waitMs = (int) Math.min(settings.maxWaitMs(), nextDueMs(nowMs) - nowMs);
+    return new FetchRequest(services.session().clusterId(), services.session().brokerId(),
+        services.session().brokerEpoch(), seq, waitMs, 1,
+        services.memory().open(MemoryUse.REPLICATION).page(settings.maxBytes()), parts, session);
+  }
+
+  /** When the next partition is due that is left out now. */
+  long nextDueMs(long nowMs) {
+    long due = nowMs + Backoff.MAX_MS;
+    for (TopicIdPartition id : toAsk) {
+      Followed followed = partitions.get(id);
+      due = followed != null && followed.dueMs > nowMs ? Math.min(due, followed.dueMs) : due;
+    }
+    return due;
+  }
+
+  /** Appends what came in answer to the last request; the replicas that got records are to be given to {@link #force} before the next. */
+  List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
+    ByteBuffer batches = reply.batches();
+    List<LocalReplica> appended = new ArrayList<>();
+    for (FetchResponse.Partition part : reply.header().partitions()) {
+      if (part.recordsLength() < 0 || part.recordsLength() > batches.remaining()) {
+        LOG.error("event=fetch_answer_malformed leader={} partition={}-{} length={} left={}", leaderId, part.topicId(),
+            part.partition(), part.recordsLength(), batches.remaining());
+        partitions.values().forEach(one -> one.backOff(services.clock().millis(), Backoff.FIRST_MS));
+        return List.of();
+      }
+      ByteBuffer records = batches.slice(batches.position(), part.recordsLength());
+      batches.position(batches.position() + part.recordsLength());
+      Followed followed = partitions.get(new TopicIdPartition(part.topicId(), Math.max(0, part.partition())));
+      FollowerReplica.Position asked = followed == null ? null : followed.asked;
+      if (followed != null && asked != null) {
+        followed.asked = null;
+        toAsk.add(followed.replica.id());
+        if (applyPart(followed, asked, part, records) == FollowerStep.APPENDED) {
+          appended.add(followed.replica);
+        }
+      }
+    }
+    sessionGoesOn = reply.header().sessionGoesOn();
+    return appended;
+  }
+
+  /** Makes them durable, unless another has meanwhile, so that the next request can count them as that. */
+  void force(List<LocalReplica> appended) {
+    if (services.settings().forceBeforeAck()) {
+      GroupCommit.force(appended);
+    } else {
+      appended.forEach(LocalReplica::forceIfDue);
+    }
+  }
+
+  private FollowerStep applyPart(Followed followed, FollowerReplica.Position asked, FetchResponse.Partition part,
+      ByteBuffer records) {
+    ErrorCode error = part.error();
+    if (error != null && error != ErrorCode.OFFSET_TRIMMED) {
+      LOG.debug("event=fetch_refused partition={} leader={} code={}", followed.replica.id(), leaderId, error);
+      boolean newLeader = error == ErrorCode.NOT_LEADER || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
+      followed.backOff(services.clock().millis(), newLeader ? FIRST_BACKOFF_OF_A_NEW_LEADER_MS : Backoff.FIRST_MS);
+      return FollowerStep.BACK_OFF;
+    }
+    FetchResponse.Diverging diverging = part.diverging();
+    FollowerStep step = followed.replica.onAnswer(new FollowerAnswer(asked.leaderEpoch(),
+        asked.fetchOffset(), asked.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
+        diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records));
+    if (step == FollowerStep.BACK_OFF) {
+      followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
+    } else {
+      followed.backoff.reset();
+    }
+    return step;
+  }
+
+  /** A partition with its own patience.  */
+  private static final class Followed {
+    private final LocalReplica replica;
+    private final Backoff backoff = new Backoff();
+    private volatile long dueMs = Long.MIN_VALUE;
+    /** Where it stood when the leader was asked for it; null when the leader has answered. */
+    private FollowerReplica.@Nullable Position asked;
+
+    Followed(LocalReplica replica) {
+      this.replica = replica;
+    }
+
+    /** Whether the leader was asked, and told that all there is here is durable: nothing changes then before its answer. */
+    boolean isKnownToBeDurable() {
+      FollowerReplica.Position at = asked;
+      return at != null && at.durableOffset() >= at.fetchOffset();
+    }
+
+    void backOff(long nowMs, long firstMs) {
+      dueMs = nowMs + backoff.next(firstMs);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.ottla.broker.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.catalog.MetadataCatalog;
+import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.lifecycle.BrokerSession;
+import io.ottla.broker.lifecycle.DirectoryState;
+import io.ottla.broker.log.LogConfig;
+import io.ottla.broker.log.LogStore;
+import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.broker.replica.PartitionView;
+import io.ottla.broker.replica.ReplicationSettings;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.process.LoopTurns;
+import io.ottla.common.record.BatchBuilder;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Who forces what a turn has appended. The loop's own thread is started by the test that needs it. */
+@Timeout(30)
+class ForceLoopTest {
+
+  private final Purgatory purgatory = new Purgatory();
+  private final LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+  private final Partition partition;
+  private final ForceLoop forces;
+
+  ForceLoopTest() {
+    TopicIdPartition id = new TopicIdPartition(new UUID(1, 2), 0);
+    MemoryDisk disk = new MemoryDisk();
+    LogStore store = new LogStore(disk, LogConfig.DEFAULT);
+    store.start();
+    PartitionLog log = store.create(new PartitionMetadata(id, "orders", new UUID(3, 4)));
+    LogDir dir = new LogDir("dir", new UUID(5, 6), store, new DirectoryState(disk), List.of());
+    forces = dir.forces();
+    BrokerClock clock = new BrokerClock(() -> 0, () -> 0, List.of());
+    PartitionContext context = new PartitionContext(clock,
+        new BrokerSession(1, 600_000, clock, () -> 0, new MetadataCatalog()),
+        IdleFollowerTest.BROKERS, true, purgatory, forces::request, (_, _) -> {}, (_, _) -> {}, _ -> {},
+        new LongAdder(), PartitionObserver.NONE);
+    LocalReplica replica = new LocalReplica(id, "orders", dir, log,
+        new PartitionReplica(1, log, 0, new ReplicationSettings(true, 10_000), (_, _) -> {}), context);
+    replica.apply(new PartitionView(
+        PartitionState.created(List.of(1), List.of(1), List.of(PartitionState.UNASSIGNED_DIRECTORY)), 1));
+    partition = new Partition(replica, context);
+  }
+
+  @AfterEach
+  void stop() {
+    forces.close();
+    purgatory.close();
+  }
+
+  private CompletableFuture<AppendOutcome> appendInTurn() {
+    BatchBuilder batch = new BatchBuilder(64);
+    batch.add(1, null, new byte[] {1}, List.of());
+    CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+    assertThat(turns.offer(() -> partition.append(batch.build(), -1, 60_000).thenAccept(outcome::complete))).isTrue();
+    turns.take();
+    return outcome;
+  }
+
+  /** The time limit may strike in any one round, and the first force runs cold code. */
+  @Test
+  void aTurnForcesAQuickDiskItself() {
+    assertThat(IntStream.range(0, 100).anyMatch(_ -> appendInTurn().isDone())).isTrue();
+  }
+
+  @Test
+  void aSlowDiskIsLeftToTheThread() {
+    forces.forced(700_000_000);
+    CompletableFuture<AppendOutcome> outcome = appendInTurn();
+    assertThat(outcome).isNotDone();
+    forces.start();
+    assertThat(outcome.join()).isInstanceOf(AppendOutcome.Ok.class);
+  }
+
+  @Test
+  void aDiskThatIsQuickAgainCountsAsThat() {
+    forces.forced(700_000_000);
+    IntStream.range(0, 100).forEach(_ -> forces.forced(300_000));
+    assertThat(forces.isQuick()).isTrue();
+  }
+}
