@@ -5,6 +5,7 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.process.Turns;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -19,6 +20,7 @@ public final class ForceLoop implements AutoCloseable {
   private static final long QUICK_NANOS = 1_500_000;
   /** The average is of about so many forces. */
   private static final int WINDOW = 16;
+  private static final long CLOSE_SECONDS = 10;
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition work = lock.newCondition();
@@ -136,7 +138,17 @@ public final class ForceLoop implements AutoCloseable {
       lock.unlock();
     }
     NodeThreads.join(thread);
-    turnForcing.lock(); // no force is under way when the logs are closed
-    turnForcing.unlock();
+    awaitTurn();
+  }
+
+  /** So that no force is under way when the logs are closed, unless the disk hangs. */
+  private void awaitTurn() {
+    try {
+      if (turnForcing.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        turnForcing.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.process.Cork;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
 import java.util.HashMap;
@@ -24,6 +25,9 @@ final class FetchHandler {
 
   CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
     FetchRequest.Session asked = request.session();
+    if (Cork.isShared() && (asked == null || asked.round() == 0)) {
+      return FetchSession.onOwnThread(() -> handle(request, memory)); // ends a session of all its partitions, and begins one
+    }
     if (asked == null) {
       FetchSession once = create();
       return once.answer(request, false, memory).whenComplete((_, _) -> once.close());

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,11 +57,28 @@ final class FetchSession {
 
   /** Notes the follower's progress, and answers at once or when there is something to say. No thread waits for that. */
   CompletableFuture<FetchReply> answer(FetchRequest request, boolean goesOn, HeldMemory memory) {
+    if (Cork.isShared() && isLong(request)) {
+      return onOwnThread(() -> answer(request, goesOn, memory));
+    }
     long nowNanos = System.nanoTime();
     List<Answer> answers = new ArrayList<>();
     Cork.around(() -> begin(request, answers)); // the acks that this request completes leave together
     return news.dueBy(nowNanos + (answers.isEmpty() ? request.maxWaitMs() * 1_000_000L : 0))
         .thenCompose(_ -> addNews(answers) ? reply(request, answers, goesOn, memory) : over());
+  }
+
+  /** For work that others should not wait for. */
+  static CompletableFuture<FetchReply> onOwnThread(Supplier<CompletableFuture<FetchReply>> work) {
+    return CompletableFuture.supplyAsync(work, task -> NodeThreads.startVirtual("internal-stream", task))
+        .thenCompose(reply -> reply);
+  }
+
+  private synchronized boolean isLong(FetchRequest request) {
+    return request.partitions().size() > Turns.MAX_STEPS || isRefreshDue(request, clock.millis());
+  }
+
+  private boolean isRefreshDue(FetchRequest request, long nowMs) {
+    return nowMs - refreshedMs >= REFRESH_MS || request.brokerEpoch() != brokerEpoch;
   }
 
   /** False when this was closed. */
@@ -76,7 +94,7 @@ final class FetchSession {
   /** What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any more. */
   private List<FetchRequest.Partition> asked(FetchRequest request) {
     long nowMs = clock.millis();
-    if (nowMs - refreshedMs < REFRESH_MS && request.brokerEpoch() == brokerEpoch) {
+    if (!isRefreshDue(request, nowMs)) {
       return request.partitions();
     }
     refreshedMs = nowMs;
@@ -134,11 +152,8 @@ final class FetchSession {
       HeldMemory memory) {
     List<FetchedPartition> parts = read(request, answers, memory,
         Cork.isShared() ? Turns.MAX_BYTES : Integer.MAX_VALUE);
-    if (parts != null) {
-      return CompletableFuture.completedFuture(new FetchReply(parts, goesOn));
-    }
-    return CompletableFuture.completedFuture(answers).thenComposeAsync(_ -> reply(request, answers, goesOn, memory),
-        task -> NodeThreads.startVirtual("internal-stream", task));
+    return parts == null ? onOwnThread(() -> reply(request, answers, goesOn, memory))
+        : CompletableFuture.completedFuture(new FetchReply(parts, goesOn));
   }
 
   /** The answers with their records; null when these are more than so many bytes. */

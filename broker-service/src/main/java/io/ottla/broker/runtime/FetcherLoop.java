@@ -9,6 +9,7 @@ import io.ottla.common.process.Cork;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.process.Turns;
 import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.FetchResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -175,7 +176,7 @@ final class FetcherLoop implements AutoCloseable {
         return;
       }
       leaderBackoff.reset();
-      if (!isSmall(reply) || !services.turns().offer(() -> step(rest, () -> appendInTurn(reply, rest)))) {
+      if (!isShort(reply) || !services.turns().offer(() -> step(rest, () -> appendInTurn(reply, rest)))) {
         rest.complete(() -> apply(reply));
       }
     }));
@@ -210,8 +211,12 @@ final class FetcherLoop implements AutoCloseable {
     return isChanged() ? 0 : leaderBackoff.next(Backoff.FIRST_MS);
   }
 
-  private static boolean isSmall(LeaderFetchCalls.Reply reply) {
-    return reply.batches().remaining() <= Turns.MAX_BYTES && reply.header().partitions().size() <= Turns.MAX_STEPS;
+  /** Not one after which all partitions are asked for again, or a log is cut. */
+  private static boolean isShort(LeaderFetchCalls.Reply reply) {
+    List<FetchResponse.Partition> parts = reply.header().partitions();
+    return reply.batches().remaining() <= Turns.MAX_BYTES && parts.size() <= Turns.MAX_STEPS
+        && reply.header().sessionGoesOn()
+        && parts.stream().allMatch(part -> part.error() == null && part.diverging() == null);
   }
 
   private long apply(LeaderFetchCalls.Reply reply) {
@@ -228,7 +233,9 @@ final class FetcherLoop implements AutoCloseable {
 
   private void appendInTurn(LeaderFetchCalls.Reply reply, CompletableFuture<Rest> rest) {
     List<LocalReplica> appended = rounds.append(reply);
-    if (Cork.isTurn() && appended.stream().allMatch(replica -> replica.dir().forces().isQuick())) {
+    boolean quick = !services.settings().forceBeforeAck()
+        || appended.stream().allMatch(replica -> replica.dir().forces().isQuick());
+    if (quick && Cork.isTurn()) {
       appended.forEach(LocalReplica::forceIfDue); // one force for all that the turn appends
       if (Cork.endTurnWith(() -> step(rest, () -> askAgain(appended, rest)))) {
         return;

@@ -89,7 +89,10 @@ class ForceLoopTest {
   @Test
   void aDiskThatIsQuickAgainCountsAsThat() {
     forces.forced(700_000_000);
-    IntStream.range(0, 100).forEach(_ -> forces.forced(300_000));
+    forces.start();
+    for (int i = 0; i < 10_000 && !forces.isQuick(); i++) {
+      appendInTurn().join();
+    }
     assertThat(forces.isQuick()).isTrue();
   }
 }

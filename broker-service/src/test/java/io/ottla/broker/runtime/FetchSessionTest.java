@@ -216,7 +216,8 @@ class FetchSessionTest {
     LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
     CompletableFuture<Boolean> inTurn = new CompletableFuture<>();
     CompletableFuture<FetchReply> answer = new CompletableFuture<>();
-    turns.offer(() -> ask(LONG_MS, round(0), partitions).thenAccept(reply -> {
+    fetch(0, round(0));
+    turns.offer(() -> ask(LONG_MS, round(1), partitions).thenAccept(reply -> {
       inTurn.complete(Cork.isTurn());
       answer.complete(reply);
     }));

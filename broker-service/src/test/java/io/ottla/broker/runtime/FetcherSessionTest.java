@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.log.MemoryDisk;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.process.Cork;
@@ -100,14 +101,15 @@ class FetcherSessionTest {
     int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
     LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
     Turns atOnce = step -> {
-      turns.offer(step);
+      boolean taken = turns.offer(step);
       turns.take();
-      return true;
+      return taken;
     };
-    try (TestHost follower = new TestHost(root, 1, 1, calls(), atOnce)) {
+    try (TestHost follower = new TestHost(root, calls(), atOnce, new MemoryDisk())) {
       follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
       Call call = settled();
-      for (int offset = 0; offset < 40; offset++) {
+      boolean someInTurn = false;
+      for (int offset = 0; offset < 20 || (!someInTurn && offset < 500); offset++) {
         boolean large = offset % 10 == 9;
         BatchBuilder batch = new BatchBuilder(64);
         batch.add(1, null, new byte[large ? Turns.MAX_BYTES : 1], List.of());
@@ -117,12 +119,9 @@ class FetcherSessionTest {
         call = next();
         assertThat(call.request().partitions().getFirst().durableOffset()).isEqualTo(offset + 1);
         assertThat(large && call.inTurn()).isFalse();
+        someInTurn |= call.inTurn();
       }
-      // Without records, so that it does not depend on how quick this disk is.
-      while (!call.inTurn()) {
-        call.answer(true);
-        call = next();
-      }
+      assertThat(someInTurn).isTrue();
       assertThat(follower.failures).isEmpty();
     }
   }

@@ -70,13 +70,13 @@ final class TestHost implements AutoCloseable {
   }
 
   TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders) throws IOException, InterruptedException {
-    this(root, id, brokerEpoch, leaders, Turns.NONE);
+    this(config(root, id, "sync"), brokerEpoch, leaders, Turns.NONE,
+        List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, id, new UUID(2, id))));
   }
 
-  TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders, Turns turns)
-      throws IOException, InterruptedException {
-    this(config(root, id, "sync"), brokerEpoch, leaders, turns,
-        List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, id, new UUID(2, id))));
+  /** Broker 1, whose fetchers have turns. */
+  TestHost(Path root, LeaderFetchCalls leaders, Turns turns, LogDirectory directory) throws InterruptedException {
+    this(config(root, ID, "sync"), 1, leaders, turns, List.of(directory));
   }
 
   /** Broker 1, alone, in another durability mode than {@code sync}. */

@@ -118,11 +118,7 @@ public final class Cork {
     CURRENT.set(this);
     try {
       for (Runnable step = first; step != null; step = nextStep()) {
-        if (relief == null) {
-          step.run();
-        } else {
-          perform(step);
-        }
+        step.run();
       }
     } finally {
       CURRENT.set(null);

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The turns of a thread that also waits for sockets, and so must not be away for long. When a step holds it up, another thread relieves it, and no
- * steps are taken until it is back and some time more: a disk that hangs costs the others one {@link Cork}'s time limit.
+ * steps are taken until it is back and some time more: a disk that hangs costs the others one {@link Cork}'s time limit, and the turns for as long as it hangs.
  */
 public final class LoopTurns implements Turns {
 

@@ -16,6 +16,9 @@ public interface Turns {
   /** Takes nothing. */
   Turns NONE = _ -> false;
 
-  /** Takes a step that waits for no other node; false when the caller must find it another thread. One that is taken is done, on whatever thread. */
+  /**
+   * Takes a step that waits for no other node; false when the caller must find it another thread. One that is taken is done, on whatever thread. What it
+   * throws in a turn ends the thread, and so the node.
+   */
   boolean offer(Runnable step);
 }

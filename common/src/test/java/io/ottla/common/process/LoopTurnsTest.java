@@ -1,6 +1,7 @@
 package io.ottla.common.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,12 +90,12 @@ class LoopTurnsTest {
   }
 
   @Test
-  void aStepThatFailsEndsNeitherTheLoopNorTheTurn() throws InterruptedException {
+  void aStepThatFailsIsNotHiddenAndLosesNoOther() throws InterruptedException {
     turns.offer(() -> {
       throw new IllegalStateException("on purpose");
     });
     turns.offer(done::release);
-    turns.take();
+    assertThatThrownBy(turns::take).hasMessage("on purpose");
     done.acquire();
   }
 

@@ -1,0 +1,46 @@
+package io.ottla.common.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.process.LoopTurns;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Who writes what is queued. The socket is this test, and takes everything. */
+@Timeout(30)
+class FrameWriterTest implements FrameWriter.Output {
+
+  private static final int BYTES = 4_000_000;
+
+  private final Thread loop = Thread.currentThread();
+  private final AtomicInteger writesOfTheLoop = new AtomicInteger();
+  private final Semaphore written = new Semaphore(0);
+
+  @Override
+  public void write(ByteBuffer bytes) {
+    writesOfTheLoop.addAndGet(Thread.currentThread().equals(loop) ? 1 : 0);
+    written.release(bytes.remaining());
+    bytes.position(bytes.limit());
+  }
+
+  @Override
+  public void failed(IOException reason) {
+    throw new AssertionError(reason);
+  }
+
+  @Test
+  void aTurnLeavesALongMessageToAnotherThread() throws InterruptedException {
+    SendQueue queue = new SendQueue(BYTES);
+    FrameWriter writer = new FrameWriter(queue, this);
+    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+    queue.offer(new Message(1, 1, () -> {}, ByteBuffer.allocate(BYTES)));
+    turns.offer(writer::queued);
+    boolean inTime = turns.take();
+    written.acquire(BYTES);
+    assertThat(!inTime || writesOfTheLoop.get() <= 2).as("%s writes", writesOfTheLoop).isTrue();
+  }
+}
