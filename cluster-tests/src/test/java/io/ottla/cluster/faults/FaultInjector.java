@@ -28,6 +28,7 @@ final class FaultInjector {
   private static final int SECOND_FAULT_PERCENT = 30;
   private static final int WAIT_FOR_HEALTH_PERCENT = 30;
   private static final Duration HEALTH = Duration.ofSeconds(60);
+  private static final Duration ENDING = Duration.ofSeconds(2);
   private static final String FILLER = "filler";
   private static final long MOST_FILLER_BYTES = 64L << 20;
 
@@ -209,6 +210,9 @@ final class FaultInjector {
         node.awaitDeath();
       }
       tell(node, StorageFaults.NONE);
+      if (faults.full()) {
+        letItEnd(node);
+      }
       node.start();
     }));
   }
@@ -222,8 +226,16 @@ final class FaultInjector {
     victims.forEach(FaultInjector::fillDisk);
     return new Fault(FaultKind.DISK_FULL, victims, 1_000 + random.nextInt(8_000), () -> victims.forEach(node -> {
       freeDisk(node);
+      letItEnd(node);
       node.start();
     }));
+  }
+
+  /** A controller that found no room in the last moment is still ending, and would not be started. */
+  private static void letItEnd(Node node) {
+    if (node.isController()) {
+      Waiting.holdsWithin(ENDING, () -> !node.isRunning());
+    }
   }
 
   private void tell(Node node, StorageFaults faults) {
