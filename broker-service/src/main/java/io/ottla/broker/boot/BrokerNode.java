@@ -1,19 +1,5 @@
 package io.ottla.broker.boot;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.OptionalLong;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.access.ConsumerRights;
 import io.ottla.broker.access.ForwardedRights;
 import io.ottla.broker.catalog.MetadataCatalog;
@@ -27,6 +13,7 @@ import io.ottla.broker.http.outbound.ActiveController;
 import io.ottla.broker.http.outbound.ControllerClient;
 import io.ottla.broker.http.outbound.HttpMetadataSource;
 import io.ottla.broker.http.outbound.PeerFetchCalls;
+import io.ottla.broker.http.outbound.StreamOpener;
 import io.ottla.broker.lifecycle.BrokerActivity;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.BrokerSession;
@@ -57,6 +44,18 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
+import java.io.IOException;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A broker without its client API: log directory, membership, metadata, replicas, and their part of the internal server. A plain object, for
@@ -189,10 +188,12 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
           () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport, this::fail);
       heartbeats = beat;
       manager.onStorageNews(beat::sendNow);
+      StreamOpener streams = new StreamOpener(config.nodeId(), session::brokerEpoch, peer -> peers.to(peer).open());
       MetadataFollower following = new MetadataFollower(metadataSource, catalog, delta -> {
         boolean before = manager.metadata().isReconciled();
         manager.metadata().onDelta(delta);
         coordinators.onDelta(delta);
+        streams.onDelta(delta);
         if (!before && manager.metadata().isReconciled()) {
           beat.sendNow();
         }

@@ -82,6 +82,10 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     return key != null;
   }
 
+  boolean takesCalls() {
+    return calls.takesCalls();
+  }
+
   /** Whether the peer has said that it reads binary headers. */
   boolean takesBinary() {
     return takesBinary;

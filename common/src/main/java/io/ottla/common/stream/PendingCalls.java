@@ -136,6 +136,10 @@ public final class PendingCalls implements FrameReader.Receiver {
     late.forEach(call -> fail(call, !queue.withdraw(call.message), "did not answer in time", null));
   }
 
+  synchronized boolean takesCalls() {
+    return !closed;
+  }
+
   /** Whether it takes no more calls and none is under way. */
   public synchronized boolean isOver() {
     return closed && calls.isEmpty();

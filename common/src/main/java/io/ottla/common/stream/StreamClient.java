@@ -13,7 +13,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one peer on one connection, which is opened by the first call and again after it broke. No call is ever repeated. Any thread. */
+/** Calls one peer on one connection, which is opened by the first call at the latest, and again after it broke. No call is ever repeated. Any thread. */
 public final class StreamClient {
   /** How long a peer that knows no stream is called by HTTP before it is asked again. */
   private static final long HTTP_MS = 1_000;
@@ -52,6 +52,14 @@ public final class StreamClient {
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, Body body) {
     return faults.isEnabled() ? faulty(() -> send(kind, timeout, memory, body), timeout)
         : send(kind, timeout, memory, body);
+  }
+
+  /** Begins to open the connection before a call needs it. Nobody learns when that fails: the next call tries again. */
+  public void open() {
+    ClientConnection current = connection;
+    if ((current == null || !current.takesCalls()) && !loop.isClosed()) {
+      replace(current);
+    }
   }
 
   /** In tests a call, or its answer, can be late or never arrive; the caller's time limit goes on meanwhile. */

@@ -16,7 +16,9 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.process.Cork;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -100,6 +102,26 @@ class StreamTest {
     assertThat(waiting).isNotDone();
     released.countDown();
     assertThat(waiting.join().body()).hasSize(5);
+  }
+
+  @Test
+  void aConnectionIsOpenedAheadOfCallsAndOnlyOnce() throws IOException {
+    try (ServerSocket peer = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      peer.setSoTimeout((int) PATIENCE.toMillis());
+      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", peer.getLocalPort()));
+      to.open();
+      try (Socket accepted = peer.accept()) {
+        accepted.setSoTimeout((int) PATIENCE.toMillis());
+        BufferedReader in = new BufferedReader(
+            new InputStreamReader(accepted.getInputStream(), StandardCharsets.ISO_8859_1));
+        assertThat(in.lines().takeWhile(line -> !line.isEmpty())).contains("Upgrade: " + StreamServer.PROTOCOL);
+        accepted.getOutputStream().write("HTTP/1.1 101 \r\n\r\n".getBytes(StandardCharsets.ISO_8859_1));
+        to.open();
+        CompletableFuture<PeerResponse> call = to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1));
+        assertThat(in.read()).as("the call's first byte").isNotNegative();
+        assertThat(call).isNotDone();
+      }
+    }
   }
 
   @Test
