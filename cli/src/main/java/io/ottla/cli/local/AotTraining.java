@@ -23,7 +23,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -36,6 +35,7 @@ import java.util.function.Consumer;
 public final class AotTraining {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
   private static final Duration DUMP_LIMIT = Duration.ofMinutes(3);
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
   private static final int FIRST_BASE_PORT = 21_000;
   private static final int LAST_BASE_PORT = 31_000;
   private static final int DECISIONS = 30;
@@ -108,8 +108,7 @@ public final class AotTraining {
   /** Ctrl-C: nodes outlive the command that starts them, but nobody would ever stop these. After a training there are none left. */
   private static void abandon(LocalCluster cluster, Thread training) {
     training.interrupt(); // else it would note that the training failed
-    cluster.spec().nodes()
-        .forEach(node -> cluster.process(node).running().ifPresent(ProcessHandle::destroyForcibly));
+    cluster.spec().nodes().forEach(node -> kill(cluster, node));
     deleteQuietly(cluster.directory().root());
   }
 
@@ -127,11 +126,13 @@ public final class AotTraining {
             marker, flags);
       }, LocalCluster.Listener.SILENT);
       cluster.awaitReady(spec.nodes(), READY_LIMIT, LocalCluster.Listener.SILENT);
-      ClusterClient client = new ClusterClient(spec.clientUrls(), Duration.ofSeconds(30));
+      ClusterClient client = new ClusterClient(spec.clientUrls(), CALL_LIMIT);
       new TrainingCalls(client).run(spec.brokers().size());
       exercise(cluster, client);
       if (spec.controllers().size() > 2)
         failOver(cluster, spec.controllers().get(1), client);
+      if (spec.brokers().size() > 1)
+        loseBroker(cluster);
     } finally {
       // The cache is written as the JVM ends, which takes far longer than stopping does.
       cluster.stop(spec.nodes(), DUMP_LIMIT, LocalCluster.Listener.SILENT);
@@ -166,9 +167,18 @@ public final class AotTraining {
   private static void failOver(LocalCluster cluster, NodeSpec victim, ClusterClient client)
       throws InterruptedException {
     activeOf(cluster).post("/raft/v1/transfer", Json.object().put("nodeId", victim.id()));
-    Optional<ProcessHandle> process = cluster.process(victim).running();
-    process.ifPresent(ProcessHandle::destroyForcibly);
+    kill(cluster, victim);
     decide(new Topics(client), "training-failover-");
+  }
+
+  /** The first broker, which records, is asked and takes over. */
+  private static void loseBroker(LocalCluster cluster) throws InterruptedException {
+    new TrainingCalls(new ClusterClient(cluster.spec().clientUrls().subList(0, 1), CALL_LIMIT))
+        .produceAcross(() -> kill(cluster, cluster.spec().brokers().getLast()));
+  }
+
+  private static void kill(LocalCluster cluster, NodeSpec node) {
+    cluster.process(node).running().ifPresent(ProcessHandle::destroyForcibly);
   }
 
   private void publish(Packaged files, String problem) {

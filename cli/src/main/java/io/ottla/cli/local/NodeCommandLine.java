@@ -47,7 +47,7 @@ public final class NodeCommandLine {
    * Six JVMs share a laptop here, so each is kept small: the serial collector and one heap sized for the role. {@code
    * ExitOnOutOfMemoryError}, because a node that lost a thread to it must not stay half alive. Controllers, which decide
    * little, go without the optimising compiler, which costs most of a start; brokers do not: holding it back cost over a
-   * quarter of their one-record throughput after a minute of load. Netty still needs {@code sun.misc.Unsafe}; allowing it keeps four lines of
+   * quarter of their one-record throughput after a minute of load. Trimming gives back what the compilers have used. Netty still needs {@code sun.misc.Unsafe}; allowing it keeps four lines of
    * warnings out of each log.
    */
   static List<String> jvmFlags(App app) {
@@ -58,7 +58,8 @@ public final class NodeCommandLine {
     };
     List<String> flags = new ArrayList<>(List.of("-Xmx" + heap, "-Xms32m", "-Xss512k", "-XX:+UseSerialGC",
         "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError", "-XX:-UsePerfData",
-        "-XX:ReservedCodeCacheSize=96m", "-XX:MaxMetaspaceSize=160m", "--enable-native-access=ALL-UNNAMED",
+        "-XX:ReservedCodeCacheSize=96m", "-XX:MaxMetaspaceSize=160m", "-XX:TrimNativeHeapInterval=30000",
+        "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow", "-Dfile.encoding=UTF-8"));
     if (app == App.CONTROLLER) {
       flags.add("-XX:TieredStopAtLevel=1");

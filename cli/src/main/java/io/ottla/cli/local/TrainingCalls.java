@@ -12,10 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** What clients ask brokers for while an AOT cache is made: create, produce singly and in batches, read, read as a group, list. */
+/** What clients ask brokers for while an AOT cache is made: create, produce singly and in batches, read, read as a group, list, outlive a broker. */
 final class TrainingCalls {
   private static final String TOPIC = "training";
+  private static final String FAILOVER_TOPIC = "training-loss";
   private static final int ROUNDS = 300;
+  private static final int RECORDS_AROUND_LOSS = 20;
   /** Their coordinators are then on every broker. */
   private static final int GROUPS = 8;
   private static final int POLLS = 20;
@@ -47,6 +49,18 @@ final class TrainingCalls {
     topics.list();
     topics.describe(TOPIC);
     topics.delete(TOPIC);
+  }
+
+  /** Writes through one of two brokers while the other is lost: it sends batches again, and begins to lead. */
+  void produceAcross(Runnable loss) throws InterruptedException {
+    new Topics(client).create(new NewTopic(FAILOVER_TOPIC, OptionalInt.of(4), OptionalInt.of(2),
+        Map.of("min.insync.replicas", "1")));
+    for (int i = 0; i < 2 * RECORDS_AROUND_LOSS; i++) {
+      if (i == RECORDS_AROUND_LOSS) {
+        loss.run();
+      }
+      send("POST", "/topics/" + FAILOVER_TOPIC, record(i), V2_JSON, 0);
+    }
   }
 
   /** A consumer's life, at any broker; it waits for records as well as finding them. */
