@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionStage;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
 import org.apache.coyote.ErrorState;
@@ -33,6 +34,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
 
   /** Made by the container. */
   public AnyHostProtocol() {
+    super(new MutingEndpoint());
   }
 
   AnyHostProtocol(NioEndpoint endpoint) {
@@ -65,6 +67,13 @@ public final class AnyHostProtocol extends Http11NioProtocol {
   public static void endInput(ServletRequest request) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
+    }
+  }
+
+  /** The next request of this connection is not read before then, unless it is there when this one ends. */
+  public static void mute(ServletRequest request, CompletionStage<?> until) {
+    if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
+      connection.mute(until);
     }
   }
 
@@ -179,6 +188,13 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       SocketWrapperBase<?> socket = getSocketWrapper();
       if (socket != null) {
         socket.setReadTimeout(ms);
+      }
+    }
+
+    private void mute(CompletionStage<?> until) {
+      SocketWrapperBase<?> socket = getSocketWrapper();
+      if (socket != null && http.getEndpoint() instanceof MutingEndpoint endpoint) {
+        endpoint.mute(socket, until);
       }
     }
 

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -105,10 +106,7 @@ public final class ApiFilter implements Filter {
       if (request.getContentLengthLong() > maxBodyBytes) {
         ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
       } else if (RequestQueue.waitedTooLong()) {
-        RequestGate.admitted(); // its body may come slowly
-        unwanted.readBeforeAnswer(request);
-        ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
-            "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
+        refuseAsOverloaded(request, response);
       } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {
         ErrorAnswer.write(request, response, refusal(ErrorCode.BUSY, HeldMemory.busy().getMessage()));
       } else if (ApiPath.hasForeignSlash(path)) {
@@ -125,6 +123,16 @@ public final class ApiFilter implements Filter {
       RequestQueue.leave(); // a refused request keeps nobody out while its body comes
       unwanted.read(request, response);
     }
+  }
+
+  private void refuseAsOverloaded(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    RequestGate.admitted(); // its body may come slowly
+    unwanted.readBeforeAnswer(request);
+    Mutes.Mute mute = RequestQueue.mute();
+    AnyHostProtocol.mute(request, mute.end());
+    response.setHeader("Retry-After", Integer.toString(mute.seconds()));
+    ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
+        "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
   }
 
   static boolean isRead(HttpServletRequest request) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.concurrent.Executor;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves only so many produces at a time; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
- * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time.  While produces hold much memory, fewer
+ * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time. While produces hold much memory, fewer
  * are let in. Any thread.
  */
 public final class RequestQueue implements Executor {
@@ -40,6 +41,7 @@ public final class RequestQueue implements Executor {
   private final Queue<Request> waiting = new ArrayDeque<>();
   /** The oldest first. */
   private final SequencedSet<Request> served = new LinkedHashSet<>();
+  private final Mutes mutes = new Mutes();
   private boolean watching;
   private volatile long lastAnswerMs;
 
@@ -66,6 +68,10 @@ public final class RequestQueue implements Executor {
     void answered() {
       answered = true;
       lastAnswerMs = clockMs.getAsLong();
+    }
+
+    Mutes.Mute mute() {
+      return addMute();
     }
 
     void leave() {
@@ -129,6 +135,18 @@ public final class RequestQueue implements Executor {
     return request != null && !request.answered && request.begunMs - request.arrivedMs > MAX_WAIT_MS;
   }
 
+  /** For the connection of this thread's request, which {@linkplain #waitedTooLong waited too long}. It ends early when nobody waits any more. */
+  static Mutes.Mute mute() {
+    return Objects.requireNonNull(CURRENT.get()).mute();
+  }
+
+  /** Requests are refused when they have waited for a second, so about as many wait as are served in one. */
+  private synchronized Mutes.Mute addMute() {
+    Mutes.Mute mute = mutes.add(clockMs.getAsLong(), waiting.size());
+    watch();
+    return mute;
+  }
+
   private void left(Request request) {
     List<Request> next;
     synchronized (this) {
@@ -154,29 +172,38 @@ public final class RequestQueue implements Executor {
   }
 
   private void watch() {
-    if (!watching && !waiting.isEmpty()) {
+    if (!watching && !(waiting.isEmpty() && mutes.isEmpty())) {
       watching = true;
-      soon.execute(this::passSlowOnes);
+      soon.execute(this::look);
     }
+  }
+
+  private void look() {
+    List<Request> next;
+    List<Mutes.Mute> ended;
+    synchronized (this) {
+      long nowMs = clockMs.getAsLong();
+      next = takeNext(passSlowOnes(nowMs));
+      ended = mutes.takeUntil(waiting.isEmpty() ? Long.MAX_VALUE : nowMs);
+      watching = false;
+      watch();
+    }
+    next.forEach(threads::execute);
+    ended.forEach(mute -> mute.end().complete(null));
   }
 
   /**
    * On an overloaded broker every request is slow, but answers keep leaving. To let more in would only fill the memory, and clients that are refused at
    * once come back at once.
+   *
+   * @return how many have lost their places
    */
-  private void passSlowOnes() {
-    List<Request> next;
-    synchronized (this) {
-      long nowMs = clockMs.getAsLong();
-      int before = served.size();
-      long slowMs = memoryTaken.getAsDouble() > SCARCE && nowMs - lastAnswerMs < STALLED_MS ? LONGEST_MS : SLOW_MS;
-      while (!served.isEmpty() && nowMs - served.getFirst().begunMs >= slowMs) {
-        served.removeFirst();
-      }
-      next = takeNext(before - served.size());
-      watching = false;
-      watch();
+  private int passSlowOnes(long nowMs) {
+    int before = served.size();
+    long slowMs = memoryTaken.getAsDouble() > SCARCE && nowMs - lastAnswerMs < STALLED_MS ? LONGEST_MS : SLOW_MS;
+    while (!served.isEmpty() && nowMs - served.getFirst().begunMs >= slowMs) {
+      served.removeFirst();
     }
-    next.forEach(threads::execute);
+    return before - served.size();
   }
 }

@@ -174,6 +174,43 @@ final class RequestQueueTest {
     assertThat(read).startsWith(readBefore);
   }
 
+  /** Of so many that wait, the first two are refused. */
+  private List<Mutes.Mute> refuseTwoOf(int waiting) {
+    List<Mutes.Mute> mutes = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      queue.execute(() -> mutes.add(RequestQueue.mute()));
+    }
+    arrive(waiting);
+    begun.remove().run();
+    begun.remove().run();
+    return mutes;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, 1", "9, 2", "3, 5", "0, 5"})
+  void mutesGrowWithTheirNumberBesideThoseWhoWait(int waiting, int seconds) {
+    assertThat(refuseTwoOf(waiting)).extracting(Mutes.Mute::seconds).containsExactly(1, seconds);
+  }
+
+  @Test
+  void aMuteEndsWhenTheClientWasToldToComeBack() {
+    List<Mutes.Mute> mutes = refuseTwoOf(9);
+    nowMs = 999;
+    timers.remove().run();
+    assertThat(mutes).extracting(mute -> mute.end().isDone()).containsExactly(false, false);
+    nowMs++;
+    timers.remove().run();
+    assertThat(mutes).extracting(mute -> mute.end().isDone()).containsExactly(true, false);
+  }
+
+  @Test
+  void allMutesEndWithTheOverload() {
+    List<Mutes.Mute> mutes = refuseTwoOf(0);
+    timers.remove().run();
+    assertThat(mutes).allMatch(mute -> mute.end().isDone());
+    assertThat(timers).as("nothing is watched at rest").isEmpty();
+  }
+
   @Test
   void theNextProduceOfAConnectionHasNotWaited() {
     arrive(2);

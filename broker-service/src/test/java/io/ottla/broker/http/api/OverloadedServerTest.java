@@ -1,0 +1,113 @@
+package io.ottla.broker.http.api;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.config.Dialect;
+import io.ottla.common.http.AnyHostProtocol;
+import io.ottla.common.memory.MemoryBudget;
+import jakarta.servlet.GenericServlet;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.catalina.LifecycleException;
+import org.apache.catalina.connector.Connector;
+import org.apache.catalina.startup.Tomcat;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A refused client at a real Tomcat. The test runs the requests that the queue lets in, and its timer. */
+@Timeout(60)
+final class OverloadedServerTest {
+  private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)");
+
+  private final BlockingQueue<Runnable> begun = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
+  private final AtomicLong nowMs = new AtomicLong();
+  private final RequestQueue queue = new RequestQueue(begun::add, 1, nowMs::get, timers::add, () -> 0);
+  private final AnyHostProtocol http = new AnyHostProtocol();
+  private final Tomcat tomcat = new Tomcat();
+
+  private static final class Api extends GenericServlet {
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public void service(ServletRequest request, ServletResponse response) throws IOException, ServletException {
+      new ApiFilter(1_000_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(),
+          () -> (in, _) -> in.getInputStream().readAllBytes().length > 0,
+          _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {}).doFilter(request, response, (_, _) -> {});
+    }
+  }
+
+  @BeforeEach
+  void start(@TempDir Path directory) throws LifecycleException {
+    http.setAddress(InetAddress.getLoopbackAddress());
+    http.setExecutor(queue);
+    Connector connector = new Connector(http);
+    connector.setPort(0);
+    tomcat.setBaseDir(directory.toString());
+    tomcat.setConnector(connector);
+    Tomcat.addServlet(tomcat.addContext("", null), "api", new Api()).addMapping("/");
+    tomcat.start();
+  }
+
+  @AfterEach
+  void stop() throws LifecycleException {
+    tomcat.stop();
+    tomcat.destroy();
+  }
+
+  @Test
+  void aRefusedClientKeepsItsConnectionWhichIsReadAgainWhenItsMuteEnds() throws Exception {
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), http.getLocalPort())) {
+      queue.execute(() -> {});
+      produce(client);
+      Runnable look = timers.take(); // it waits
+      nowMs.set(RequestQueue.MAX_WAIT_MS + 1);
+      begun.take().run();
+      begun.take().run();
+      assertThat(answer(client)).startsWith("HTTP/1.1 429").contains("Retry-After: 1\r\n");
+
+      produce(client);
+      assertThat(begun.poll(200, TimeUnit.MILLISECONDS)).as("let in while muted").isNull();
+      look.run();
+      begun.take().run();
+      assertThat(answer(client)).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  private static void produce(Socket client) throws IOException {
+    client.getOutputStream()
+        .write("POST /topics/t HTTP/1.1\r\nHost: b\r\nContent-Length: 2\r\n\r\n{}".getBytes(ISO_8859_1));
+  }
+
+  /** Its head; the body is skipped. */
+  private static String answer(Socket client) throws IOException {
+    client.setSoTimeout(30_000);
+    StringBuilder head = new StringBuilder();
+    while (head.indexOf("\r\n\r\n") < 0) {
+      int next = client.getInputStream().read();
+      if (next < 0) {
+        throw new EOFException("closed after: " + head);
+      }
+      head.append((char) next);
+    }
+    Matcher length = LENGTH.matcher(head);
+    client.getInputStream().skipNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
+    return head.toString();
+  }
+}
