@@ -161,6 +161,7 @@ final class FetchSession {
       int mostBytes) {
     List<FetchedPartition> parts = new ArrayList<>(answers.size());
     int room = memory.page(request.maxBytes());
+    long heldBefore = memory.bytes();
     int bytes = 0;
     for (Answer answer : answers) {
       FetchRequest.Partition asked = answer.asked();
@@ -170,6 +171,7 @@ final class FetchSession {
         part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room - bytes, asked.maxBytes()),
             mostBytes - bytes);
         if (part == null) {
+          memory.holdAnyway(heldBefore); // what was read is read again
           return null;
         }
         bytes += part.sizeInBytes();

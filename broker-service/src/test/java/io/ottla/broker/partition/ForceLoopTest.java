@@ -18,6 +18,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.LoopTurns;
 import io.ottla.common.record.BatchBuilder;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -62,11 +63,15 @@ class ForceLoopTest {
     purgatory.close();
   }
 
-  private CompletableFuture<AppendOutcome> appendInTurn() {
+  private static ByteBuffer batch() {
     BatchBuilder batch = new BatchBuilder(64);
     batch.add(1, null, new byte[] {1}, List.of());
+    return batch.build();
+  }
+
+  private CompletableFuture<AppendOutcome> appendInTurn() {
     CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-    assertThat(turns.offer(() -> partition.append(batch.build(), -1, 60_000).thenAccept(outcome::complete))).isTrue();
+    assertThat(turns.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete))).isTrue();
     turns.take();
     return outcome;
   }
@@ -75,6 +80,16 @@ class ForceLoopTest {
   @Test
   void aTurnForcesAQuickDiskItself() {
     assertThat(IntStream.range(0, 100).anyMatch(_ -> appendInTurn().isDone())).isTrue();
+  }
+
+  @Test
+  void aTurnThatIsHeldUpLeavesItsForceToTheThread() {
+    CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
+    turns.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete));
+    turns.offer(outcome::join);
+    forces.start();
+    turns.take();
+    assertThat(outcome.join()).isInstanceOf(AppendOutcome.Ok.class);
   }
 
   @Test

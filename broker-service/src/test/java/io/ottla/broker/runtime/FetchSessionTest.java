@@ -9,6 +9,8 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.process.Cork;
@@ -44,6 +46,7 @@ class FetchSessionTest {
   private final UUID topic = log.create("t", PARTITIONS, 1, 2);
   private final long[] offsets = new long[PARTITIONS];
   private long knownHighWatermark;
+  private HeldMemory memory = HeldMemory.unlimited();
   private TestHost leader;
   private final AtomicLong seq = new AtomicLong();
 
@@ -84,7 +87,7 @@ class FetchSessionTest {
     }
     return leader.manager.fetch(new FetchRequest(MetadataLog.CLUSTER, 2,
         log.image().broker(2).orElseThrow().brokerEpoch(), seq.incrementAndGet(), waitMs, 1, 100_000, asked, session),
-        HeldMemory.unlimited());
+        memory);
   }
 
   private int leaderEpoch(int partition) {
@@ -210,6 +213,31 @@ class FetchSessionTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     isAnsweredInTurn(1, 2);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MANY_BYTES);
+  }
+
+  @Test
+  void anAnswerThatIsTooLongForItsTurnHoldsItsRecordsOnce() {
+    append(1, Turns.MAX_BYTES / 2);
+    append(2, Turns.MAX_BYTES);
+    memory = MemoryBudget.unlimited().open(MemoryUse.REPLICATION);
+    isAnsweredInTurn(1, 2);
+    assertThat(memory.bytes()).isBetween(Turns.MAX_BYTES * 3L / 2, Turns.MAX_BYTES * 7L / 4);
+  }
+
+  /** It ends one that may have thousands of partitions. */
+  @Test
+  void noSessionBeginsInATurn() {
+    fetch(0, round(0), 0);
+    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+    for (int i = 0; i < 20; i++) {
+      CompletableFuture<Thread> ender = new CompletableFuture<>();
+      ask(LONG_MS, round(1)).thenRun(() -> ender.complete(Thread.currentThread()));
+      CompletableFuture<FetchReply> begun = new CompletableFuture<>();
+      turns.offer(() -> ask(0, round(0), 0).thenAccept(begun::complete));
+      turns.take();
+      begun.join();
+      assertThat(ender.join()).isNotSameAs(Thread.currentThread());
+    }
   }
 
   private boolean isAnsweredInTurn(int... partitions) {

@@ -22,6 +22,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -123,6 +124,24 @@ class FetcherSessionTest {
       }
       assertThat(someInTurn).isTrue();
       assertThat(follower.failures).isEmpty();
+    }
+  }
+
+  /** Cutting a log forces several files. */
+  @Test
+  void anAnswerThatCutsALogIsNoStepOfATurn() throws Exception {
+    UUID topic = log.create("t", 1, 1, 2);
+    log.change(topic, 0, List.of(1, 2), 2);
+    int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
+    AtomicInteger offered = new AtomicInteger();
+    Turns none = _ -> offered.incrementAndGet() < 0;
+    try (TestHost follower = new TestHost(root, calls(), none, new MemoryDisk())) {
+      follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
+      Call call = settled();
+      assertThat(offered.getAndSet(0)).as("other answers").isPositive();
+      call.answer(true, new FetchResponse.Partition(topic, 0, null, epoch, 0, 0, new FetchResponse.Diverging(0, 0), 0));
+      next();
+      assertThat(offered).hasValue(0);
     }
   }
 
