@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends the batches of all partitions that are ready in one turn, so that each leader gets them in one write, and watches over the deadlines of all
+ * Sends the batches of all partitions that are ready together, so that each leader gets them in one write, and watches over the deadlines of all
  * of them with one timer. Its virtual threads exist only while there is work. Any thread.
  */
 final class BatchSender {
@@ -16,10 +16,10 @@ final class BatchSender {
 
   private final Turns turns;
   private final Linger linger = new Linger();
-  private final Runnable startTurn = this::startTurn;
+  private final Runnable startDrain = this::startDrain;
   private List<Runnable> ready = new ArrayList<>();
   private List<PartitionBatcher> watched = new ArrayList<>();
-  private boolean turnStarted;
+  private boolean drainStarted;
   private boolean watching;
 
   /** @param turns where batches are sent if they are few; otherwise a virtual thread does that */
@@ -27,49 +27,49 @@ final class BatchSender {
     this.turns = turns;
   }
 
-  /** The batcher has a batch to send. Those of one {@link Cork} are in the same turn. */
+  /** The batcher has a batch to send. Those of one {@link Cork} leave together. */
   void schedule(PartitionBatcher batcher) {
     synchronized (this) {
       ready.add(batcher::sendNext);
     }
-    Cork.defer(startTurn);
+    Cork.defer(startDrain);
   }
 
-  private void startTurn() {
+  private void startDrain() {
     synchronized (this) {
-      if (turnStarted || ready.isEmpty()) {
+      if (drainStarted || ready.isEmpty()) {
         return;
       }
-      turnStarted = true;
+      drainStarted = true;
     }
     long lingerNanos = linger.nanos();
-    if (lingerNanos > 0 || !offerTurn()) {
-      NodeThreads.startVirtual("ottla-produce", () -> lingerThenTurn(lingerNanos));
+    if (lingerNanos > 0 || !offerDrain()) {
+      NodeThreads.startVirtual("ottla-produce", () -> lingerThenDrain(lingerNanos));
     }
   }
 
-  private void lingerThenTurn(long lingerNanos) {
+  private void lingerThenDrain(long lingerNanos) {
     LockSupport.parkNanos(lingerNanos);
-    if (!offerTurn()) {
-      turn();
+    if (!offerDrain()) {
+      drain();
     }
   }
 
-  private boolean offerTurn() {
+  private boolean offerDrain() {
     boolean few;
     synchronized (this) {
       few = ready.size() <= Turns.MAX_STEPS;
     }
-    return few && turns.offer(this::turn);
+    return few && turns.offer(this::drain);
   }
 
-  /** The next turn does not wait for the end of this one, which a slow disk may hold up. */
-  private void turn() {
+  /** The next drain does not wait for the end of this one, which a slow disk may hold up. */
+  private void drain() {
     List<Runnable> sends;
     synchronized (this) {
       sends = ready;
       ready = new ArrayList<>();
-      turnStarted = false;
+      drainStarted = false;
     }
     Cork.each(sends);
   }
