@@ -88,7 +88,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   private <A> A repeat(GroupCall<A> call, Function<MetadataImage, A> attempt) {
     long deadlineMs = clock.millis() + PATIENCE_MS;
     OttlaException unknown = null;
-    for (int tries = 0;; tries++) {
+    RetryBackoff backoff = new RetryBackoff(view);
+    while (true) {
       MetadataImage image = view.image();
       try {
         return attempt.apply(image);
@@ -100,7 +101,7 @@ public final class ClusterGroupGateway implements GroupGateway {
         unknown = refused ? unknown : e;
         boolean again = refused ? LeaderRouter.mayTryAgain(e.code()) : e.code() != ErrorCode.INTERNAL;
         if (!again || !clientWaits.getAsBoolean()
-            || !LeaderRouter.waitForChange(view, image, tries, deadlineMs - clock.millis())) {
+            || !backoff.await(image, deadlineMs - clock.millis())) {
           // What was refused at last may have been done before.
           throw unknown != null && isCommit(call) ? unknown : e;
         }

@@ -151,7 +151,8 @@ final class InFlightBatch {
     List<Caller> clients = sent.batch().clients();
     AppendOutcome.Failed unknown = null;
     AppendAttempt last = sent.first();
-    for (int tries = 0;; tries++) {
+    RetryBackoff backoff = router.backoff();
+    while (true) {
       AppendOutcome outcome = last.outcome().join();
       if (!(outcome instanceof AppendOutcome.Failed failed)) {
         return acknowledged(sent, outcome);
@@ -163,7 +164,7 @@ final class InFlightBatch {
       }
       boolean again = LeaderRouter.mayTryAgain(failed.code())
           || (sent.idempotent() && LeaderRouter.isWorthRepeating(failed.code(), unknown != null));
-      if (!again || !router.waitForChange(last.sentUnder(), tries, sent.batch().deadlineMs())) {
+      if (!again || !backoff.await(last.sentUnder(), sent.batch().deadlineMs() - router.nowMs())) {
         return unknown == null ? failed : unknown;
       }
       last = attempt(sent.batch(), sent.bytes(), sent.idempotent(), clients);

@@ -14,7 +14,6 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.time.MonotonicClock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * sees latency, not an error. Appends are repeated by {@link InFlightBatch}. Blocks the calling virtual thread.
  */
 final class LeaderRouter {
-  /** A new leader may learn of its role a moment after this broker does, so the first waits are short. */
-  private static final long FIRST_RETRY_WAIT_MS = 5;
-  private static final long MAX_RETRY_WAIT_MS = 50;
   static final long ANSWER_GRACE_MS = 1_000;
 
   private final BrokerView view;
@@ -99,7 +95,8 @@ final class LeaderRouter {
   ReadOutcome read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
       long deadlineMs, HeldMemory memory) {
     long before = memory.bytes();
-    for (int tries = 0;; tries++) {
+    RetryBackoff backoff = backoff();
+    while (true) {
       MetadataImage image = view.image();
       Target target = target(image, partition);
       long wait = pollsEnded() ? 0 : Math.min(maxWaitMs, remaining(deadlineMs));
@@ -116,7 +113,7 @@ final class LeaderRouter {
       // Reading changes nothing, so an unknown outcome may be asked again as well.
       boolean again = outcome instanceof ReadOutcome.Failed failed && failed.code().retriable()
           && failed.code() != ErrorCode.BUSY;
-      if (!again || !waitForChange(image, tries, deadlineMs)) {
+      if (!again || !backoff.await(image, remaining(deadlineMs))) {
         return outcome;
       }
       memory.hold(before); // an answer that broke off is let go of
@@ -131,7 +128,8 @@ final class LeaderRouter {
   /** Done twice it is done once, so an unknown outcome may be tried again as well. */
   long deleteRecords(TopicIdPartition partition, long offset, long deadlineMs) {
     OttlaException unknown = null;
-    for (int tries = 0;; tries++) {
+    RetryBackoff backoff = backoff();
+    while (true) {
       MetadataImage image = view.image();
       try {
         return switch (target(image, partition)) {
@@ -140,7 +138,8 @@ final class LeaderRouter {
         };
       } catch (OttlaException e) {
         unknown = e.code().outcome() == Outcome.REFUSED ? unknown : e;
-        if (!(mayTryAgain(e.code()) || isWorthRepeating(e.code(), true)) || !waitForChange(image, tries, deadlineMs)) {
+        if (!(mayTryAgain(e.code()) || isWorthRepeating(e.code(), true))
+            || !backoff.await(image, remaining(deadlineMs))) {
           throw unknown == null ? e : unknown;
         }
       }
@@ -194,24 +193,9 @@ final class LeaderRouter {
     }
   }
 
-  /** Until there is newer metadata than that image, but not for long; false when no time is left to try again. */
-  boolean waitForChange(MetadataImage image, int tries, long deadlineMs) {
-    return waitForChange(view, image, tries, remaining(deadlineMs));
-  }
-
-  static boolean waitForChange(BrokerView view, MetadataImage image, int tries, long left) {
-    if (left <= 0) {
-      return false;
-    }
-    try {
-      // Whether it came or not, there is time left: a leader may also answer differently without new metadata.
-      long waitMs = Math.min(MAX_RETRY_WAIT_MS, FIRST_RETRY_WAIT_MS << Math.min(tries, 10));
-      view.awaitIndex(image.index() + 1, Duration.ofMillis(Math.min(left, waitMs)));
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+  /** For the attempts of one call. */
+  RetryBackoff backoff() {
+    return new RetryBackoff(view);
   }
 
   private long remaining(long deadlineMs) {

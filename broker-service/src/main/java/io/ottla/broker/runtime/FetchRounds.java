@@ -32,7 +32,7 @@ final class FetchRounds {
 
   private static final Logger LOG = LoggerFactory.getLogger(FetchRounds.class);
   /** For a leader that does not know yet that it leads: it is about to read the same metadata. */
-  private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 10;
+  private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 5;
 
   private final int leaderId;
   private final FetchServices services;

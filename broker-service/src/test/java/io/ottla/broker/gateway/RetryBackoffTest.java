@@ -1,0 +1,64 @@
+package io.ottla.broker.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** How long a call waits between its attempts. */
+final class RetryBackoffTest {
+  private static final long PLENTY_MS = 30_000;
+
+  private final List<Long> waits = new ArrayList<>();
+  private final RetryBackoff backoff = new RetryBackoff(new BrokerView() {
+    @Override
+    public int brokerId() {
+      return 1;
+    }
+
+    @Override
+    public long brokerEpoch() {
+      return 1;
+    }
+
+    @Override
+    public String clusterId() {
+      return "c";
+    }
+
+    @Override
+    public MetadataImage image() {
+      return MetadataImage.EMPTY;
+    }
+
+    @Override
+    public boolean awaitIndex(long index, Duration timeout) {
+      waits.add(timeout.toMillis());
+      return false;
+    }
+  });
+
+  /** Else the time it took to notice a dead leader would be waited again for a successor that is a moment late. */
+  @Test
+  void waitsGrowAndAreShortAgainAfterNewMetadata() {
+    for (int i = 0; i < 6; i++) {
+      backoff.await(MetadataImage.EMPTY, PLENTY_MS);
+    }
+    MetadataImage next = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of());
+    backoff.await(next, PLENTY_MS);
+    backoff.await(next, PLENTY_MS);
+    assertThat(waits).containsExactly(5L, 10L, 20L, 40L, 50L, 50L, 5L, 10L);
+  }
+
+  @Test
+  void noWaitOutlastsTheCall() {
+    assertThat(backoff.await(MetadataImage.EMPTY, 3)).isTrue();
+    assertThat(backoff.await(MetadataImage.EMPTY, 0)).isFalse();
+    assertThat(waits).containsExactly(3L);
+  }
+}
