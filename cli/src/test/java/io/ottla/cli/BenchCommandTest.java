@@ -13,6 +13,8 @@ import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +31,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code ottla bench} against a server that keeps nothing but the number of records in each topic, which has one partition. */
 class BenchCommandTest {
   private static final String PASSWORD = "changeit";
+  private static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";
 
   @TempDir
   private Path home;
@@ -140,6 +147,33 @@ class BenchCommandTest {
         "drain, binary, 1 at once: N records/s, p50 N ms, p99 N ms").hasSize(8);
     assertThat(Json.parse(Files.readAllBytes(json)).path("rows")).hasSize(4);
     assertThat(topics).isEmpty();
+  }
+
+  @Test
+  void aServerThatGivesRecordBatchesIsDrainedInThemToo() {
+    server.removeContext("/");
+    server.createContext("/", exchange -> {
+      if (BATCHES.equals(exchange.getRequestHeaders().getFirst("Accept"))) {
+        answerWithOneBatch(exchange);
+      } else {
+        handle(exchange);
+      }
+    });
+
+    Outcome outcome = bench("--records", "1", "--connections", "1", "--repeat", "1", "--drain", "100");
+
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(withoutFigures(outcome.out())).contains("| drain, batches | N | N | N | N | N | N | N |");
+  }
+
+  private void answerWithOneBatch(HttpExchange exchange) throws IOException {
+    AtomicInteger count = topics.getOrDefault(exchange.getRequestURI().getPath().split("/")[2], new AtomicInteger());
+    ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE,
+        Collections.nCopies(count.get(), new SimpleRecord(1, new byte[100])).toArray(SimpleRecord[]::new)).buffer();
+    exchange.getResponseHeaders().set("Content-Type", BATCHES);
+    exchange.sendResponseHeaders(200, batch.hasRemaining() ? batch.remaining() : -1);
+    Channels.newChannel(exchange.getResponseBody()).write(batch);
+    exchange.close();
   }
 
   @Test
