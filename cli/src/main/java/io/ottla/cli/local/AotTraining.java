@@ -129,10 +129,12 @@ public final class AotTraining {
       ClusterClient client = new ClusterClient(spec.clientUrls(), CALL_LIMIT);
       new TrainingCalls(client).run(spec.brokers().size());
       exercise(cluster, client);
+      // The first broker records, so failovers are met there.
+      ClusterClient recorder = new ClusterClient(spec.clientUrls().subList(0, 1), CALL_LIMIT);
       if (spec.controllers().size() > 2)
-        failOver(cluster, spec.controllers().get(1), client);
+        failOver(cluster, spec.controllers().get(1), recorder);
       if (spec.brokers().size() > 1)
-        loseBroker(cluster);
+        new TrainingCalls(recorder).produceAcross(() -> kill(cluster, spec.brokers().getLast()));
     } finally {
       // The cache is written as the JVM ends, which takes far longer than stopping does.
       cluster.stop(spec.nodes(), DUMP_LIMIT, LocalCluster.Listener.SILENT);
@@ -169,12 +171,6 @@ public final class AotTraining {
     activeOf(cluster).post("/raft/v1/transfer", Json.object().put("nodeId", victim.id()));
     kill(cluster, victim);
     decide(new Topics(client), "training-failover-");
-  }
-
-  /** The first broker, which records, is asked and takes over. */
-  private static void loseBroker(LocalCluster cluster) throws InterruptedException {
-    new TrainingCalls(new ClusterClient(cluster.spec().clientUrls().subList(0, 1), CALL_LIMIT))
-        .produceAcross(() -> kill(cluster, cluster.spec().brokers().getLast()));
   }
 
   private static void kill(LocalCluster cluster, NodeSpec node) {
