@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Mutes {
   static final int MAX_SECONDS = 5;
-  /** Mutes are so long that about this many requests are served for one that is refused. */
+  /** Mutes grow, up to their limit, until about this many requests are served for one that is refused. */
   private static final int SERVED_PER_REFUSED = 8;
 
   private final PriorityQueue<Mute> mutes = new PriorityQueue<>(Comparator.comparingLong(Mute::endMs));
