@@ -19,6 +19,7 @@ import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.inbound.ControllerEndpoints;
 import io.ottla.controller.http.inbound.ControllerHost;
+import io.ottla.controller.http.inbound.Rehearsal;
 import io.ottla.controller.http.outbound.FormationHttpPeers;
 import io.ottla.controller.http.outbound.RaftHttpTransport;
 import io.ottla.controller.raft.RaftConfig;
@@ -157,12 +158,13 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   private void recover(ControllerDirectory disk, RaftIdentity identity) {
     state = new NodeState(NodeState.Stage.RECOVERING, "");
     credentials.belongTo(identity.clusterId());
+    Rehearsal.run();
     FileRaftLog opened = disk.openLog();
     SnapshotStore snapshots = disk.snapshots();
     LOG.info("event=metadata_log_recovered cluster_id={} directory_id={} last_index={} voters={}",
         identity.clusterId(), identity.self().directoryId(), opened.lastIndex(), identity.voters().size());
     RaftHttpTransport transport = new RaftHttpTransport(identity.self(), configuredAddresses(),
-        Duration.ofMillis(config.quorum().requestTimeoutMs()), faults, credentials);
+        Duration.ofMillis(config.quorum().requestTimeoutMs()), clock, faults, credentials);
     Controller.Storage storage = new Controller.Storage(opened, snapshots, disk.quorumState(),
         opened::updateRecoveryPoint);
     Controller.Settings settings = new Controller.Settings(address(identity.self()), raftConfig,
@@ -171,7 +173,10 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         ControllerSettings.snapshots(config.metadataLog()));
     Controller made = new Controller(identity, settings, storage, transport, observer, new SecureRandomSource(), clock,
         this::fail);
-    LeaderWatch leaders = new LeaderWatch(watchers, voter -> internal(transport.address(voter)), made::peerGone);
+    LeaderWatch leaders = new LeaderWatch(watchers, voter -> internal(transport.address(voter)), leader -> {
+      transport.peerGone(leader);
+      made.peerGone(leader);
+    });
     BrokerWatch brokers = new BrokerWatch(config.nodeId(), config.broker().sessionMs(), watchers, made::brokerGone);
     made.onStatus(status -> {
       leaders.follow(status);

@@ -21,7 +21,13 @@ public final class BrokerWatch implements AutoCloseable {
   private long seenIndex = -1;
 
   /** One registration of a broker: a new process has a new epoch and is watched anew. */
-  record Registration(int brokerId, long brokerEpoch) {}
+  record Registration(int brokerId, long brokerEpoch) {
+    /** Names the watching thread. The generated method is linked at its first call, on the Raft thread of a new leader. */
+    @Override
+    public String toString() {
+      return "Registration[brokerId=" + brokerId + ", brokerEpoch=" + brokerEpoch + "]";
+    }
+  }
 
   /** Is told of brokers whose process has ended; {@link Controller#brokerGone}. */
   @FunctionalInterface

@@ -6,6 +6,7 @@ import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.BinaryFrame;
 import io.ottla.controller.http.RaftJson;
 import io.ottla.controller.http.RaftPaths;
@@ -42,17 +43,23 @@ public final class RaftHttpTransport implements RaftTransport {
   private static final Duration BULK_TIMEOUT = Duration.ofSeconds(5);
   /** Shorter than connections are kept without being used. */
   private static final int KEEP_OPEN_S = 30;
+  /** Longer than an election and the new leader's first commit, shorter than a process needs to start. */
+  static final long GONE_MS = 250;
   private static final MediaType BINARY = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);
 
   private final ReplicaKey self;
   private final Map<Integer, InetSocketAddress> configured;
   private final Duration timeout;
+  private final MonotonicClock clock;
   private final NodeFaults faults;
   private final NodeCredentials credentials;
   private final LoopResources loops = PeerClient.loops("raft", 1);
   private final ScheduledExecutorService encoder = NodeThreads.timer("raft-encode");
   private final Map<ReplicaKey, String> complaints = new ConcurrentHashMap<>();
   private volatile Map<ReplicaKey, Peer> peers = Map.of();
+  private volatile @Nullable Gone gone;
+
+  private record Gone(ReplicaKey peer, long untilMs) {}
 
   /** A peer's connections by class of traffic; those for votes and entries are opened at once, for snapshots when first used. */
   private record Peer(InetSocketAddress address, PeerLink urgent, PeerLink bulk, PeerLink snapshots) {
@@ -71,7 +78,8 @@ public final class RaftHttpTransport implements RaftTransport {
    * @param credentials of this node
    */
   public RaftHttpTransport(ReplicaKey self, Map<Integer, InetSocketAddress> configured, Duration timeout,
-      NodeFaults faults, NodeCredentials credentials) {
+      MonotonicClock clock, NodeFaults faults, NodeCredentials credentials) {
+    this.clock = clock;
     this.credentials = credentials;
     this.faults = faults;
     this.self = self;
@@ -123,10 +131,23 @@ public final class RaftHttpTransport implements RaftTransport {
             credentials));
   }
 
+  /**
+   * The leader's address refuses connections: for a moment messages to it are lost untried. A refused connection costs several times as much as a
+   * message, on the threads that the election waits for.
+   */
+  public void peerGone(ReplicaKey leader) {
+    gone = new Gone(leader, clock.millis() + GONE_MS);
+  }
+
+  private boolean isGone(ReplicaKey peer) {
+    Gone last = gone;
+    return last != null && last.peer().equals(peer) && clock.millis() < last.untilMs();
+  }
+
   @Override
   public void send(RaftMessage.Request request, AnswerHandler answer) {
     Peer peer = peers.get(request.envelope().to());
-    if (peer == null) {
+    if (peer == null || isGone(request.envelope().to())) {
       answer.onLost();
       return;
     }

@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ final class RaftHttpTransportTest {
   private final WireMockServer server = new WireMockServer(
       WireMockConfiguration.options().dynamicPort().containerThreads(40));
   private final List<AutoCloseable> open = new ArrayList<>();
+  private final AtomicLong nowMs = new AtomicLong();
 
   RaftHttpTransportTest() throws Exception {
     server.start();
@@ -73,7 +75,8 @@ final class RaftHttpTransportTest {
   }
 
   private RaftHttpTransport transport(int port) {
-    RaftHttpTransport transport = new RaftHttpTransport(SELF, Map.of(), TIMEOUT, NodeFaults.OFF, NodeCredentials.NONE);
+    RaftHttpTransport transport = new RaftHttpTransport(SELF, Map.of(), TIMEOUT, nowMs::get, NodeFaults.OFF,
+        NodeCredentials.NONE);
     transport.peers(List.of(new Voter(SELF, "127.0.0.1", 1), new Voter(PEER, "127.0.0.1", port)));
     open.add(transport);
     return transport;
@@ -155,6 +158,24 @@ final class RaftHttpTransportTest {
       freePort = socket.getLocalPort();
     }
     assertThat(outcome(send(transport(freePort), append(5, 0)))).isEmpty();
+  }
+
+  /** The hint may be false, and the process may come back. */
+  @Test
+  void peerThatIsGoneIsSparedOnlyForAMoment() throws Exception {
+    RaftMessage.AppendRequest request = append(5, 0);
+    RaftHttpTransport transport = transport(server.port());
+    answering(body(accepted(request)));
+    transport.peerGone(new ReplicaKey(3, new UUID(3, 3)));
+    assertThat(outcome(send(transport, request))).as("another is gone").contains(accepted(request));
+
+    transport.peerGone(PEER);
+    nowMs.addAndGet(RaftHttpTransport.GONE_MS - 1);
+    assertThat(send(transport, request)).isCompletedWithValue(Optional.empty());
+
+    nowMs.incrementAndGet();
+    assertThat(outcome(send(transport, request))).contains(accepted(request));
+    server.verify(2, postRequestedFor(anyUrl()));
   }
 
   @Test

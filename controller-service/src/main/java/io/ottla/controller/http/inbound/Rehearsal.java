@@ -1,0 +1,101 @@
+package io.ottla.controller.http.inbound;
+
+import io.ottla.common.metadata.ClusterConfigs;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataJson;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.wire.AdminClients;
+import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.HeartbeatRequest;
+import io.ottla.common.wire.HeartbeatResponse;
+import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.WireJson;
+import io.ottla.controller.control.ClusterControl;
+import io.ottla.controller.control.ControlSettings;
+import io.ottla.controller.control.Decision;
+import io.ottla.controller.control.HeartbeatCommand;
+import io.ottla.controller.control.RegisterBrokerCommand;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * Reads, decides and answers a heartbeat and a topic creation in memory, on metadata that is thrown away. A follower gets no such calls, and
+ * the first of a process take many times as long as the others: brokers would wait for that in a failover.
+ */
+public final class Rehearsal {
+  private static final String NAME = "rehearsal";
+  private static final String DURABILITY = "sync";
+  private static final int BROKER = 1;
+  private static final long SESSION_MS = 3_000;
+  private static final long TERM = 1;
+  private static final long NOW_MS = 0;
+
+  private final ClusterControl control = new ClusterControl(ControlSettings.of(NAME,
+      new TreeMap<>(Map.of(ClusterConfigs.DURABILITY, DURABILITY, ClusterConfigs.MIN_INSYNC_REPLICAS, "1")),
+      SESSION_MS),
+      new SecureRandomSource());
+
+  private Rehearsal() {
+  }
+
+  /** Plays it through; gives the metadata that it led to. */
+  public static MetadataImage run() {
+    try {
+      return new Rehearsal().lead();
+    } catch (IOException e) {
+      throw new IllegalStateException("what this node writes it cannot read", e);
+    }
+  }
+
+  private MetadataImage lead() throws IOException {
+    control.activate(NOW_MS);
+    control.nextPeriodicTask(NOW_MS).ifPresent(this::commit);
+    heartbeat(register());
+    createTopic();
+    control.nextPeriodicTask(NOW_MS).ifPresent(this::commit);
+    return control.committed();
+  }
+
+  private long register() {
+    var command = new RegisterBrokerCommand(NAME, BROKER, new UUID(0, 1), List.of(new UUID(0, 2)),
+        List.of(new Endpoint(Endpoint.INTERNAL, NAME, 1)), null,
+        MetadataLevel.FEATURES, -1, RestartClass.LOSSY, DURABILITY);
+    return commit(control.register(command, NOW_MS)).brokerEpoch();
+  }
+
+  private void heartbeat(long epoch) throws IOException {
+    byte[] body = WireJson
+        .write(new HeartbeatRequest(NAME, BROKER, epoch, epoch, false, false, List.of(), List.of(), List.of(), NOW_MS));
+    HeartbeatCommand.Acknowledged beat = commit(
+        control.heartbeat(Commands.heartbeat(WireJson.read(body, HeartbeatRequest.class)), NOW_MS));
+    WireJson.write(
+        new HeartbeatResponse(beat.fenced(), beat.shouldShutdown(), beat.caughtUp(), TERM, epoch, beat.clocks()));
+  }
+
+  private void createTopic() throws IOException {
+    byte[] body = WireJson.write(
+        new CreateTopicRequest(NAME, 1, 1, null, Map.of(), false, new UUID(1, 3), control.committed().index()));
+    WireJson.read(body, AdminClients.class);
+    WireJson.write(commit(control.administer(WireJson.read(body, CreateTopicRequest.class))));
+  }
+
+  private <R> R commit(Decision<R> decision) {
+    if (decision.hasRecords()) {
+      commit(decision.records());
+    }
+    return decision.value()
+        .orElseThrow(() -> new IllegalStateException("a rehearsal was refused: " + decision.result()));
+  }
+
+  private void commit(List<MetadataRecord> records) {
+    long index = control.committed().index() + 1;
+    control.appended(index, TERM, records, NOW_MS);
+    control.applyCommitted(index, TERM, MetadataJson.decode(MetadataJson.encode(records)));
+  }
+}
