@@ -19,6 +19,10 @@ public final class NodeCommandLine {
       "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=10", "-XX:+SegmentedCodeCache",
       "-XX:+UseTransparentHugePages");
 
+  /** Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new leader uses much at once. */
+  private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
+      "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+
   private final String java;
 
   public NodeCommandLine(String java) {
@@ -61,11 +65,7 @@ public final class NodeCommandLine {
         "-XX:ReservedCodeCacheSize=96m", "-XX:MaxMetaspaceSize=160m", "-XX:TrimNativeHeapInterval=30000",
         "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow", "-Dfile.encoding=UTF-8"));
-    if (app == App.CONTROLLER) {
-      flags.add("-XX:TieredStopAtLevel=1");
-    } else {
-      flags.addAll(BROKER_FLAGS);
-    }
+    flags.addAll(app == App.CONTROLLER ? CONTROLLER_FLAGS : BROKER_FLAGS);
     return flags;
   }
 
