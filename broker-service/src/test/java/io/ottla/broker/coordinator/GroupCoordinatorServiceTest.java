@@ -3,6 +3,7 @@ package io.ottla.broker.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.ClusterGroupGateway;
@@ -12,7 +13,6 @@ import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.ClusterConfigs;
@@ -23,7 +23,6 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -40,7 +39,7 @@ class GroupCoordinatorServiceTest {
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
   private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> leadership, () -> new Now(1, 1),
       (_, _, _) -> true);
-  private final GroupGateway gateway = new ClusterGroupGateway(new View(image), () -> service, _ -> service,
+  private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
       new NoAdministration(), MonotonicClock.system(), () -> true);
 
   private static MetadataImage image() {
@@ -49,29 +48,6 @@ class GroupCoordinatorServiceTest {
     log.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID,
         log.create("offsets", 3, 1).toString()));
     return log.image();
-  }
-
-  private record View(MetadataImage image) implements BrokerView {
-    @Override
-    public int brokerId() {
-      return 1;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public String clusterId() {
-      return MetadataLog.CLUSTER;
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      Thread.yield();
-      return false;
-    }
   }
 
   /** The topic is there. */
@@ -116,7 +92,7 @@ class GroupCoordinatorServiceTest {
         return CompletableFuture.failedFuture(new OttlaException(answers.remove(), "no"));
       }
     };
-    GroupGateway unlucky = new ClusterGroupGateway(new View(image), () -> coordinators, _ -> coordinators,
+    GroupGateway unlucky = new ClusterGroupGateway(new FixedView(1, 1, image), () -> coordinators, _ -> coordinators,
         new NoAdministration(), MonotonicClock.system(), () -> true);
     assertThatExceptionOfType(OttlaException.class)
         .isThrownBy(() -> unlucky.call(new GroupCall.CommitForGroup("g", List.of(COMMIT))))
@@ -133,7 +109,7 @@ class GroupCoordinatorServiceTest {
   @Test
   void allGroupsAreListedOrNone() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    GroupGateway impatient = new ClusterGroupGateway(new View(image), () -> service, _ -> service,
+    GroupGateway impatient = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
         new NoAdministration(), clock(1_000), () -> true);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(impatient::groups)
         .matches(refusal -> refusal.code() == ErrorCode.LEADER_NOT_AVAILABLE);
@@ -145,7 +121,7 @@ class GroupCoordinatorServiceTest {
 
   @Test
   void lookingForGroupsMakesNoRoomForThem() {
-    GroupGateway empty = new ClusterGroupGateway(new View(MetadataImage.EMPTY), () -> service, _ -> service,
+    GroupGateway empty = new ClusterGroupGateway(new FixedView(1, 1, MetadataImage.EMPTY), () -> service, _ -> service,
         new NoAdministration(), MonotonicClock.system(), () -> true);
     assertThat(empty.groups()).isEmpty();
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> empty.call(new GroupCall.DescribeGroup("g")))

@@ -3,15 +3,15 @@ package io.ottla.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ottla.broker.catalog.FixedView;
+import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.lifecycle.ControllerCalls;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.AllocateProducerIdsRequest;
 import io.ottla.common.wire.AllocateProducerIdsResponse;
 import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
@@ -30,7 +30,8 @@ class ProducerIdManagerTest {
   private volatile boolean away;
   private volatile CountDownLatch commits = new CountDownLatch(0);
   private final AtomicLong nowMs = new AtomicLong(1_000);
-  private final ProducerIdManager ids = new ProducerIdManager(controllers(), new View(), nowMs::get);
+  private final ProducerIdManager ids = new ProducerIdManager(controllers(),
+      new FixedView(101, 17, MetadataImage.EMPTY), nowMs::get);
 
   private ControllerCalls controllers() {
     return (ControllerCalls) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ControllerCalls.class},
@@ -46,33 +47,6 @@ class ProducerIdManagerTest {
     return new AllocateProducerIdsResponse(nextBlock.getAndAdd(1_000), 1_000);
   }
 
-  private static final class View implements BrokerView {
-    @Override
-    public int brokerId() {
-      return 101;
-    }
-
-    @Override
-    public String clusterId() {
-      return "c";
-    }
-
-    @Override
-    public MetadataImage image() {
-      return MetadataImage.EMPTY;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 17;
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      return false;
-    }
-  }
-
   @Test
   void idsOfOneBlockAfterTheOtherAreEachGivenOnce() throws Exception {
     Set<Long> seen = ConcurrentHashMap.newKeySet();
@@ -86,7 +60,8 @@ class ProducerIdManagerTest {
       }
     }
     assertThat(seen).hasSize(5_000).allMatch(id -> id >= 3_000 && id < nextBlock.get());
-    assertThat(requests).hasSizeLessThanOrEqualTo(7).containsOnly(new AllocateProducerIdsRequest("c", 101, 17));
+    assertThat(requests).hasSizeLessThanOrEqualTo(7)
+        .containsOnly(new AllocateProducerIdsRequest(MetadataLog.CLUSTER, 101, 17));
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.ottla.broker.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
@@ -15,27 +15,7 @@ final class RetryBackoffTest {
   private static final long PLENTY_MS = 30_000;
 
   private final List<Long> waits = new ArrayList<>();
-  private final RetryBackoff backoff = new RetryBackoff(new BrokerView() {
-    @Override
-    public int brokerId() {
-      return 1;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public String clusterId() {
-      return "c";
-    }
-
-    @Override
-    public MetadataImage image() {
-      return MetadataImage.EMPTY;
-    }
-
+  private final RetryBackoff backoff = new RetryBackoff(new FixedView(1, 1, MetadataImage.EMPTY) {
     @Override
     public boolean awaitIndex(long index, Duration timeout) {
       waits.add(timeout.toMillis());

@@ -3,9 +3,9 @@ package io.ottla.broker.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -19,7 +19,6 @@ import io.ottla.common.process.Turns;
 import io.ottla.common.record.Record;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -39,61 +38,33 @@ class TopicReadTest {
 
   private final FakePartitions local = new FakePartitions();
   private final FakePartitions peer = new FakePartitions();
-  private final ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> local, endpoint -> peer,
+  private final ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(SELF, 1, metadata()), () -> local,
+      endpoint -> peer,
       MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {}, Turns.NONE);
 
-  private static final class View implements BrokerView {
-    private final MetadataImage image = build();
-
-    private static MetadataImage build() {
-      MetadataImage image = MetadataImage.EMPTY;
-      for (int broker : List.of(SELF, PEER)) {
-        image = MetadataDelta.apply(image, image.index() + 1, 1,
-            List.of(new MetadataRecord.RegisterBroker(broker, new UUID(broker, 2), List.of(new UUID(broker, 3)),
-                List.of(new Endpoint("INTERNAL", "peer", broker)), null, new TreeMap<>())));
-        image = MetadataDelta.apply(image, image.index() + 1, 1,
-            List.of(new MetadataRecord.BrokerChange(broker, image.index(), false, null, null)));
-      }
-      List<MetadataRecord> records = new ArrayList<>();
-      records.add(new MetadataRecord.TopicRecord(TOPIC, "orders"));
-      List<UUID> directories = List.of(PartitionState.UNASSIGNED_DIRECTORY);
-      int partition = 0;
-      for (int leader : List.of(SELF, SELF, PEER, PEER)) {
-        records.add(new MetadataRecord.PartitionRecord(TOPIC, partition,
-            PartitionState.created(List.of(leader), List.of(leader), directories)));
-        partition++;
-      }
-      PartitionState led = PartitionState.created(List.of(PEER), List.of(PEER), directories);
-      records.add(new MetadataRecord.PartitionRecord(TOPIC, partition, new PartitionState(led.replicas(), led.isr(),
-          List.of(), PartitionState.NO_LEADER, List.of(), List.of(), PartitionState.NO_LEADER,
-          led.leaderRecoveryState(), 0, 0, directories)));
-      return MetadataDelta.apply(image, image.index() + 1, 1, records);
+  private static MetadataImage metadata() {
+    MetadataImage image = MetadataImage.EMPTY;
+    for (int broker : List.of(SELF, PEER)) {
+      image = MetadataDelta.apply(image, image.index() + 1, 1,
+          List.of(new MetadataRecord.RegisterBroker(broker, new UUID(broker, 2), List.of(new UUID(broker, 3)),
+              List.of(new Endpoint("INTERNAL", "peer", broker)), null, new TreeMap<>())));
+      image = MetadataDelta.apply(image, image.index() + 1, 1,
+          List.of(new MetadataRecord.BrokerChange(broker, image.index(), false, null, null)));
     }
-
-    @Override
-    public int brokerId() {
-      return SELF;
+    List<MetadataRecord> records = new ArrayList<>();
+    records.add(new MetadataRecord.TopicRecord(TOPIC, "orders"));
+    List<UUID> directories = List.of(PartitionState.UNASSIGNED_DIRECTORY);
+    int partition = 0;
+    for (int leader : List.of(SELF, SELF, PEER, PEER)) {
+      records.add(new MetadataRecord.PartitionRecord(TOPIC, partition,
+          PartitionState.created(List.of(leader), List.of(leader), directories)));
+      partition++;
     }
-
-    @Override
-    public String clusterId() {
-      return "c";
-    }
-
-    @Override
-    public MetadataImage image() {
-      return image;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      return image.index() >= index;
-    }
+    PartitionState led = PartitionState.created(List.of(PEER), List.of(PEER), directories);
+    records.add(new MetadataRecord.PartitionRecord(TOPIC, partition, new PartitionState(led.replicas(), led.isr(),
+        List.of(), PartitionState.NO_LEADER, List.of(), List.of(), PartitionState.NO_LEADER,
+        led.leaderRecoveryState(), 0, 0, directories)));
+    return MetadataDelta.apply(image, image.index() + 1, 1, records);
   }
 
   private void write(int partition, int count) {

@@ -3,6 +3,7 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.Acks;
 import io.ottla.broker.gateway.ClusterRecordGateway;
@@ -30,7 +31,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -106,20 +106,9 @@ class FailoverTest {
   }
 
   /** What the broker that clients talk to knows: broker 1. */
-  private final class View implements BrokerView {
-    @Override
-    public int brokerId() {
-      return 1;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public String clusterId() {
-      return MetadataLog.CLUSTER;
+  private final class View extends FixedView {
+    View() {
+      super(1, 1, MetadataImage.EMPTY);
     }
 
     @Override
@@ -127,12 +116,6 @@ class FailoverTest {
       synchronized (FailoverTest.this) {
         return Objects.requireNonNull(applied.get(1));
       }
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      Thread.yield();
-      return image().index() >= index;
     }
   }
 

@@ -125,6 +125,23 @@ class StreamTest {
   }
 
   @Test
+  void aConnectionThatHasEndedIsOpenedAgain() throws IOException {
+    try (ServerSocket peer = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      peer.setSoTimeout((int) PATIENCE.toMillis());
+      StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", peer.getLocalPort()));
+      CompletableFuture<PeerResponse> call = to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1));
+      peer.accept().close();
+      assertThat(call).failsWithin(PATIENCE);
+
+      to.open();
+      try (Socket again = peer.accept()) {
+        again.setSoTimeout((int) PATIENCE.toMillis());
+        assertThat(again.getInputStream().read()).as("the request's first byte").isNotNegative();
+      }
+    }
+  }
+
+  @Test
   void whatCallsHoldIsCountedAndGivenBack() {
     try (InternalServer small = InternalServer.start("127.0.0.1", 0)) {
       serve(small, new MemoryBudget(32L * 1024 * 1024));

@@ -17,7 +17,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +37,7 @@ final class OverloadedServerTest {
 
   private final BlockingQueue<Runnable> begun = new LinkedBlockingQueue<>();
   private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
+  private final Semaphore arrived = new Semaphore(0);
   private final AtomicLong nowMs = new AtomicLong();
   private final RequestQueue queue = new RequestQueue(begun::add, 1, nowMs::get, timers::add, () -> 0);
   private final AnyHostProtocol http = new AnyHostProtocol();
@@ -56,7 +57,10 @@ final class OverloadedServerTest {
   @BeforeEach
   void start(@TempDir Path directory) throws LifecycleException {
     http.setAddress(InetAddress.getLoopbackAddress());
-    http.setExecutor(queue);
+    http.setExecutor(request -> {
+      queue.execute(request);
+      arrived.release();
+    });
     Connector connector = new Connector(http);
     connector.setPort(0);
     tomcat.setBaseDir(directory.toString());
@@ -73,21 +77,44 @@ final class OverloadedServerTest {
 
   @Test
   void aRefusedClientKeepsItsConnectionWhichIsReadAgainWhenItsMuteEnds() throws Exception {
-    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), http.getLocalPort())) {
-      queue.execute(() -> {});
-      produce(client);
-      Runnable look = timers.take(); // it waits
-      nowMs.set(RequestQueue.MAX_WAIT_MS + 1);
-      begun.take().run();
-      begun.take().run();
-      assertThat(answer(client)).startsWith("HTTP/1.1 429").contains("Retry-After: 1\r\n");
+    try (Socket client = connect(); Socket other = connect()) {
+      assertThat(refuse(client)).startsWith("HTTP/1.1 429").contains("Retry-After: 1\r\n");
 
       produce(client);
-      assertThat(begun.poll(200, TimeUnit.MILLISECONDS)).as("let in while muted").isNull();
-      look.run();
+      // One poller watches both connections: by the other's second request it has seen the muted one's.
+      for (int i = 0; i < 2; i++) {
+        produce(other);
+        begun.take().run();
+        assertThat(client.getInputStream().available()).as("answered while muted").isZero();
+        assertThat(answer(other)).startsWith("HTTP/1.1 200");
+      }
+      timers.take().run();
       begun.take().run();
       assertThat(answer(client)).startsWith("HTTP/1.1 200");
     }
+  }
+
+  @Test
+  void aClientIsToldHowLongItIsMuted() throws Exception {
+    try (Socket first = connect(); Socket second = connect()) {
+      refuse(first);
+      assertThat(refuse(second)).startsWith("HTTP/1.1 429").contains("Retry-After: " + Mutes.MAX_SECONDS + "\r\n");
+    }
+  }
+
+  private Socket connect() throws IOException {
+    return new Socket(InetAddress.getLoopbackAddress(), http.getLocalPort());
+  }
+
+  /** Lets a produce wait too long behind another request; gives its answer. */
+  private String refuse(Socket client) throws IOException, InterruptedException {
+    queue.execute(() -> {});
+    produce(client);
+    arrived.acquire();
+    nowMs.addAndGet(RequestQueue.MAX_WAIT_MS + 1);
+    begun.take().run();
+    begun.take().run();
+    return answer(client);
   }
 
   private static void produce(Socket client) throws IOException {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.gateway.Acks;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayLimits;
@@ -21,7 +22,6 @@ import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.id.TopicIdPartition;
@@ -43,7 +43,6 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -127,7 +126,8 @@ class AllocationTest {
         throw new UnsupportedOperationException();
       }
     };
-    ClusterRecordGateway gateway = new ClusterRecordGateway(new OneTopic(), () -> leader, peer -> leader,
+    ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(1, 1, oneTopic()), () -> leader,
+        peer -> leader,
         MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(7), _ -> {}, Turns.NONE);
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
         EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
@@ -135,42 +135,13 @@ class AllocationTest {
     expect(315, "produce", () -> ProduceAnswer.of(gateway.produce(command), LISTENER));
   }
 
-  private static final class OneTopic implements BrokerView {
-    private final MetadataImage image = build();
-
-    private static MetadataImage build() {
-      MetadataImage broker = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(new MetadataRecord.RegisterBroker(1,
-          new UUID(1, 2), List.of(new UUID(1, 3)), List.of(), null, new TreeMap<>())));
-      return MetadataDelta.apply(broker, 2, 1, List.of(MetadataRecord.BrokerChange.unfence(1, 1),
-          new MetadataRecord.TopicRecord(new UUID(1, 1), "orders"),
-          new MetadataRecord.PartitionRecord(new UUID(1, 1), 0,
-              PartitionState.created(List.of(1), List.of(1), List.of(PartitionState.UNASSIGNED_DIRECTORY)))));
-    }
-
-    @Override
-    public int brokerId() {
-      return 1;
-    }
-
-    @Override
-    public String clusterId() {
-      return "c";
-    }
-
-    @Override
-    public MetadataImage image() {
-      return image;
-    }
-
-    @Override
-    public long brokerEpoch() {
-      return 1;
-    }
-
-    @Override
-    public boolean awaitIndex(long index, Duration timeout) {
-      return true;
-    }
+  private static MetadataImage oneTopic() {
+    MetadataImage broker = MetadataDelta.apply(MetadataImage.EMPTY, 1, 1, List.of(new MetadataRecord.RegisterBroker(1,
+        new UUID(1, 2), List.of(new UUID(1, 3)), List.of(), null, new TreeMap<>())));
+    return MetadataDelta.apply(broker, 2, 1, List.of(MetadataRecord.BrokerChange.unfence(1, 1),
+        new MetadataRecord.TopicRecord(new UUID(1, 1), "orders"),
+        new MetadataRecord.PartitionRecord(new UUID(1, 1), 0,
+            PartitionState.created(List.of(1), List.of(1), List.of(PartitionState.UNASSIGNED_DIRECTORY)))));
   }
 
   private static ByteBuffer batch() {
