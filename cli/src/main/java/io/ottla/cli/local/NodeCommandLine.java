@@ -19,9 +19,13 @@ public final class NodeCommandLine {
       "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=10", "-XX:+SegmentedCodeCache",
       "-XX:+UseTransparentHugePages");
 
-  /** Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new leader uses much at once. */
+  /**
+   * For failovers. Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new leader uses much at once. The
+   * kernel frees the memory of a killed process before it closes its connections, and huge pages are freed sooner.
+   */
   private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
-      "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
+      "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",
+      "-XX:+UseTransparentHugePages");
 
   private final String java;
 
