@@ -15,6 +15,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class ConformanceIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);
+  /** Scenarios write records with old timestamps, which retention would remove whenever its round falls into one. */
+  private static final Map<String, String> KEPT = Map.of("retention.ms", "-1");
   private static final long SEED = Long.getLong("ottla.conformance.seed", System.nanoTime());
 
   @RegisterExtension
@@ -79,7 +82,7 @@ class ConformanceIT {
     @Override
     public String newTopic() {
       String topic = "topic-" + ++names;
-      assertThat(SHARED.cluster().api(anyBroker()).createTopic(topic, 2, 3, LIMIT).kind())
+      assertThat(SHARED.cluster().api(anyBroker()).createTopic(topic, 2, 3, KEPT, LIMIT).kind())
           .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
       return topic;
     }
