@@ -19,7 +19,7 @@ import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.inbound.ControllerEndpoints;
 import io.ottla.controller.http.inbound.ControllerHost;
-import io.ottla.controller.http.inbound.Rehearsal;
+import io.ottla.controller.http.inbound.LeaderWarmUp;
 import io.ottla.controller.http.outbound.FormationHttpPeers;
 import io.ottla.controller.http.outbound.RaftHttpTransport;
 import io.ottla.controller.raft.RaftConfig;
@@ -158,7 +158,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   private void recover(ControllerDirectory disk, RaftIdentity identity) {
     state = new NodeState(NodeState.Stage.RECOVERING, "");
     credentials.belongTo(identity.clusterId());
-    Rehearsal.run();
+    LeaderWarmUp.run();
     FileRaftLog opened = disk.openLog();
     SnapshotStore snapshots = disk.snapshots();
     LOG.info("event=metadata_log_recovered cluster_id={} directory_id={} last_index={} voters={}",

@@ -28,8 +28,8 @@ import java.util.UUID;
  * Reads, decides and answers a heartbeat and a topic creation in memory, on metadata that is thrown away. A follower gets no such calls, and
  * the first of a process take many times as long as the others: brokers would wait for that in a failover.
  */
-public final class Rehearsal {
-  private static final String NAME = "rehearsal";
+public final class LeaderWarmUp {
+  private static final String NAME = "warm-up";
   private static final String DURABILITY = "sync";
   private static final int BROKER = 1;
   private static final long SESSION_MS = 3_000;
@@ -41,13 +41,13 @@ public final class Rehearsal {
       SESSION_MS),
       new SecureRandomSource());
 
-  private Rehearsal() {
+  private LeaderWarmUp() {
   }
 
   /** Plays it through; gives the metadata that it led to. */
   public static MetadataImage run() {
     try {
-      return new Rehearsal().lead();
+      return new LeaderWarmUp().lead();
     } catch (IOException e) {
       throw new IllegalStateException("what this node writes it cannot read", e);
     }
@@ -90,7 +90,7 @@ public final class Rehearsal {
       commit(decision.records());
     }
     return decision.value()
-        .orElseThrow(() -> new IllegalStateException("a rehearsal was refused: " + decision.result()));
+        .orElseThrow(() -> new IllegalStateException("the warm-up was refused: " + decision.result()));
   }
 
   private void commit(List<MetadataRecord> records) {
