@@ -71,7 +71,7 @@ public final class AuthorizedGroups implements GroupGateway {
     AclOperation operation = switch (call) {
       case GroupCall.OfMember<?> _,GroupCall.CommitForGroup _ -> READ;
       case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
-      case GroupCall.DeleteGroup _ -> DELETE;
+      case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
         null; // parts of something that was allowed when it began
     };
@@ -89,6 +89,7 @@ public final class AuthorizedGroups implements GroupGateway {
         chosen.stream().map(TopicPartition::topic);
       case GroupCall.Commit(var _, var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
       case GroupCall.CommitForGroup(var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
+      case GroupCall.DeleteOffsets delete -> Stream.of(delete.topic());
       default -> Stream.empty(); // a pattern matches only what its consumer may read
     };
   }

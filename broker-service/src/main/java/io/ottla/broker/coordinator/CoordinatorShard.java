@@ -11,6 +11,7 @@ import io.ottla.broker.coordinator.GroupCall.Confirm;
 import io.ottla.broker.coordinator.GroupCall.CreateMember;
 import io.ottla.broker.coordinator.GroupCall.DeleteGroup;
 import io.ottla.broker.coordinator.GroupCall.DeleteMember;
+import io.ottla.broker.coordinator.GroupCall.DeleteOffsets;
 import io.ottla.broker.coordinator.GroupCall.Deliver;
 import io.ottla.broker.coordinator.GroupCall.DescribeGroup;
 import io.ottla.broker.coordinator.GroupCall.DescribeMember;
@@ -311,7 +312,8 @@ final class CoordinatorShard {
       case Commit of -> groups.offsets().commit(of.group(), of.member(), OptionalLong.empty(), of.offsets(), now);
       case CommitDelivered of -> groups.offsets().commitDelivered(of.group(), of.member(), OptionalLong.empty(), now);
       case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), now);
-      case Committed of -> committed(groups.offsets().committed(of.group()));
+      case Committed of -> committed(groups.offsets().committed(of.group(), of.withStarts()));
+      case DeleteOffsets of -> groups.offsets().deleteInTopic(of.group(), of.topic());
       case ListGroups _ -> groups.groups(now);
       case DescribeGroup of -> groups.describe(of.group(), now);
       case DeleteGroup delete -> groups.deleteGroup(delete.group());
@@ -347,7 +349,9 @@ final class CoordinatorShard {
   private static Answer<List<OffsetCommit>> committed(Answer<SortedMap<TopicPartition, CommittedOffset>> answer) {
     Answer.Result<List<OffsetCommit>> result = switch (answer.result()) {
       case Accepted(SortedMap<TopicPartition, CommittedOffset> offsets) -> new Accepted<>(offsets.entrySet().stream()
-          .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata())).toList());
+          .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata(),
+              one.getValue().isStart()))
+          .toList());
       case Refused(GroupError error, String message) -> new Refused<>(error, message);
     };
     return new Answer<>(result, answer.offset(), answer.appended());

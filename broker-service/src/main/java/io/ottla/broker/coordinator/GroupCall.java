@@ -38,6 +38,7 @@ import java.util.SortedSet;
     @JsonSubTypes.Type(value = GroupCall.CommitDelivered.class, name = "commit-delivered"),
     @JsonSubTypes.Type(value = GroupCall.CommitForGroup.class, name = "commit-for-group"),
     @JsonSubTypes.Type(value = GroupCall.Committed.class, name = "committed"),
+    @JsonSubTypes.Type(value = GroupCall.DeleteOffsets.class, name = "delete-offsets"),
     @JsonSubTypes.Type(value = GroupCall.ListGroups.class, name = "list-groups"),
     @JsonSubTypes.Type(value = GroupCall.DescribeGroup.class, name = "describe-group"),
     @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group")})
@@ -126,8 +127,20 @@ public sealed interface GroupCall<A> {
   /** Commits without a member. */
   record CommitForGroup(String group, List<OffsetCommit> offsets) implements GroupCall<Boolean> {}
 
-  /** What a group has committed. */
-  record Committed(String group) implements GroupCall<List<OffsetCommit>> {}
+  /**
+   * Returns a group's offsets.
+   *
+   * @param withStarts whether to include start positions; an older coordinator ignores this and returns only commits
+   */
+  record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
+    /** Returns only commits. */
+    public Committed(String group) {
+      this(group, false);
+    }
+  }
+
+  /** Deletes a group's offsets in a topic that none of its members reads. */
+  record DeleteOffsets(String group, String topic) implements GroupCall<Boolean> {}
 
   /**
    * All groups of some partitions of the offsets topic. The broker must coordinate each of them, so that none is left out.

@@ -18,6 +18,7 @@ import io.ottla.broker.coordinator.GroupCall.Confirm;
 import io.ottla.broker.coordinator.GroupCall.CreateMember;
 import io.ottla.broker.coordinator.GroupCall.DeleteGroup;
 import io.ottla.broker.coordinator.GroupCall.DeleteMember;
+import io.ottla.broker.coordinator.GroupCall.DeleteOffsets;
 import io.ottla.broker.coordinator.GroupCall.Deliver;
 import io.ottla.broker.coordinator.GroupCall.DescribeGroup;
 import io.ottla.broker.coordinator.GroupCall.DescribeMember;
@@ -78,7 +79,7 @@ public final class GroupCallJson {
       case Committed _ -> types.constructCollectionType(List.class, OffsetCommit.class);
       case ListGroups _ -> types.constructCollectionType(List.class, GroupDescription.Summary.class);
       case DescribeGroup _ -> types.constructType(GroupDescription.class);
-      case DeleteMember _,DeleteGroup _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
+      case DeleteMember _,DeleteGroup _,DeleteOffsets _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
         types.constructType(Boolean.class);
     };
   }

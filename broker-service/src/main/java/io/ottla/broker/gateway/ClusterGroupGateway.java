@@ -117,7 +117,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   private static boolean isGone(GroupCall<?> call, ErrorCode refusal) {
     return switch (call) {
       case GroupCall.DeleteMember _ -> refusal == ErrorCode.UNKNOWN_MEMBER_ID;
-      case GroupCall.DeleteGroup _ -> refusal == ErrorCode.GROUP_ID_NOT_FOUND;
+      case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> refusal == ErrorCode.GROUP_ID_NOT_FOUND;
       default -> false;
     };
   }
@@ -191,7 +191,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   private TopicIdPartition partition(GroupCall<?> call, MetadataImage image) {
     Optional<TopicImage> topic = image.offsetsTopic();
     if (topic.isEmpty()) {
-      if (call instanceof GroupCall.DescribeGroup || call instanceof GroupCall.DeleteGroup) {
+      if (call instanceof GroupCall.DescribeGroup || call instanceof GroupCall.DeleteGroup
+          || call instanceof GroupCall.DeleteOffsets) {
         throw new OttlaException(ErrorCode.GROUP_ID_NOT_FOUND, "Consumer group not found.");
       }
       admin.administer(new CreateOffsetsTopicRequest());

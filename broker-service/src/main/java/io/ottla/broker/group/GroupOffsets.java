@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** Commits, and what is committed. Part of a {@link GroupCoordinator}; its rules of use hold here. */
 public final class GroupOffsets {
@@ -73,14 +75,48 @@ public final class GroupOffsets {
     });
   }
 
+  /** Deletes a group's commits and start positions in one topic, unless a consumer of the group reads that topic. */
+  public Answer<Boolean> deleteInTopic(String groupId, String topic) {
+    return context.answer(() -> {
+      Group group = context.group(groupId);
+      UUID topicId = context.resolve(new TopicPartition(topic, 0)).topicId();
+      group.members().forEach((memberId, member) -> {
+        if (reads(member.state(), topic)) {
+          throw new RefusedException(GroupError.GROUP_NOT_EMPTY, "Cannot delete the offsets of group '" + groupId
+              + "' in topic '" + topic + "': consumer '" + memberId + "' reads that topic. Unsubscribe it first.");
+        }
+      });
+      context.write(group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
+          .map(partition -> new OfOffset(groupId, partition, null)).toList());
+      return true;
+    });
+  }
+
+  private boolean reads(MemberState member, String topic) {
+    if (member.subscription() instanceof Subscription.Partitions(SortedSet<TopicPartition> chosen)) {
+      return chosen.stream().anyMatch(partition -> partition.topic().equals(topic));
+    }
+    return member.isActive()
+        && Group.subscribed(member, context.topics()).stream().anyMatch(one -> one.name().equals(topic));
+  }
+
   /** What a group has committed in topics that exist; empty for an unknown group. */
   public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
+    return committed(groupId, false);
+  }
+
+  /**
+   * Returns a group's offsets in topics that exist, or none for an unknown group.
+   *
+   * @param withStarts whether to include the start positions of partitions that have no commit
+   */
+  public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId, boolean withStarts) {
     return context.answer(() -> {
       SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
       Group group = context.store().group(groupId);
       if (group != null) {
         group.offsets().forEach((partition, offset) -> {
-          if (!offset.isStart()) {
+          if (withStarts || !offset.isStart()) {
             context.topics().topic(partition.topicId())
                 .ifPresent(topic -> found.put(new TopicPartition(topic.name(), partition.partition()), offset));
           }
@@ -162,7 +198,7 @@ public final class GroupOffsets {
           "An offset's metadata has at most " + MAX_METADATA + " characters.");
     }
     return new OfOffset(group.id(), partition, new CommittedOffset(
-        CoordinatorContext.requireOffset(offset.position()), offset.metadata(), now.epochMs(), false,
+        CoordinatorContext.requireOffset(offset.position()), offset.metadata(), now.epochMs(), offset.start(),
         context.metadataIndex()));
   }
 }

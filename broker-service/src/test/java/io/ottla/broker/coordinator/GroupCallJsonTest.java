@@ -50,6 +50,8 @@ class GroupCallJsonTest {
         new GroupCall.Commit("g", "m", List.of(new OffsetCommit(ORDERS, AT, "note"))),
         new GroupCall.CommitDelivered("g", "m"),
         new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, ""))), new GroupCall.Committed("g"),
+        new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", true))),
+        new GroupCall.Committed("g", true), new GroupCall.DeleteOffsets("g", "orders"),
         new GroupCall.ListGroups(List.of(3, 4)), new GroupCall.DescribeGroup("g"), new GroupCall.DeleteGroup("g"));
   }
 
@@ -92,5 +94,15 @@ class GroupCallJsonTest {
             "{\"id\":4,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[{\"id\":{\"topicId\":"
                 + "\"00000000-0000-0001-0000-000000000002\",\"partition\":1},\"topic\":\"orders\","
                 + "\"position\":{\"offset\":7,\"leaderEpoch\":3}}]}}");
+  }
+
+  @Test
+  void requestsOfAnOlderBrokerMeanCommitsOnly() throws Exception {
+    assertThat(GroupCallJson.readCall(MAPPER.readTree("{\"call\":\"committed\",\"group\":\"g\"}")))
+        .isEqualTo(new GroupCall.Committed("g", false));
+    assertThat(GroupCallJson.readCall(MAPPER.readTree("""
+        {"call":"commit-for-group","group":"g","offsets":[{"partition":{"topic":"orders","partition":1},
+        "position":{"offset":7,"leaderEpoch":3},"metadata":""}]}""")))
+        .isEqualTo(new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", false))));
   }
 }

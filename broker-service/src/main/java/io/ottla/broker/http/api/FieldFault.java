@@ -15,7 +15,8 @@ public final class FieldFault {
   private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
   /** Fields that hold more than one value. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
-      "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "replicas_assignments",
+      "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
+      "replicas_assignments",
       "an object of broker ids by partition");
   /** Said of what should be a list of brokers. */
   public static final String NO_BROKERS = "The brokers of a partition must be an array of their ids, such as [101, 102].";
@@ -62,7 +63,7 @@ public final class FieldFault {
     }
     return List.class.isAssignableFrom(wanted)
         ? NO_BROKERS
-        : "'" + field + "' must be " + (wanted == Integer.class
+        : "'" + field + "' must be " + (wanted == Integer.class || wanted == Long.class
             ? "a whole number, without quotation marks."
             : wanted == Boolean.class ? "true or false, without quotation marks." : "a string.");
   }

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroupCalls implements GroupCalls {
   private static final UUID NO_TOPIC = new UUID(0, 0);
+  /** How a released broker rejects a kind of call that it does not know. */
+  private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private final StreamClient peer;
   private final Supplier<String> clusterId;
@@ -71,6 +73,10 @@ public final class PeerGroupCalls implements GroupCalls {
   private static <A> A answer(GroupCall<A> call, PeerResponse response) {
     if (!response.ok()) {
       ErrorReply error = response.error();
+      if (error.code() == ErrorCode.INVALID_REQUEST && error.message().startsWith(UNKNOWN_CALL)) {
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The coordinator of group '" + call.group()
+            + "' runs an older version that does not support this request. Retry after all brokers are upgraded.");
+      }
       throw new OttlaException(error.code(), error.message());
     }
     try {

@@ -37,7 +37,8 @@ class ConsumerGroupsApiTest {
 
   private static String expect(int status, String method, String path, String body) throws Exception {
     HttpResponse<String> answer = ApiServer.send(HttpRequest.newBuilder(ApiServer.uri(path))
-        .header("Content-Type", "application/vnd.kafka.v2+json").method(method, BodyPublishers.ofString(body)).build());
+        .header("Content-Type", path.startsWith(GROUPS) ? "application/json" : "application/vnd.kafka.v2+json")
+        .method(method, BodyPublishers.ofString(body)).build());
     assertThat(answer.statusCode()).as(method + " " + path + " " + body + ": " + answer.body()).isEqualTo(status);
     return answer.body();
   }
@@ -92,13 +93,49 @@ class ConsumerGroupsApiTest {
     assertThat(expect(200, "GET", "/consumers/g/offsets", "")).isEqualTo("{\"offsets\":[]}");
   }
 
+  @Test
+  void startPositionsAreCopiedToAnotherGroupAndAreNotShownAsCommits() throws Exception {
+    expect(200, "GET", C1 + "/records?timeout=0", "");
+    String offsets = "\"offsets\":[{\"topic_name\":\"orders\",\"partition_id\":0,\"offset\":5,"
+        + "\"commit_metadata\":\"\",\"is_start\":true}]";
+    assertThat(get("/g/offsets")).contains(offsets);
+    expect(204, "PUT", GROUPS + "/copy/offsets", "{" + offsets + "}");
+    assertThat(get("/copy/offsets")).contains(offsets);
+    assertThat(expect(200, "GET", "/consumers/copy/offsets", "")).isEqualTo("{\"offsets\":[]}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      422 | {"offsets":[]}                                                       | missing or empty
+      400 | {"offsets":{}}                                                       | must be an array
+      400 | {"offsets":[{"topic":"orders","partition_id":0,"offset":1}]}         | Unknown field 'topic'
+      400 | {"offsets":[{"topic_name":"orders","partition_id":0}]}               | needs
+      400 | {"offsets":[{"topic_name":"orders","partition_id":0,"offset":-1}]}   | must not be negative
+      400 | {"offsets":[{"topic_name":"orders","partition_id":0,"offset":"1"}]}  | whole number
+      404 | {"offsets":[{"topic_name":"orders","partition_id":9,"offset":1}]}    | orders-9
+      """)
+  void invalidOffsetsAreRejectedWithTheCause(int status, String body, String cause) throws Exception {
+    assertThat(expect(status, "PUT", GROUPS + "/copy/offsets", body)).contains(cause);
+    expect(404, "GET", GROUPS + "/copy", "");
+  }
+
+  @Test
+  void offsetsInATopicAreDeletedOnceNoConsumerReadsIt() throws Exception {
+    commit();
+    assertThat(expect(409, "DELETE", GROUPS + "/g/offsets/orders", "")).contains("consumer 'c1' reads that topic");
+    expect(204, "DELETE", C1 + "/subscription", "");
+    expect(204, "DELETE", GROUPS + "/g/offsets/orders", "");
+    assertThat(get("/g/lags")).contains("\"data\":[]");
+  }
+
   private static void commitForGroup() throws Exception {
     expect(204, "PUT", "/consumers/g/offsets", "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":1}]}");
   }
 
   @ParameterizedTest
   @CsvSource({"GET,/none,40405", "DELETE,/none,40405", "GET,/none/consumers,40405", "GET,/none/lags,40405",
-      "GET,/none/lag-summary,40405", "GET,/g/consumers/none,40403", "GET,/g/consumers/none/assignments,40403",
+      "GET,/none/lag-summary,40405", "GET,/none/offsets,40405", "DELETE,/none/offsets/orders,40405",
+      "DELETE,/g/offsets/none,40403", "GET,/g/consumers/none,40403", "GET,/g/consumers/none/assignments,40403",
       "GET,/g/consumers/c1/assignments/orders/partitions/1,404",
       "GET,/g/consumers/c1/assignments/none/partitions/0,404",
       "GET,/g/consumers/c1/assignments/orders/partitions/x,404", "GET,/g/lags/orders/partitions/1,404"})

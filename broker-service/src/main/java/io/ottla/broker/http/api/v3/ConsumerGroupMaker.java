@@ -2,6 +2,7 @@ package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.common.metadata.MetadataImage;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,13 @@ final class ConsumerGroupMaker {
                 + partition.partition()),
         at.clusterId(), group, consumer, partition.topic(), partition.partition(),
         at.link("/topics" + pathOf(partition)), at.link(path + "/lags" + pathOf(partition)));
+  }
+
+  ConsumerGroupOffsetsResource offsets(List<OffsetCommit> offsets) {
+    return new ConsumerGroupOffsetsResource("KafkaConsumerGroupOffsets",
+        at.metadata(path + "/offsets", name + "/offsets"), at.clusterId(), group,
+        offsets.stream().map(one -> new ConsumerGroupOffsetResource(one.partition().topic(),
+            one.partition().partition(), one.position().offset(), one.metadata(), one.start())).toList());
   }
 
   private static String pathOf(TopicPartition partition) {

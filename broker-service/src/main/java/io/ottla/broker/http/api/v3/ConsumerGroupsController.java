@@ -4,10 +4,12 @@ import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
+import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.v3.request.GroupRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -15,11 +17,14 @@ import io.ottla.common.metadata.MetadataImage;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.validation.Valid;
 import java.util.List;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
@@ -64,6 +69,42 @@ public final class ConsumerGroupsController {
   @DeleteMapping("/{group}")
   public ResponseEntity<Void> delete(@PathVariable String cluster, @PathVariable String group) {
     groups.call(new GroupCall.DeleteGroup(group));
+    return ResponseEntity.noContent().build();
+  }
+
+  /** Returns the commits and start positions of a group. */
+  @Operation(operationId = "describeConsumerGroupOffsets", tags = "Consumers", summary = "The commits and start positions of a group")
+  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
+  @GetMapping("/{group}/offsets")
+  public ConsumerGroupOffsetsResource offsets(@PathVariable String cluster, @PathVariable String group,
+      HttpServletRequest request) {
+    List<OffsetCommit> offsets = groups.call(new GroupCall.Committed(group, true));
+    if (offsets.isEmpty()) {
+      describe(group); // fails if the group does not exist
+    }
+    return maker(cluster, group, request).offsets(offsets);
+  }
+
+  /** Stores commits and start positions, and creates the group if it does not exist. */
+  @Operation(operationId = "setConsumerGroupOffsets", tags = "Consumers", summary = "Set commits and start positions of a group", description = "Partitions that the request does not name keep their offsets. The request is rejected while consumers share the group's partitions.")
+  @ApiResponse(responseCode = "204", description = "The offsets are stored.")
+  @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
+  @PutMapping("/{group}/offsets")
+  public ResponseEntity<Void> setOffsets(@PathVariable String cluster, @PathVariable String group,
+      @Valid @RequestBody GroupRequests.SetOffsets body) {
+    groups.call(
+        new GroupCall.CommitForGroup(group, body.offsets().stream().map(GroupRequests.Offset::toCommit).toList()));
+    return ResponseEntity.noContent().build();
+  }
+
+  /** Deletes the commits and start positions of a group in one topic. */
+  @Operation(operationId = "deleteConsumerGroupOffsets", tags = "Consumers", summary = "Delete a group's offsets in one topic", description = "The request is rejected while a consumer of the group reads the topic.")
+  @ApiResponse(responseCode = "204", description = "The group has no offsets in the topic.")
+  @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
+  @DeleteMapping("/{group}/offsets/{topic}")
+  public ResponseEntity<Void> deleteOffsets(@PathVariable String cluster, @PathVariable String group,
+      @PathVariable String topic) {
+    groups.call(new GroupCall.DeleteOffsets(group, topic));
     return ResponseEntity.noContent().build();
   }
 
