@@ -2,7 +2,6 @@ package io.ottla.broker.access;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.common.access.Clients;
 import io.ottla.common.access.Rights;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.security.Acl;
@@ -13,7 +12,7 @@ import io.ottla.common.wire.AdminRequest;
 import java.util.Locale;
 import java.util.function.Supplier;
 
-/** What the client may do for whom a thread works, by the access control lists as they are now. Any thread. */
+/** Authorizes operations for a {@link RequestContext} against the current ACLs. Thread-safe. */
 public final class Access {
   private final Rights rights;
   private final boolean knowsCallers;
@@ -45,8 +44,8 @@ public final class Access {
   }
 
   /** Whether the client may do this. */
-  public boolean allows(AclOperation operation, ResourceType type, String name) {
-    return !isLimited() || rights.allow(image.get(), Clients.caller(), operation, type, name);
+  public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
+    return !isLimited() || rights.allow(image.get(), context.caller(), operation, type, name);
   }
 
   /**
@@ -54,21 +53,21 @@ public final class Access {
    *
    * @throws io.ottla.common.error.OttlaException NOT_AUTHORIZED; the same for what does not exist
    */
-  public void require(AclOperation operation, ResourceType type, String name) {
+  public void require(RequestContext context, AclOperation operation, ResourceType type, String name) {
     if (isLimited()) {
-      rights.require(image.get(), Clients.caller(), operation, type, name);
+      rights.require(image.get(), context.caller(), operation, type, name);
     }
   }
 
   /** As the other form, for the cluster as a whole. */
-  public void requireOnCluster(AclOperation operation) {
-    require(operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+  public void requireOnCluster(RequestContext context, AclOperation operation) {
+    require(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
   }
 
   /** As the other form, for what an administrator asks for. */
-  void require(AdminRequest<?> request) {
+  void require(RequestContext context, AdminRequest<?> request) {
     if (isLimited()) {
-      rights.require(image.get(), Clients.caller(), request);
+      rights.require(image.get(), context.caller(), request);
     }
   }
 }

@@ -2,26 +2,27 @@ package io.ottla.broker.access;
 
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.common.access.Audit;
-import io.ottla.common.access.Clients;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 
 /** Lets clients change what they may, and notes what was changed by whom. */
-public final class AuthorizedAdmin implements AdminGateway {
+final class AuthorizedAdmin implements AdminGateway {
   private final AdminGateway admin;
   private final Access access;
+  private final RequestContext context;
 
   /** Passes on to {@code admin} what {@code access} allows. */
-  public AuthorizedAdmin(AdminGateway admin, Access access) {
+  AuthorizedAdmin(AdminGateway admin, Access access, RequestContext context) {
     this.admin = admin;
     this.access = access;
+    this.context = context;
   }
 
   @Override
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
-    access.require(request);
-    R answer = admin.administer(request);
-    Audit.changed(Clients.caller(), request);
+    access.require(context, request);
+    R answer = context.forwarding(() -> admin.administer(request));
+    Audit.changed(context.caller(), request);
     return answer;
   }
 }

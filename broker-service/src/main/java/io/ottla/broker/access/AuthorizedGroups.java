@@ -12,7 +12,6 @@ import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.common.access.Clients;
 import io.ottla.common.security.Caller;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -28,27 +27,29 @@ import java.util.stream.Stream;
  * Lets clients use the groups that they may. A consumer belongs to the principal that made it, which its settings say; for others it does not exist. One
  * that nobody had to log in for belongs to all.
  */
-public final class AuthorizedGroups implements GroupGateway {
+final class AuthorizedGroups implements GroupGateway {
   private final GroupGateway groups;
   private final Access access;
+  private final RequestContext context;
 
   /** Passes on to {@code groups} what {@code access} allows. */
-  public AuthorizedGroups(GroupGateway groups, Access access) {
+  AuthorizedGroups(GroupGateway groups, Access access, RequestContext context) {
     this.groups = groups;
     this.access = access;
+    this.context = context;
   }
 
   @Override
   @SuppressWarnings("unchecked") // each answer is of the type that its call declares
   public <A> A call(GroupCall<A> call) {
     require(call);
-    return switch (call) {
+    return context.forwarding(() -> switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
       default -> groups.call(call);
-    };
+    });
   }
 
   private void require(GroupCall<?> call) {
@@ -57,7 +58,7 @@ public final class AuthorizedGroups implements GroupGateway {
     if (!byAnybody && call instanceof GroupCall.OfMember<?> ofMember && access.knowsCallers()) {
       call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member())); // for others it does not exist
     }
-    require(call, access::require);
+    require(call, (operation, type, name) -> access.require(context, operation, type, name));
   }
 
   /** Goes on only if a client has a right. */
@@ -98,7 +99,7 @@ public final class AuthorizedGroups implements GroupGateway {
     if (!access.knowsCallers()) {
       return create;
     }
-    Caller caller = Clients.caller();
+    Caller caller = context.caller();
     SortedMap<String, String> properties = new TreeMap<>(create.settings().properties());
     properties.put(MemberOwner.PRINCIPAL, caller.principal());
     properties.put(MemberOwner.GROUPS, String.join("\n", caller.groups()));
@@ -106,16 +107,16 @@ public final class AuthorizedGroups implements GroupGateway {
         new MemberSettings(create.settings().autoCommit(), properties));
   }
 
-  private static MemberDescription own(MemberDescription member) {
+  private MemberDescription own(MemberDescription member) {
     Caller owner = MemberOwner.of(member.settings());
-    if (owner != null && !owner.principal().equals(Clients.caller().principal())) {
+    if (owner != null && !owner.principal().equals(context.caller().principal())) {
       throw new OttlaException(ErrorCode.UNKNOWN_MEMBER_ID, "Consumer instance not found.");
     }
     return member;
   }
 
   private boolean isVisible(TopicPartition partition) {
-    return access.allows(DESCRIBE, ResourceType.TOPIC, partition.topic());
+    return access.allows(context, DESCRIBE, ResourceType.TOPIC, partition.topic());
   }
 
   private List<OffsetCommit> visible(List<OffsetCommit> committed) {
@@ -133,7 +134,7 @@ public final class AuthorizedGroups implements GroupGateway {
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     try {
       require(call);
-      return groups.begin(call);
+      return context.forwarding(() -> groups.begin(call));
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -146,7 +147,7 @@ public final class AuthorizedGroups implements GroupGateway {
 
   @Override
   public List<GroupDescription.Summary> groups() {
-    return groups.groups().stream().filter(group -> access.allows(DESCRIBE, ResourceType.GROUP, group.group()))
+    return groups.groups().stream().filter(group -> access.allows(context, DESCRIBE, ResourceType.GROUP, group.group()))
         .toList();
   }
 }

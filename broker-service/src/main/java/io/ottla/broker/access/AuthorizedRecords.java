@@ -25,28 +25,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /** Lets clients write and read what they may. A read that waits asks again every second, so that it ends with the right to it. */
-public final class AuthorizedRecords implements RecordGateway {
+final class AuthorizedRecords implements RecordGateway {
   private static final int ASK_AGAIN_MS = 1_000;
 
   private final RecordGateway records;
   private final Access access;
+  private final RequestContext context;
   private final MonotonicClock clock;
 
   /** Passes on to {@code records} what {@code access} allows. */
-  public AuthorizedRecords(RecordGateway records, Access access, MonotonicClock clock) {
+  AuthorizedRecords(RecordGateway records, Access access, RequestContext context, MonotonicClock clock) {
     this.records = records;
     this.access = access;
+    this.context = context;
     this.clock = clock;
   }
 
   private void require(AclOperation operation, String topic) {
-    access.require(operation, ResourceType.TOPIC, topic);
+    access.require(context, operation, ResourceType.TOPIC, topic);
   }
 
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     require(WRITE, command.topic());
-    return records.produce(command, memory);
+    return context.forwarding(() -> records.produce(command, memory));
   }
 
   @Override
@@ -71,7 +73,7 @@ public final class AuthorizedRecords implements RecordGateway {
   /** Reads until a read ends before its time, or the whole time is over. */
   private <A> A waiting(String topic, int timeoutMs, HeldMemory memory, IntFunction<A> read) {
     if (!access.isLimited()) {
-      return read.apply(timeoutMs);
+      return context.forwarding(() -> read.apply(timeoutMs));
     }
     long endMs = clock.millis() + timeoutMs;
     long before = memory.bytes();
@@ -79,7 +81,7 @@ public final class AuthorizedRecords implements RecordGateway {
       require(READ, topic);
       int leftMs = (int) Math.max(0, endMs - clock.millis());
       long untilMs = clock.millis() + ASK_AGAIN_MS;
-      A found = read.apply(Math.min(leftMs, ASK_AGAIN_MS));
+      A found = context.forwarding(() -> read.apply(Math.min(leftMs, ASK_AGAIN_MS)));
       if (leftMs <= ASK_AGAIN_MS || clock.millis() < untilMs || records.pollsEnded()) {
         require(READ, topic);
         return found;
@@ -91,18 +93,19 @@ public final class AuthorizedRecords implements RecordGateway {
   @Override
   public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
     require(READ, command.topic());
-    return records.look(command, memory);
+    return context.forwarding(() -> records.look(command, memory));
   }
 
   @Override
   public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return records.awaitNews(command, access.isLimited() ? Math.min(maxWaitMs, ASK_AGAIN_MS) : maxWaitMs);
+    return context.forwarding(
+        () -> records.awaitNews(command, access.isLimited() ? Math.min(maxWaitMs, ASK_AGAIN_MS) : maxWaitMs));
   }
 
   @Override
   public Map<Integer, Long> ends(String topic, List<Integer> partitions, HeldMemory memory) {
     require(DESCRIBE, topic);
-    return records.ends(topic, partitions, memory);
+    return context.forwarding(() -> records.ends(topic, partitions, memory));
   }
 
   @Override
@@ -113,18 +116,18 @@ public final class AuthorizedRecords implements RecordGateway {
   @Override
   public PartitionOffsets offsets(String topic, int partition) {
     require(DESCRIBE, topic);
-    return records.offsets(topic, partition);
+    return context.forwarding(() -> records.offsets(topic, partition));
   }
 
   @Override
   public OffsetLookup offsetAt(String topic, int partition, long timestamp) {
     require(DESCRIBE, topic);
-    return records.offsetAt(topic, partition, timestamp);
+    return context.forwarding(() -> records.offsetAt(topic, partition, timestamp));
   }
 
   @Override
   public long deleteRecords(String topic, int partition, long offset) {
     require(DELETE, topic);
-    return records.deleteRecords(topic, partition, offset);
+    return context.forwarding(() -> records.deleteRecords(topic, partition, offset));
   }
 }

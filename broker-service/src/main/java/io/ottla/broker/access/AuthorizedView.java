@@ -7,21 +7,23 @@ import io.ottla.common.security.ResourceType;
 import java.time.Duration;
 
 /** Shows clients the topics that they may know of. Looks at all topics each time. */
-public final class AuthorizedView implements BrokerView {
+final class AuthorizedView implements BrokerView {
   private final BrokerView view;
   private final Access access;
+  private final RequestContext context;
 
   /** Shows of {@code view} what {@code access} allows. */
-  public AuthorizedView(BrokerView view, Access access) {
+  AuthorizedView(BrokerView view, Access access, RequestContext context) {
     this.view = view;
     this.access = access;
+    this.context = context;
   }
 
   @Override
   public MetadataImage image() {
     MetadataImage image = view.image();
     return access.isLimited()
-        ? image.showing(topic -> access.allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
+        ? image.showing(topic -> access.allows(context, AclOperation.DESCRIBE, ResourceType.TOPIC, topic))
         : image;
   }
 

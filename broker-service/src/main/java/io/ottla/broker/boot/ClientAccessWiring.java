@@ -50,7 +50,7 @@ class ClientAccessWiring {
   @Bean
   ClientGateways clientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
       AdminGateway admin) {
-    return ClientGateways.of(access, view, records, groups, admin, MonotonicClock.system());
+    return new ClientGateways(access, view, records, groups, admin, MonotonicClock.system());
   }
 
   @Bean
@@ -65,7 +65,8 @@ class ClientAccessWiring {
   @Bean
   Entrance entrance(NodeConfig config, Logins logins, BrokerView view, MeterRegistry meters) {
     return new ClientEntrance(config.security().mechanisms(), logins,
-        new Throttle(() -> view.image().security(), MonotonicClock.system(), meters));
+        new Throttle(() -> view.image().security(), MonotonicClock.system(), meters),
+        ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 
   private static void warnOfOpenListeners(NodeConfig config) {

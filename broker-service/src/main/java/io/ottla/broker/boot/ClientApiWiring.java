@@ -9,12 +9,14 @@ import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetReset;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.Entrance;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.JsonErrorReportValve;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.v2.AdminController;
 import io.ottla.broker.http.api.v2.ConsumerOffsetsController;
@@ -87,109 +89,114 @@ public class ClientApiWiring {
 
   @Bean
   MetadataController metadataController(ClientGateways cluster, Access access) {
-    return new MetadataController(cluster.view(), cluster.records(), access);
+    return new MetadataController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::records), access);
   }
 
   @Bean
   ProduceController produceController(ClientGateways cluster, BrokerView view, NodeConfig config) {
-    return new ProduceController(cluster.records(), view, config.http());
+    return new ProduceController(new PerRequest<>(cluster::records), view, config.http());
   }
 
   @Bean
   ProduceRecordsController produceRecordsController(ClientGateways cluster, BrokerView view, NodeConfig config,
       ObjectMapper json, MemoryBudget memory) {
-    return new ProduceRecordsController(cluster.records(), view, config.http(), json, memory, MonotonicClock.system());
+    return new ProduceRecordsController(new PerRequest<>(cluster::records), view, config.http(), json, memory,
+        MonotonicClock.system());
   }
 
   @Bean
   RecordsController recordsController(ClientGateways cluster, NodeConfig config) {
-    return new RecordsController(cluster.records(), config.http());
+    return new RecordsController(new PerRequest<>(cluster::records), config.http());
   }
 
   @Bean
   TopicRecordsController topicRecordsController(ClientGateways cluster, NodeConfig config) {
-    return new TopicRecordsController(cluster.records(), config.http());
+    return new TopicRecordsController(new PerRequest<>(cluster::records), config.http());
   }
 
   @Bean
-  OffsetReset offsetReset(ClientGateways cluster) {
-    return new OffsetReset(cluster.groups(), cluster.records(), System::currentTimeMillis);
+  PerRequest<OffsetReset> offsetReset(ClientGateways cluster) {
+    return new PerRequest<>(
+        context -> new OffsetReset(cluster.groups(context), cluster.records(context), System::currentTimeMillis));
   }
 
   @Bean
-  ConsumersController consumersController(ClientGateways cluster, OffsetReset reset, NodeConfig config) {
-    return new ConsumersController(cluster.groups(), reset, config.http(), config.offsetReset());
+  ConsumersController consumersController(ClientGateways cluster, PerRequest<OffsetReset> reset, NodeConfig config) {
+    return new ConsumersController(new PerRequest<>(cluster::groups), reset, config.http(), config.offsetReset());
   }
 
   @Bean
   ConsumerOffsetsController consumerOffsetsController(ClientGateways cluster, NodeConfig config) {
-    return new ConsumerOffsetsController(cluster.groups(), cluster.records(), config.http());
+    return new ConsumerOffsetsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records),
+        config.http());
   }
 
   @Bean
-  ConsumerRecordsController consumerRecordsController(ClientGateways cluster, OffsetReset reset, NodeConfig config) {
-    return new ConsumerRecordsController(cluster.groups(), cluster.records(), reset, MonotonicClock.system(),
+  ConsumerRecordsController consumerRecordsController(ClientGateways cluster, PerRequest<OffsetReset> reset,
+      NodeConfig config) {
+    return new ConsumerRecordsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records), reset,
+        MonotonicClock.system(),
         config.http());
   }
 
   @Bean
   AdminController adminController(ClientGateways cluster) {
-    return new AdminController(cluster.admin());
+    return new AdminController(new PerRequest<>(cluster::admin));
   }
 
   @Bean
   ClustersController clustersController(ClientGateways cluster) {
-    return new ClustersController(cluster.view());
+    return new ClustersController(new PerRequest<>(cluster::view));
   }
 
   @Bean
   ConsumerGroupsController consumerGroupsController(ClientGateways cluster) {
-    return new ConsumerGroupsController(cluster.view(), cluster.groups());
+    return new ConsumerGroupsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::groups));
   }
 
   @Bean
   ConsumerLagsController consumerLagsController(ClientGateways cluster) {
-    return new ConsumerLagsController(cluster.groups(), cluster.records());
+    return new ConsumerLagsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records));
   }
 
   @Bean
   ConfigsController configsController(ClientGateways cluster) {
-    return new ConfigsController(cluster.view());
+    return new ConfigsController(new PerRequest<>(cluster::view));
   }
 
   @Bean
   ConfigChangesController configChangesController(ClientGateways cluster) {
-    return new ConfigChangesController(cluster.view(), cluster.admin());
+    return new ConfigChangesController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
   }
 
   @Bean
   TopicsController topicsController(ClientGateways cluster) {
-    return new TopicsController(cluster.view(), cluster.admin());
+    return new TopicsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
   }
 
   @Bean
   PartitionsController partitionsController(ClientGateways cluster) {
-    return new PartitionsController(cluster.view(), cluster.records());
+    return new PartitionsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::records));
   }
 
   @Bean
   TopicChangesController topicChangesController(ClientGateways cluster) {
-    return new TopicChangesController(cluster.view(), cluster.admin());
+    return new TopicChangesController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
   }
 
   @Bean
   ReassignmentsController reassignmentsController(ClientGateways cluster) {
-    return new ReassignmentsController(cluster.view(), cluster.admin());
+    return new ReassignmentsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
   }
 
   @Bean
   ElectionsController electionsController(ClientGateways cluster) {
-    return new ElectionsController(cluster.view(), cluster.admin());
+    return new ElectionsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
   }
 
   @Bean
   BrokerChangesController brokerChangesController(ClientGateways cluster, BrokerView view) {
-    return new BrokerChangesController(view, cluster.admin());
+    return new BrokerChangesController(view, new PerRequest<>(cluster::admin));
   }
 
   @Bean
@@ -199,27 +206,27 @@ public class ClientApiWiring {
 
   @Bean
   AclsController aclsController(ClientGateways cluster, BrokerView view) {
-    return new AclsController(view, cluster.admin());
+    return new AclsController(view, new PerRequest<>(cluster::admin));
   }
 
   @Bean
   UsersController usersController(ClientGateways cluster, BrokerView view) {
-    return new UsersController(view, cluster.admin());
+    return new UsersController(view, new PerRequest<>(cluster::admin));
   }
 
   @Bean
   ApiKeysController apiKeysController(ClientGateways cluster, BrokerView view) {
-    return new ApiKeysController(view, cluster.admin());
+    return new ApiKeysController(view, new PerRequest<>(cluster::admin));
   }
 
   @Bean
   QuotasController quotasController(ClientGateways cluster, BrokerView view) {
-    return new QuotasController(view, cluster.admin());
+    return new QuotasController(view, new PerRequest<>(cluster::admin));
   }
 
   @Bean
   FeaturesController featuresController(ClientGateways cluster) {
-    return new FeaturesController(cluster.admin());
+    return new FeaturesController(new PerRequest<>(cluster::admin));
   }
 
   @Bean
@@ -236,7 +243,8 @@ public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {
     return new StartedInterceptor(view,
-        topic -> access.require(AclOperation.DESCRIBE, ResourceType.TOPIC, topic));
+        (request, topic) -> access.require(ClientEntrance.context(request), AclOperation.DESCRIBE, ResourceType.TOPIC,
+            topic));
   }
 
   @Bean
@@ -274,7 +282,7 @@ public class ClientApiWiring {
   }
 
   /** What belongs to a client listener, by the port of a request. The web server may have another port for the main one. */
-  private static <T> IntFunction<T> byPort(NodeConfig config, BiFunction<Listener, Dialect, T> of) {
+  static <T> IntFunction<T> byPort(NodeConfig config, BiFunction<Listener, Dialect, T> of) {
     Map<Integer, T> byPort = new HashMap<>();
     config.clientListeners().forEach((at, dialect) -> byPort.put(at.port(), of.apply(at, dialect)));
     T main = Objects.requireNonNull(byPort.get(config.listener(Listener.CLIENT).port()));

@@ -11,7 +11,6 @@ import io.ottla.broker.gateway.ReadCommand;
 import io.ottla.broker.gateway.ReadResult;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.partition.OffsetSpec;
-import io.ottla.common.access.Clients;
 import io.ottla.common.security.Caller;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.OttlaException;
@@ -25,7 +24,6 @@ import io.ottla.common.security.SecurityImage;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
@@ -52,13 +50,8 @@ class AuthorizedRecordsTest {
             "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
             "basic", "super.users", "User:admin", "authorizer", authorizer)).security(),
         () -> nowMs < revokedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
-    Clients.workFor(List.of(Caller.user("alice", "127.0.0.1")));
-    return new AuthorizedRecords(cluster, access, () -> nowMs);
-  }
-
-  @AfterEach
-  void workForNobody() {
-    Clients.workFor(List.of());
+    return new AuthorizedRecords(cluster, access, new RequestContext(Caller.user("alice", "127.0.0.1"), "CLIENT"),
+        () -> nowMs);
   }
 
   private static ReadCommand waiting(int ms) {

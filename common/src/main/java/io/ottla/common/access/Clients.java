@@ -3,7 +3,10 @@ package io.ottla.common.access;
 import io.ottla.common.security.Caller;
 import java.util.List;
 
-/** For whom a thread works: for one client, or for several whose records go together. Threads that it starts do so for the same. */
+/**
+ * A thread-local that carries the callers of an operation to the code that forwards it to another node. A shared batch has several callers. Child threads
+ * inherit the value. Authorization never reads it.
+ */
 public final class Clients {
   private static final ThreadLocal<List<Caller>> CURRENT = new InheritableThreadLocal<>() {
     @Override
@@ -23,11 +26,5 @@ public final class Clients {
   /** Those for whom this thread works; none when it does so for the node itself. */
   public static List<Caller> current() {
     return CURRENT.get();
-  }
-
-  /** The client whose request this thread answers. */
-  public static Caller caller() {
-    List<Caller> clients = current();
-    return clients.isEmpty() ? Caller.anonymous("unknown") : clients.getFirst();
   }
 }

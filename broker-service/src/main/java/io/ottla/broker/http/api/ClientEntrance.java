@@ -1,9 +1,9 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.access.Logins;
+import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.Throttle;
 import io.ottla.broker.access.ThrottledException;
-import io.ottla.common.access.Clients;
 import io.ottla.common.security.Caller;
 import io.ottla.broker.security.Quotas;
 import io.ottla.common.config.Mechanism;
@@ -16,23 +16,30 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Lets in clients that say who they are and have something left of their quotas, before anything of their requests is read but the head. */
 public final class ClientEntrance implements Entrance {
   /** Request attribute with the {@link Visit}. */
   private static final String VISIT = "io.ottla.visit";
+  /** Request attribute with the {@link RequestContext}. */
+  private static final String CONTEXT = "io.ottla.context";
 
   private final Set<Mechanism> mechanisms;
   private final Logins logins;
   private final Throttle throttle;
+  private final IntFunction<String> listeners;
 
-  /** @param mechanisms what clients are told to log in with */
-  public ClientEntrance(Set<Mechanism> mechanisms, Logins logins, Throttle throttle) {
+  /**
+   * @param mechanisms the enabled authentication mechanisms
+   * @param listeners returns the name of the listener on a port
+   */
+  public ClientEntrance(Set<Mechanism> mechanisms, Logins logins, Throttle throttle, IntFunction<String> listeners) {
+    this.listeners = listeners;
     this.mechanisms = mechanisms;
     this.logins = logins;
     this.throttle = throttle;
@@ -58,11 +65,10 @@ public final class ClientEntrance implements Entrance {
     }
     Visit visit = new Visit(request, caller, quota);
     request.setAttribute(VISIT, visit);
-    Clients.workFor(List.of(caller));
+    request.setAttribute(CONTEXT, new RequestContext(caller, listeners.apply(request.getLocalPort())));
     try {
       way.go();
     } finally {
-      Clients.workFor(List.of());
       try {
         if (Quotas.CONSUME.equals(quota) && throttle.isOn()) {
           response.flushBuffer(); // what the server still has counts as well
@@ -71,6 +77,14 @@ public final class ClientEntrance implements Entrance {
         visit.charge(); // also a client that has left before the end
       }
     }
+  }
+
+  /** Returns the context of an authenticated request. */
+  public static RequestContext context(HttpServletRequest request) {
+    if (request.getAttribute(CONTEXT) instanceof RequestContext context) {
+      return context;
+    }
+    throw new IllegalStateException("the request for " + request.getRequestURI() + " was not authenticated");
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.access.Access;
-import io.ottla.common.access.Clients;
+import io.ottla.broker.access.RequestContext;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import jakarta.servlet.http.HttpServletRequest;
@@ -32,17 +32,18 @@ public final class RightsInterceptor implements HandlerInterceptor {
   public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
     if (request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE) instanceof String path
         && request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE) instanceof Map<?, ?> names) {
+      RequestContext context = ClientEntrance.context(request);
       if (!ApiFilter.isRead(request)) {
-        boolean own = path.endsWith("/password") && Clients.caller().principal().equals("User:" + names.get("user"));
+        boolean own = path.endsWith("/password") && context.caller().principal().equals("User:" + names.get("user"));
         if (OF_SECURITY.matcher(path).find() && !own) {
-          access.requireOnCluster(AclOperation.ALTER);
+          access.requireOnCluster(context, AclOperation.ALTER);
         }
       } else if (OF_CLUSTER.matcher(path).find()) {
-        access.requireOnCluster(AclOperation.DESCRIBE);
+        access.requireOnCluster(context, AclOperation.DESCRIBE);
       } else if (path.contains("configs") && names.get("topic") instanceof String topic) {
-        access.require(AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
+        access.require(context, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
       } else if (path.contains("configs")) {
-        access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
+        access.requireOnCluster(context, AclOperation.DESCRIBE_CONFIGS);
       }
     }
     return true;

@@ -7,7 +7,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
@@ -21,7 +21,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final BrokerView view;
-  private final Consumer<String> known;
+  private final BiConsumer<HttpServletRequest, String> known;
   private volatile boolean started;
 
   /**
@@ -29,7 +29,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
    *
    * @param known refuses topics of which the client may not know whether they exist
    */
-  public StartedInterceptor(BrokerView view, Consumer<String> known) {
+  public StartedInterceptor(BrokerView view, BiConsumer<HttpServletRequest, String> known) {
     this.view = view;
     this.known = known;
   }
@@ -38,9 +38,9 @@ public final class StartedInterceptor implements HandlerInterceptor {
   public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
       throws InterruptedException {
     if (request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE) instanceof Map<?, ?> names) {
-      admit((String) names.get("topic"), (String) names.get("partition"));
+      admit(request, (String) names.get("topic"), (String) names.get("partition"));
     } else {
-      admit(null, null);
+      admit(request, null, null);
     }
     return true;
   }
@@ -50,7 +50,8 @@ public final class StartedInterceptor implements HandlerInterceptor {
    *
    * @throws OttlaException when that takes too long
    */
-  public void admit(@Nullable String topic, @Nullable String partition) throws InterruptedException {
+  public void admit(HttpServletRequest request, @Nullable String topic, @Nullable String partition)
+      throws InterruptedException {
     boolean first = !started;
     if (first) {
       long registration = view.brokerEpoch();
@@ -60,7 +61,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
       started = true;
     }
     if (topic != null && !view.outdated()) {
-      known.accept(topic);
+      known.accept(request, topic);
     }
     if ((first || isUncertain(topic, partition)) && !view.catchUp(PATIENCE) && isUncertain(topic, partition)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,

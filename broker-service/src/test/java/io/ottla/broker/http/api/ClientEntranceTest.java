@@ -36,7 +36,7 @@ class ClientEntranceTest {
       }
     };
 
-    assertThatThrownBy(() -> new ClientEntrance(Set.of(), logins, throttle)
+    assertThatThrownBy(() -> new ClientEntrance(Set.of(), logins, throttle, _ -> "CLIENT")
         .enter(new MockHttpServletRequest("GET", "/topics/t/records"), broken, () -> {})).hasMessage("Broken pipe");
 
     verify(throttle).used(eq(alice), eq(Quotas.CONSUME), anyLong());

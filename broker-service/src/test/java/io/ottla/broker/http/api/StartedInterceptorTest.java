@@ -21,7 +21,7 @@ import org.springframework.web.servlet.HandlerMapping;
 /** A broker that has not read its own registration denies nothing and answers nothing (M38). */
 class StartedInterceptorTest {
   private final View view = new View();
-  private final StartedInterceptor interceptor = new StartedInterceptor(view, _ -> {});
+  private final StartedInterceptor interceptor = new StartedInterceptor(view, (_, _) -> {});
 
   private static final class View implements BrokerView {
     long epoch = -1;

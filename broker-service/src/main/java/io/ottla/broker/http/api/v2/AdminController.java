@@ -2,10 +2,12 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.common.wire.CreateTopicRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.util.Map;
 import org.springframework.http.HttpStatus;
@@ -17,10 +19,10 @@ import org.springframework.web.bind.annotation.RestController;
 /** The short way to create a topic that some clients of the record paths expect. */
 @RestController
 public final class AdminController {
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
 
   /** Creates topics through {@code admin}. */
-  public AdminController(AdminGateway admin) {
+  public AdminController(PerRequest<AdminGateway> admin) {
     this.admin = admin;
   }
 
@@ -29,9 +31,10 @@ public final class AdminController {
   @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.", useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "Created; an empty object.", useReturnTypeSchema = true)
   @PostMapping(path = "/admin/topics", produces = MediaTypes.V2)
-  public ResponseEntity<Map<String, String>> create(@Valid @RequestBody TopicRequests.Create body) {
+  public ResponseEntity<Map<String, String>> create(@Valid @RequestBody TopicRequests.Create body,
+      HttpServletRequest request) {
     CreateTopicRequest wanted = body.toCommand();
-    admin.administer(wanted);
+    admin.of(request).administer(wanted);
     return ResponseEntity.status(wanted.validateOnly() ? HttpStatus.OK : HttpStatus.CREATED).body(Map.of());
   }
 }

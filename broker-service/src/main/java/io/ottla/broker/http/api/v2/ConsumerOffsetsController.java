@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v2.CommittedView.CommittedOffsetView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
@@ -40,12 +41,13 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/consumers/{group}", produces = MediaTypes.V2)
 public final class ConsumerOffsetsController {
-  private final GroupGateway groups;
-  private final RecordGateway records;
+  private final PerRequest<GroupGateway> groups;
+  private final PerRequest<RecordGateway> records;
   private final BodyReader bodies;
 
   /** Asks {@code groups}, and {@code records} where partitions begin and end. */
-  public ConsumerOffsetsController(GroupGateway groups, RecordGateway records, HttpLimits limits) {
+  public ConsumerOffsetsController(PerRequest<GroupGateway> groups, PerRequest<RecordGateway> records,
+      HttpLimits limits) {
     this.groups = groups;
     this.records = records;
     this.bodies = new BodyReader(limits.maxBodyBytes());
@@ -59,7 +61,7 @@ public final class ConsumerOffsetsController {
   public void commit(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
     ConsumerBody body = ConsumerBody.read(bodies, request);
-    groups.call(body.hasNoOffsets()
+    groups.of(request).call(body.hasNoOffsets()
         ? new GroupCall.CommitDelivered(group, instance)
         : new GroupCall.Commit(group, instance, body.commits()));
   }
@@ -68,7 +70,7 @@ public final class ConsumerOffsetsController {
   @GetMapping("/instances/{instance}/offsets")
   public CommittedView committed(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
-    groups.call(new GroupCall.DescribeMember(group, instance)); // it must be there
+    groups.of(request).call(new GroupCall.DescribeMember(group, instance)); // it must be there
     return committed(group, request);
   }
 
@@ -84,7 +86,7 @@ public final class ConsumerOffsetsController {
     @Nullable
     Integer number = partition == null ? null : Integer.valueOf(PathParameters.partition(partition));
     List<CommittedOffsetView> committed = new ArrayList<>();
-    groups.call(new GroupCall.Committed(group)).stream()
+    groups.of(request).call(new GroupCall.Committed(group)).stream()
         .filter(one -> wanted == null || wanted.remove(one.partition()))
         .filter(one -> topic == null || one.partition().topic().equals(topic))
         .filter(one -> number == null || one.partition().partition() == number)
@@ -108,7 +110,7 @@ public final class ConsumerOffsetsController {
     if (commits.isEmpty()) {
       throw ApiException.incomplete("'offsets' is missing or empty.");
     }
-    groups.call(new GroupCall.CommitForGroup(group, commits));
+    groups.of(request).call(new GroupCall.CommitForGroup(group, commits));
   }
 
   // ---- positions
@@ -127,10 +129,10 @@ public final class ConsumerOffsetsController {
     }
     Set<TopicPartition> all = new TreeSet<>(times.keySet());
     targets.forEach(target -> all.add(target.partition()));
-    requireAssigned(group, instance, all);
+    requireAssigned(group, instance, all, request);
     times.forEach((partition, time) -> targets
-        .add(target(partition, records.offsetAt(partition.topic(), partition.partition(), time).offset())));
-    groups.call(new GroupCall.Seek(group, instance, targets));
+        .add(target(partition, records.of(request).offsetAt(partition.topic(), partition.partition(), time).offset())));
+    groups.of(request).call(new GroupCall.Seek(group, instance, targets));
   }
 
   /** Reads on at the first records. */
@@ -138,7 +140,7 @@ public final class ConsumerOffsetsController {
   @ResponseStatus(HttpStatus.NO_CONTENT)
   public void seekToBeginning(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
-    seek(group, instance, request, one -> records.offsets(one.topic(), one.partition()).beginning());
+    seek(group, instance, request, one -> records.of(request).offsets(one.topic(), one.partition()).beginning());
   }
 
   /** Reads on with what comes from now on. */
@@ -146,14 +148,14 @@ public final class ConsumerOffsetsController {
   @ResponseStatus(HttpStatus.NO_CONTENT)
   public void seekToEnd(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
-    seek(group, instance, request, one -> records.offsets(one.topic(), one.partition()).end());
+    seek(group, instance, request, one -> records.of(request).offsets(one.topic(), one.partition()).end());
   }
 
   private void seek(String group, String instance, HttpServletRequest request, ToLongFunction<TopicPartition> offset)
       throws IOException {
     SortedSet<TopicPartition> partitions = ConsumerBody.read(bodies, request).requiredPartitions();
-    requireAssigned(group, instance, partitions);
-    groups.call(new GroupCall.Seek(group, instance,
+    requireAssigned(group, instance, partitions, request);
+    groups.of(request).call(new GroupCall.Seek(group, instance,
         partitions.stream().map(partition -> target(partition, offset.applyAsLong(partition))).toList()));
   }
 
@@ -162,8 +164,9 @@ public final class ConsumerOffsetsController {
   }
 
   /** Before anybody is asked about partitions that may not exist. */
-  private void requireAssigned(String group, String instance, Collection<TopicPartition> partitions) {
-    Assignment assignment = groups.call(new GroupCall.AwaitAssignment(group, instance, 0));
+  private void requireAssigned(String group, String instance, Collection<TopicPartition> partitions,
+      HttpServletRequest request) {
+    Assignment assignment = groups.of(request).call(new GroupCall.AwaitAssignment(group, instance, 0));
     Set<TopicPartition> assigned = assignment.parts().stream()
         .map(part -> new TopicPartition(part.topic(), part.id().partition())).collect(Collectors.toSet());
     partitions.stream().filter(partition -> !assigned.contains(partition)).findFirst().ifPresent(partition -> {

@@ -17,6 +17,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
@@ -37,14 +38,15 @@ public final class ConsumerRecordsController {
   private static final int SOON_MS = 100;
   private static final int DEFAULT_MAX_BYTES = 1024 * 1024;
 
-  private final GroupGateway groups;
-  private final RecordGateway records;
-  private final OffsetReset reset;
+  private final PerRequest<GroupGateway> groups;
+  private final PerRequest<RecordGateway> records;
+  private final PerRequest<OffsetReset> reset;
   private final MonotonicClock clock;
   private final HttpLimits limits;
 
   /** Reads from {@code records} what {@code groups} give to each consumer. */
-  public ConsumerRecordsController(GroupGateway groups, RecordGateway records, OffsetReset reset, MonotonicClock clock,
+  public ConsumerRecordsController(PerRequest<GroupGateway> groups, PerRequest<RecordGateway> records,
+      PerRequest<OffsetReset> reset, MonotonicClock clock,
       HttpLimits limits) {
     this.groups = groups;
     this.records = records;
@@ -57,7 +59,7 @@ public final class ConsumerRecordsController {
   @GetMapping("/consumers/{group}/instances/{instance}/records")
   public void poll(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    MemberDescription consumer = groups.call(new GroupCall.DescribeMember(group, instance));
+    MemberDescription consumer = groups.of(request).call(new GroupCall.DescribeMember(group, instance));
     ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
     ConsumerSettings settings = ClientListener.of(request).answersPollsSoon() ? stored.waiting(1, SOON_MS) : stored;
     EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
@@ -71,8 +73,9 @@ public final class ConsumerRecordsController {
           "Consumer is not subscribed to any topics or assigned any partitions");
     }
     HeldMemory memory = ApiFilter.memory(request);
-    try (ConsumerPoll poll = new ConsumerPoll(groups, records, reset, clock, new ConsumerPoll.Request(group, instance,
-        settings, maxBytes, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
+    try (ConsumerPoll poll = new ConsumerPoll(groups.of(request), records.of(request), reset.of(request), clock,
+        new ConsumerPoll.Request(group, instance,
+            settings, maxBytes, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = poll.read(memory);
       RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
       String problem = answer.problem();

@@ -10,6 +10,7 @@ import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -34,8 +35,8 @@ public final class ConsumersController {
   /** How long a subscription waits for partitions that others hold: their next polls give them up. */
   private static final long JOIN_MS = 500;
 
-  private final GroupGateway groups;
-  private final OffsetReset reset;
+  private final PerRequest<GroupGateway> groups;
+  private final PerRequest<OffsetReset> reset;
   private final BodyReader bodies;
   private final String usualReset;
 
@@ -44,7 +45,8 @@ public final class ConsumersController {
    *
    * @param usualReset where consumers begin that do not say it
    */
-  public ConsumersController(GroupGateway groups, OffsetReset reset, HttpLimits limits, String usualReset) {
+  public ConsumersController(PerRequest<GroupGateway> groups, PerRequest<OffsetReset> reset, HttpLimits limits,
+      String usualReset) {
     this.usualReset = usualReset;
     this.groups = groups;
     this.reset = reset;
@@ -61,9 +63,9 @@ public final class ConsumersController {
     requirePrintable(group);
     requirePrintable(name);
     try {
-      groups.call(new GroupCall.CreateMember(group, name, settings.toStored()));
+      groups.of(request).call(new GroupCall.CreateMember(group, name, settings.toStored()));
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.MEMBER_EXISTS || !isOwn(group, name, settings)) {
+      if (e.code() != ErrorCode.MEMBER_EXISTS || !isOwn(group, name, settings, request)) {
         throw e;
       }
     }
@@ -72,9 +74,9 @@ public final class ConsumersController {
   }
 
   /** Whether a consumer that is there already was made by this very request, whose first answer was lost on the way here. */
-  private boolean isOwn(String group, String name, ConsumerSettings settings) {
+  private boolean isOwn(String group, String name, ConsumerSettings settings, HttpServletRequest request) {
     try {
-      MemberDescription there = groups.call(new GroupCall.DescribeMember(group, name));
+      MemberDescription there = groups.of(request).call(new GroupCall.DescribeMember(group, name));
       return ConsumerSettings.of(there.settings()).creation().equals(settings.creation());
     } catch (OttlaException e) {
       return false; // somebody else's
@@ -95,8 +97,8 @@ public final class ConsumersController {
   /** Ends a consumer. */
   @DeleteMapping("/instances/{instance}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void delete(@PathVariable String group, @PathVariable String instance) {
-    groups.call(new GroupCall.DeleteMember(group, instance));
+  public void delete(@PathVariable String group, @PathVariable String instance, HttpServletRequest request) {
+    groups.of(request).call(new GroupCall.DeleteMember(group, instance));
   }
 
   /** Subscribes to topics. */
@@ -104,20 +106,21 @@ public final class ConsumersController {
   @ResponseStatus(HttpStatus.NO_CONTENT)
   public void subscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
-    read(group, instance, ConsumerBody.read(bodies, request).subscription());
+    read(group, instance, ConsumerBody.read(bodies, request).subscription(), request);
   }
 
   /** What a consumer has subscribed to. */
   @GetMapping("/instances/{instance}/subscription")
-  public SubscriptionView subscription(@PathVariable String group, @PathVariable String instance) {
-    return SubscriptionView.of(groups.call(new GroupCall.DescribeMember(group, instance)));
+  public SubscriptionView subscription(@PathVariable String group, @PathVariable String instance,
+      HttpServletRequest request) {
+    return SubscriptionView.of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)));
   }
 
   /** Ends a subscription, or an assignment. */
   @DeleteMapping("/instances/{instance}/subscription")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void unsubscribe(@PathVariable String group, @PathVariable String instance) {
-    groups.call(new GroupCall.Subscribe(group, instance, new Subscription.None()));
+  public void unsubscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request) {
+    groups.of(request).call(new GroupCall.Subscribe(group, instance, new Subscription.None()));
   }
 
   /** Chooses partitions, whoever else reads them. */
@@ -125,25 +128,27 @@ public final class ConsumersController {
   @ResponseStatus(HttpStatus.NO_CONTENT)
   public void assign(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
       throws IOException {
-    read(group, instance, new Subscription.Partitions(ConsumerBody.read(bodies, request).requiredPartitions()));
+    read(group, instance, new Subscription.Partitions(ConsumerBody.read(bodies, request).requiredPartitions()),
+        request);
   }
 
   /** The partitions that a consumer has. */
   @GetMapping("/instances/{instance}/assignments")
-  public AssignmentsView assignments(@PathVariable String group, @PathVariable String instance) {
-    return AssignmentsView.of(groups.call(new GroupCall.DescribeMember(group, instance)).assigned());
+  public AssignmentsView assignments(@PathVariable String group, @PathVariable String instance,
+      HttpServletRequest request) {
+    return AssignmentsView.of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)).assigned());
   }
 
   /** Afterwards the consumer has its partitions, and a place in each: what is written from now on is not missed. */
-  private void read(String group, String instance, Subscription subscription) {
+  private void read(String group, String instance, Subscription subscription, HttpServletRequest request) {
     ConsumerSettings settings = ConsumerSettings
-        .of(groups.call(new GroupCall.DescribeMember(group, instance)).settings());
-    Assignment assignment = groups.call(new GroupCall.Subscribe(group, instance, subscription));
+        .of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)).settings());
+    Assignment assignment = groups.of(request).call(new GroupCall.Subscribe(group, instance, subscription));
     if (!assignment.complete()) {
-      assignment = groups.call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
+      assignment = groups.of(request).call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
     }
     if (!settings.offsetReset().equals(OffsetReset.NONE)) {
-      reset.begin(group, instance, settings, assignment);
+      reset.of(request).begin(group, instance, settings, assignment);
     }
   }
 }

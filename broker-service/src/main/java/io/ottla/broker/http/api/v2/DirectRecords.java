@@ -69,7 +69,7 @@ public final class DirectRecords implements DirectHandler {
 
   private void handle(String topic, @Nullable String partition, boolean read, HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
-    started.admit(topic, partition);
+    started.admit(request, topic, partition);
     QueryInterceptor.check(request.getQueryString());
     if (!read) {
       Accept.requireJson(request);

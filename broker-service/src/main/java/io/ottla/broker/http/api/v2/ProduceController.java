@@ -13,6 +13,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -35,13 +36,13 @@ import org.springframework.web.bind.annotation.RestController;
  */
 @RestController
 public final class ProduceController {
-  private final RecordGateway records;
+  private final PerRequest<RecordGateway> records;
   private final BrokerView cluster;
   private final HttpLimits limits;
   private final BodyReader bodies;
 
   /** Writes to {@code records}, within the limits. */
-  public ProduceController(RecordGateway records, BrokerView cluster, HttpLimits limits) {
+  public ProduceController(PerRequest<RecordGateway> records, BrokerView cluster, HttpLimits limits) {
     this.records = records;
     this.cluster = cluster;
     this.limits = limits;
@@ -79,7 +80,7 @@ public final class ProduceController {
     List<ProducerRecord> parsed = parse(request, format, textKeys, partition, memory);
     ClientListener listener = ClientListener.of(request);
     RecordResults results = RecordResults
-        .of(produce(new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener));
+        .of(produce(new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener, request));
     for (int i = 0; i < results.size(); i++) {
       RecordResult.Failed failed = results.failure(i);
       if (failed != null) {
@@ -100,9 +101,10 @@ public final class ProduceController {
     answer.body().writeTo(response.getOutputStream());
   }
 
-  private List<RecordResult> produce(ProduceCommand command, HeldMemory memory, ClientListener listener) {
+  private List<RecordResult> produce(ProduceCommand command, HeldMemory memory, ClientListener listener,
+      HttpServletRequest request) {
     try {
-      return records.produce(command, memory);
+      return records.of(request).produce(command, memory);
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.UNKNOWN_TOPIC || !listener.failsRecordsOfUnknownTopics()) {
         throw e;

@@ -15,6 +15,7 @@ import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PacedOutput;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -38,11 +39,11 @@ import org.springframework.web.bind.annotation.RestController;
 /** Reads records of one partition from any offset, without any state on the server; waits for new ones when asked to. */
 @RestController
 public final class RecordsController {
-  private final RecordGateway records;
+  private final PerRequest<RecordGateway> records;
   private final HttpLimits limits;
 
   /** Reads from {@code records}, within the limits. */
-  public RecordsController(RecordGateway records, HttpLimits limits) {
+  public RecordsController(PerRequest<RecordGateway> records, HttpLimits limits) {
     this.records = records;
     this.limits = limits;
   }
@@ -60,7 +61,7 @@ public final class RecordsController {
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
-    ReadResult result = read(command, () -> records.read(command, memory), response);
+    ReadResult result = read(command, () -> records.of(request).read(command, memory), response, request);
     RecordsAnswer answer = RecordsAnswer.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
     String problem = answer.problem();
@@ -77,7 +78,8 @@ public final class RecordsController {
 
   private void readBatches(ReadCommand command, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    BatchPage page = read(command, () -> records.readBatches(command, ApiFilter.memory(request)), response);
+    BatchPage page = read(command, () -> records.of(request).readBatches(command, ApiFilter.memory(request)), response,
+        request);
     ReadOn.at(page, request, response);
     ByteBuffer batches = page.batches();
     response.setContentType(MediaTypes.BATCHES);
@@ -121,12 +123,12 @@ public final class RecordsController {
     }
   }
 
-  private <A> A read(ReadCommand command, Supplier<A> read, HttpServletResponse response) {
+  private <A> A read(ReadCommand command, Supplier<A> read, HttpServletResponse response, HttpServletRequest request) {
     try {
       return read.get();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-        PartitionOffsets range = records.offsets(command.topic(), command.partition());
+        PartitionOffsets range = records.of(request).offsets(command.topic(), command.partition());
         response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
         response.setHeader("High-Watermark", Long.toString(range.end()));
         throw new ApiException(Disputed.OUT_OF_RANGE, e.code().httpStatus(), e.code().number(),

@@ -9,6 +9,7 @@ import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
@@ -31,11 +32,11 @@ import org.springframework.web.bind.annotation.RestController;
 /** Reads records of all partitions of a topic, without any state on the server: the cursor in each answer says where the next begins. */
 @RestController
 public final class TopicRecordsController {
-  private final RecordGateway records;
+  private final PerRequest<RecordGateway> records;
   private final HttpLimits limits;
 
   /** Reads from {@code records}, within the limits. */
-  public TopicRecordsController(RecordGateway records, HttpLimits limits) {
+  public TopicRecordsController(PerRequest<RecordGateway> records, HttpLimits limits) {
     this.records = records;
     this.limits = limits;
   }
@@ -49,7 +50,7 @@ public final class TopicRecordsController {
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     TopicReadCommand command = command(topic, request);
     HeldMemory memory = ApiFilter.memory(request);
-    TopicReadResult result = records.readTopic(command, memory);
+    TopicReadResult result = records.of(request).readTopic(command, memory);
     if (result.lost() != null) {
       // a client that follows the headers of the refusal gets past what is lost
       ReadOn.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.Acl;
@@ -30,10 +31,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class AclsController {
   private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public AclsController(BrokerView view, AdminGateway admin) {
+  public AclsController(BrokerView view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -52,7 +53,7 @@ public final class AclsController {
   public ResponseEntity<Void> create(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.CreateAcl body,
       HttpServletRequest request) {
     Acl acl = body.toAcl();
-    admin.administer(AlterSecurityRequest.ofAcls(List.of(acl), List.of()));
+    admin.of(request).administer(AlterSecurityRequest.ofAcls(List.of(acl), List.of()));
     return ResponseEntity.created(URI.create(Resources.of(request, cluster).url("/acls" + AclResource.query(acl))))
         .build();
   }
@@ -62,8 +63,9 @@ public final class AclsController {
   @ApiResponse(responseCode = "201", description = "They are in force on every broker.")
   @PostMapping("/acls:batch")
   @ResponseStatus(HttpStatus.CREATED)
-  public void createAll(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.CreateAcls body) {
-    admin.administer(
+  public void createAll(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.CreateAcls body,
+      HttpServletRequest request) {
+    admin.of(request).administer(
         AlterSecurityRequest.ofAcls(body.data().stream().map(SecurityRequests.CreateAcl::toAcl).toList(), List.of()));
   }
 
@@ -77,7 +79,7 @@ public final class AclsController {
     }
     List<Acl> found = find(request);
     if (!found.isEmpty()) {
-      admin.administer(AlterSecurityRequest.ofAcls(List.of(), found));
+      admin.of(request).administer(AlterSecurityRequest.ofAcls(List.of(), found));
     }
     return new DeletedAcls(resources(Resources.of(request, cluster), found));
   }

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.ApiKey;
@@ -37,11 +38,11 @@ public final class ApiKeysController {
   private static final int SECRET_BYTES = 32;
 
   private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
   private final SecureRandom random = new SecureRandom();
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public ApiKeysController(BrokerView view, AdminGateway admin) {
+  public ApiKeysController(BrokerView view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -77,7 +78,7 @@ public final class ApiKeysController {
     ApiKey key = new ApiKey(HexFormat.of().formatHex(random(ID_BYTES)), body.userName(), ApiKey.hashOf(secret),
         Objects.requireNonNullElse(body.description(), ""), nowMs,
         lifetimeMs == null ? ApiKey.NEVER : nowMs + lifetimeMs);
-    admin.administer(AlterSecurityRequest.ofKeys(List.of(key), List.of()));
+    admin.of(request).administer(AlterSecurityRequest.ofKeys(List.of(key), List.of()));
     ApiKeyResource made = ApiKeyResource.of(Resources.of(request, cluster), key, secret);
     return ResponseEntity.created(URI.create(made.metadata().self())).body(made);
   }
@@ -93,8 +94,8 @@ public final class ApiKeysController {
   @ApiResponse(responseCode = "204", description = "It is of no use any more.")
   @DeleteMapping("/{key}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void delete(@PathVariable String cluster, @PathVariable String key) {
-    admin.administer(AlterSecurityRequest.ofKeys(List.of(), List.of(require(key).id())));
+  public void delete(@PathVariable String cluster, @PathVariable String key, HttpServletRequest request) {
+    admin.of(request).administer(AlterSecurityRequest.ofKeys(List.of(), List.of(require(key).id())));
   }
 
   private ApiKey require(String id) {

@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -31,10 +32,10 @@ public final class BrokerChangesController {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public BrokerChangesController(BrokerView view, AdminGateway admin) {
+  public BrokerChangesController(BrokerView view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -83,8 +84,9 @@ public final class BrokerChangesController {
   @Operation(operationId = "unregisterBroker", tags = "Brokers", summary = "Forget a broker that has stopped and holds nothing", description = "409 while its process runs: decommission it, then stop it.")
   @ApiResponse(responseCode = "204", description = "It is not part of the cluster any more.")
   @DeleteMapping("/{broker}")
-  public ResponseEntity<Void> unregister(@PathVariable String cluster, @PathVariable String broker) {
-    admin.administer(new UnregisterBrokerRequest(require(view.image(), broker).brokerId()));
+  public ResponseEntity<Void> unregister(@PathVariable String cluster, @PathVariable String broker,
+      HttpServletRequest request) {
+    admin.of(request).administer(new UnregisterBrokerRequest(require(view.image(), broker).brokerId()));
     return ResponseEntity.noContent().build();
   }
 
@@ -109,7 +111,7 @@ public final class BrokerChangesController {
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     BrokerRegistration found = require(view.image(), broker);
-    admin.administer(new DecommissionBrokerRequest(found.brokerId(), false));
+    admin.of(request).administer(new DecommissionBrokerRequest(found.brokerId(), false));
     return ResponseEntity.accepted().body(new MaintenanceMaker(at, view.image()).decommission(found));
   }
 
@@ -117,8 +119,9 @@ public final class BrokerChangesController {
   @Operation(operationId = "cancelDecommission", tags = "Brokers", summary = "Let a broker stay after all")
   @ApiResponse(responseCode = "204", description = "Partitions that are moving go on.")
   @DeleteMapping("/{broker}/decommission")
-  public ResponseEntity<Void> cancel(@PathVariable String cluster, @PathVariable String broker) {
-    admin.administer(new DecommissionBrokerRequest(requireDraining(view.image(), broker).brokerId(), true));
+  public ResponseEntity<Void> cancel(@PathVariable String cluster, @PathVariable String broker,
+      HttpServletRequest request) {
+    admin.of(request).administer(new DecommissionBrokerRequest(requireDraining(view.image(), broker).brokerId(), true));
     return ResponseEntity.noContent().build();
   }
 

@@ -4,6 +4,7 @@ import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
@@ -23,10 +24,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters", produces = MediaTypes.JSON)
 public final class ClustersController {
-  private final BrokerView view;
+  private final PerRequest<BrokerView> view;
 
   /** Shows the image of {@code view}. */
-  public ClustersController(BrokerView view) {
+  public ClustersController(PerRequest<BrokerView> view) {
     this.view = view;
   }
 
@@ -35,8 +36,9 @@ public final class ClustersController {
   @ApiResponse(responseCode = "200", description = "One element.", useReturnTypeSchema = true)
   @GetMapping
   public Collection<ClusterResource> clusters(HttpServletRequest request) {
-    ResourceMaker make = new ResourceMaker(Resources.of(request, view.clusterId()));
-    return Collection.of("KafkaClusterList", BaseUrl.v3(request) + "/clusters", List.of(make.cluster(view.image())));
+    ResourceMaker make = new ResourceMaker(Resources.of(request, view.of(request).clusterId()));
+    return Collection.of("KafkaClusterList", BaseUrl.v3(request) + "/clusters",
+        List.of(make.cluster(view.of(request).image())));
   }
 
   /** This cluster. */
@@ -44,7 +46,7 @@ public final class ClustersController {
   @ApiResponse(responseCode = "200", description = "The cluster.", useReturnTypeSchema = true)
   @GetMapping("/{cluster}")
   public ClusterResource cluster(@PathVariable String cluster, HttpServletRequest request) {
-    return maker(cluster, request).cluster(view.image());
+    return maker(cluster, request).cluster(view.of(request).image());
   }
 
   /** The brokers in service. */
@@ -53,7 +55,8 @@ public final class ClustersController {
   @GetMapping("/{cluster}/brokers")
   public Collection<BrokerResource> brokers(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    List<BrokerResource> brokers = view.image().brokers().values().stream().filter(broker -> !broker.fenced())
+    List<BrokerResource> brokers = view.of(request).image().brokers().values().stream()
+        .filter(broker -> !broker.fenced())
         .map(new ResourceMaker(at)::broker).toList();
     return Collection.of("KafkaBrokerList", at.url("/brokers"), brokers);
   }
@@ -64,7 +67,7 @@ public final class ClustersController {
   @GetMapping("/{cluster}/brokers/{broker}")
   public BrokerResource broker(@PathVariable String cluster, @PathVariable String broker, HttpServletRequest request) {
     ResourceMaker make = maker(cluster, request);
-    return make.broker(require(view.image(), broker));
+    return make.broker(require(view.of(request).image(), broker));
   }
 
   /** The replicas on a broker, by topic and partition. */
@@ -74,7 +77,7 @@ public final class ClustersController {
   public Collection<ReplicaResource> replicas(@PathVariable String cluster, @PathVariable String broker,
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     int id = require(image, broker).brokerId();
     ResourceMaker make = new ResourceMaker(at);
     List<ReplicaResource> replicas = new ArrayList<>();

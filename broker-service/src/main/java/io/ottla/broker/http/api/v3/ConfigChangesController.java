@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -36,11 +37,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class ConfigChangesController {
-  private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<AdminGateway> admin;
 
   /** Knows the settings from {@code view}; changes go to {@code admin}. */
-  public ConfigChangesController(BrokerView view, AdminGateway admin) {
+  public ConfigChangesController(PerRequest<BrokerView> view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -77,9 +78,9 @@ public final class ConfigChangesController {
 
   private void change(String cluster, List<Change> changes, boolean validateOnly, HttpServletRequest request) {
     requireKnown(changes.stream().filter(change -> !ClusterConfigs.isDynamic(change.name())).toList(),
-        new ConfigMaker(Resources.of(request, cluster), view.image()).ofCluster().stream()
+        new ConfigMaker(Resources.of(request, cluster), view.of(request).image()).ofCluster().stream()
             .map(ClusterConfigResource::name).collect(Collectors.toSet()));
-    admin.administer(new AlterClusterConfigsRequest(changes, validateOnly));
+    admin.of(request).administer(new AlterClusterConfigsRequest(changes, validateOnly));
   }
 
   /** Refuses to change a setting of one broker. */
@@ -88,7 +89,7 @@ public final class ConfigChangesController {
   public void changeOfBroker(@PathVariable String cluster, @PathVariable String broker, @PathVariable String name,
       HttpServletRequest request) {
     requireKnown(List.of(new Change(name, null)),
-        new ConfigMaker(Resources.of(request, cluster), view.image()).of(require(broker)).stream()
+        new ConfigMaker(Resources.of(request, cluster), view.of(request).image()).of(require(broker, request)).stream()
             .map(BrokerConfigResource::name).collect(Collectors.toSet()));
     throw withRestart();
   }
@@ -96,13 +97,13 @@ public final class ConfigChangesController {
   /** Refuses to change settings of one broker. */
   @Hidden
   @PostMapping("/brokers/{broker}/configs:alter")
-  public void alterOfBroker(@PathVariable String cluster, @PathVariable String broker) {
-    require(broker);
+  public void alterOfBroker(@PathVariable String cluster, @PathVariable String broker, HttpServletRequest request) {
+    require(broker, request);
     throw withRestart();
   }
 
-  private BrokerRegistration require(String broker) {
-    return view.image().broker(PathParameters.broker(broker))
+  private BrokerRegistration require(String broker, HttpServletRequest request) {
+    return view.of(request).image().broker(PathParameters.broker(broker))
         .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
   }
 

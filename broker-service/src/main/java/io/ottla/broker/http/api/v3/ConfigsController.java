@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
@@ -21,10 +22,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class ConfigsController {
-  private final BrokerView view;
+  private final PerRequest<BrokerView> view;
 
   /** Shows the image of {@code view}. */
-  public ConfigsController(BrokerView view) {
+  public ConfigsController(PerRequest<BrokerView> view) {
     this.view = view;
   }
 
@@ -35,7 +36,7 @@ public final class ConfigsController {
   public Collection<ClusterConfigResource> ofCluster(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     return Collection.of("KafkaClusterConfigList", at.url("/broker-configs"),
-        new ConfigMaker(at, view.image()).ofCluster());
+        new ConfigMaker(at, view.of(request).image()).ofCluster());
   }
 
   /** One of them. */
@@ -55,7 +56,7 @@ public final class ConfigsController {
   public Collection<BrokerConfigResource> ofBroker(@PathVariable String cluster, @PathVariable String broker,
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     BrokerRegistration found = image.broker(PathParameters.broker(broker))
         .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
     return Collection.of("KafkaBrokerConfigList", at.url("/brokers/" + found.brokerId() + "/configs"),

@@ -9,6 +9,7 @@ import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.GroupRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -32,11 +33,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/consumer-groups", produces = MediaTypes.JSON)
 public final class ConsumerGroupsController {
-  private final BrokerView view;
-  private final GroupGateway groups;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<GroupGateway> groups;
 
   /** Asks {@code groups}. */
-  public ConsumerGroupsController(BrokerView view, GroupGateway groups) {
+  public ConsumerGroupsController(PerRequest<BrokerView> view, PerRequest<GroupGateway> groups) {
     this.view = view;
     this.groups = groups;
   }
@@ -47,8 +48,8 @@ public final class ConsumerGroupsController {
   @GetMapping
   public Collection<ConsumerGroupResource> groups(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    List<GroupDescription.Summary> found = groups.groups();
-    MetadataImage image = view.image();
+    List<GroupDescription.Summary> found = groups.of(request).groups();
+    MetadataImage image = view.of(request).image();
     return Collection.of("KafkaConsumerGroupList", at.url("/consumer-groups"),
         found.stream().map(one -> new ConsumerGroupMaker(at, one.group()).group(one, image)).toList());
   }
@@ -59,7 +60,7 @@ public final class ConsumerGroupsController {
   @GetMapping("/{group}")
   public ConsumerGroupResource group(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
-    return maker(cluster, group, request).group(describe(group).summary(), view.image());
+    return maker(cluster, group, request).group(describe(group, request).summary(), view.of(request).image());
   }
 
   /** Deletes a group. */
@@ -67,8 +68,9 @@ public final class ConsumerGroupsController {
   @ApiResponse(responseCode = "204", description = "Deleted.")
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @DeleteMapping("/{group}")
-  public ResponseEntity<Void> delete(@PathVariable String cluster, @PathVariable String group) {
-    groups.call(new GroupCall.DeleteGroup(group));
+  public ResponseEntity<Void> delete(@PathVariable String cluster, @PathVariable String group,
+      HttpServletRequest request) {
+    groups.of(request).call(new GroupCall.DeleteGroup(group));
     return ResponseEntity.noContent().build();
   }
 
@@ -78,9 +80,9 @@ public final class ConsumerGroupsController {
   @GetMapping("/{group}/offsets")
   public ConsumerGroupOffsetsResource offsets(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
-    List<OffsetCommit> offsets = groups.call(new GroupCall.Committed(group, true));
+    List<OffsetCommit> offsets = groups.of(request).call(new GroupCall.Committed(group, true));
     if (offsets.isEmpty()) {
-      describe(group); // fails if the group does not exist
+      describe(group, request); // fails if the group does not exist
     }
     return maker(cluster, group, request).offsets(offsets);
   }
@@ -91,8 +93,8 @@ public final class ConsumerGroupsController {
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @PutMapping("/{group}/offsets")
   public ResponseEntity<Void> setOffsets(@PathVariable String cluster, @PathVariable String group,
-      @Valid @RequestBody GroupRequests.SetOffsets body) {
-    groups.call(
+      @Valid @RequestBody GroupRequests.SetOffsets body, HttpServletRequest request) {
+    groups.of(request).call(
         new GroupCall.CommitForGroup(group, body.offsets().stream().map(GroupRequests.Offset::toCommit).toList()));
     return ResponseEntity.noContent().build();
   }
@@ -103,8 +105,8 @@ public final class ConsumerGroupsController {
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @DeleteMapping("/{group}/offsets/{topic}")
   public ResponseEntity<Void> deleteOffsets(@PathVariable String cluster, @PathVariable String group,
-      @PathVariable String topic) {
-    groups.call(new GroupCall.DeleteOffsets(group, topic));
+      @PathVariable String topic, HttpServletRequest request) {
+    groups.of(request).call(new GroupCall.DeleteOffsets(group, topic));
     return ResponseEntity.noContent().build();
   }
 
@@ -116,7 +118,7 @@ public final class ConsumerGroupsController {
       HttpServletRequest request) {
     ConsumerGroupMaker make = maker(cluster, group, request);
     return make.list("KafkaConsumerList", "/consumers",
-        describe(group).members().stream().map(member -> make.consumer(member.id())).toList());
+        describe(group, request).members().stream().map(member -> make.consumer(member.id())).toList());
   }
 
   /** A consumer. */
@@ -125,7 +127,7 @@ public final class ConsumerGroupsController {
   @GetMapping("/{group}/consumers/{consumer}")
   public ConsumerResource consumer(@PathVariable String cluster, @PathVariable String group,
       @PathVariable String consumer, HttpServletRequest request) {
-    return maker(cluster, group, request).consumer(member(group, consumer).id());
+    return maker(cluster, group, request).consumer(member(group, consumer, request).id());
   }
 
   /** What a consumer reads. */
@@ -137,7 +139,8 @@ public final class ConsumerGroupsController {
     ConsumerGroupMaker make = maker(cluster, group, request);
     return make.list("KafkaConsumerAssignmentList",
         "/consumers/" + ConsumerGroupMaker.encoded(consumer) + "/assignments",
-        member(group, consumer).assigned().stream().map(partition -> make.assignment(consumer, partition)).toList());
+        member(group, consumer, request).assigned().stream().map(partition -> make.assignment(consumer, partition))
+            .toList());
   }
 
   /** One of these partitions. */
@@ -148,7 +151,7 @@ public final class ConsumerGroupsController {
       @PathVariable String consumer, @PathVariable String topic, @PathVariable String partition,
       HttpServletRequest request) {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
-    if (!member(group, consumer).assigned().contains(wanted)) {
+    if (!member(group, consumer, request).assigned().contains(wanted)) {
       throw ApiException.notFound("Consumer " + consumer + " does not read partition " + wanted + ".");
     }
     return maker(cluster, group, request).assignment(consumer, wanted);
@@ -158,12 +161,12 @@ public final class ConsumerGroupsController {
     return new ConsumerGroupMaker(Resources.of(request, cluster), group);
   }
 
-  private GroupDescription describe(String group) {
-    return groups.call(new GroupCall.DescribeGroup(group));
+  private GroupDescription describe(String group, HttpServletRequest request) {
+    return groups.of(request).call(new GroupCall.DescribeGroup(group));
   }
 
-  private MemberDescription member(String group, String consumer) {
-    return describe(group).members().stream().filter(member -> member.id().equals(consumer)).findFirst()
+  private MemberDescription member(String group, String consumer, HttpServletRequest request) {
+    return describe(group, request).members().stream().filter(member -> member.id().equals(consumer)).findFirst()
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_MEMBER_ID, "Consumer instance not found."));
   }
 }

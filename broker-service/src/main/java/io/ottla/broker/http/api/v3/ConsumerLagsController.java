@@ -10,6 +10,7 @@ import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
@@ -33,11 +34,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/consumer-groups/{group}", produces = MediaTypes.JSON)
 public final class ConsumerLagsController {
-  private final GroupGateway groups;
-  private final RecordGateway records;
+  private final PerRequest<GroupGateway> groups;
+  private final PerRequest<RecordGateway> records;
 
   /** Asks {@code groups} where they are, and {@code records} where partitions end. */
-  public ConsumerLagsController(GroupGateway groups, RecordGateway records) {
+  public ConsumerLagsController(PerRequest<GroupGateway> groups, PerRequest<RecordGateway> records) {
     this.groups = groups;
     this.records = records;
   }
@@ -49,7 +50,7 @@ public final class ConsumerLagsController {
   public ConsumerGroupLagSummaryResource summary(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    List<ConsumerLagResource> lags = lags(make, group, _ -> true, ApiFilter.memory(request));
+    List<ConsumerLagResource> lags = lags(make, group, _ -> true, ApiFilter.memory(request), request);
     lags.stream().filter(one -> one.logEndOffset() == null).findFirst().ifPresent(one -> {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
           "Partition " + one.partitionId() + " of topic " + one.topicName() + " has no leader at the moment.");
@@ -64,7 +65,7 @@ public final class ConsumerLagsController {
   public Collection<ConsumerLagResource> lags(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    return make.list("KafkaConsumerLagList", "/lags", lags(make, group, _ -> true, ApiFilter.memory(request)));
+    return make.list("KafkaConsumerLagList", "/lags", lags(make, group, _ -> true, ApiFilter.memory(request), request));
   }
 
   /** The lag of a group in one partition. */
@@ -75,18 +76,18 @@ public final class ConsumerLagsController {
       @PathVariable String partition, HttpServletRequest request) {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    return lags(make, group, wanted::equals, ApiFilter.memory(request)).stream().findFirst().orElseThrow(
+    return lags(make, group, wanted::equals, ApiFilter.memory(request), request).stream().findFirst().orElseThrow(
         () -> ApiException
             .notFound("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
   }
 
   private List<ConsumerLagResource> lags(ConsumerGroupMaker make, String group, Predicate<TopicPartition> wanted,
-      HeldMemory memory) {
+      HeldMemory memory, HttpServletRequest request) {
     Map<TopicPartition, String> consumers = new HashMap<>();
-    groups.call(new GroupCall.DescribeGroup(group)).members().stream()
+    groups.of(request).call(new GroupCall.DescribeGroup(group)).members().stream()
         .sorted(Comparator.comparing((MemberDescription member) -> !member.subscription().isShared()))
         .forEach(member -> member.assigned().forEach(partition -> consumers.putIfAbsent(partition, member.id())));
-    Map<TopicPartition, Long> committed = groups.call(new GroupCall.Committed(group)).stream()
+    Map<TopicPartition, Long> committed = groups.of(request).call(new GroupCall.Committed(group)).stream()
         .collect(Collectors.toMap(OffsetCommit::partition, one -> one.position().offset()));
     SortedSet<TopicPartition> partitions = new TreeSet<>(consumers.keySet());
     partitions.addAll(committed.keySet());
@@ -95,7 +96,7 @@ public final class ConsumerLagsController {
     partitions.stream()
         .collect(Collectors.groupingBy(TopicPartition::topic,
             Collectors.mapping(TopicPartition::partition, Collectors.toList())))
-        .forEach((topic, some) -> records.ends(topic, some, memory)
+        .forEach((topic, some) -> records.of(request).ends(topic, some, memory)
             .forEach((partition, end) -> ends.put(new TopicPartition(topic, partition), end)));
     return partitions.stream().map(partition -> make.lag(partition, committed.get(partition), ends.get(partition),
         consumers.getOrDefault(partition, ""))).toList();

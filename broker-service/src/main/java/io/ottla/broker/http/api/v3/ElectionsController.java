@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.PartitionRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.OttlaException;
@@ -12,6 +13,7 @@ import io.ottla.common.wire.ElectLeadersRequest;
 import io.ottla.common.wire.ElectLeadersResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -24,11 +26,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
 public final class ElectionsController {
-  private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<AdminGateway> admin;
 
   /** Elections are held by {@code admin}. */
-  public ElectionsController(BrokerView view, AdminGateway admin) {
+  public ElectionsController(PerRequest<BrokerView> view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -38,8 +40,8 @@ public final class ElectionsController {
   @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.", useReturnTypeSchema = true)
   @PostMapping("/-/partitions/-/leader:elect")
   public ElectionResults everywhere(@PathVariable String cluster,
-      @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body) {
-    return results(elect(body, null, null));
+      @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body, HttpServletRequest request) {
+    return results(elect(body, null, null, request));
   }
 
   /** Elects in all partitions of a topic. */
@@ -47,9 +49,9 @@ public final class ElectionsController {
   @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.", useReturnTypeSchema = true)
   @PostMapping("/{topic}/partitions/-/leader:elect")
   public ElectionResults inTopic(@PathVariable String cluster, @PathVariable String topic,
-      @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body) {
-    require(topic);
-    return results(elect(body, topic, null));
+      @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body, HttpServletRequest request) {
+    require(topic, request);
+    return results(elect(body, topic, null, request));
   }
 
   /** Elects in one partition; refused when the one asked for cannot lead. */
@@ -57,12 +59,13 @@ public final class ElectionsController {
   @ApiResponse(responseCode = "200", description = "The partition is led as asked; `elected` is empty when it was already.", useReturnTypeSchema = true)
   @PostMapping("/{topic}/partitions/{partition}/leader:elect")
   public ElectionResults inPartition(@PathVariable String cluster, @PathVariable String topic,
-      @PathVariable String partition, @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body) {
+      @PathVariable String partition, @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body,
+      HttpServletRequest request) {
     int number = PathParameters.partition(partition);
-    if (require(topic).partition(number).isEmpty()) {
+    if (require(topic, request).partition(number).isEmpty()) {
       throw ApiException.unknownPartition(partition);
     }
-    ElectLeadersResponse held = elect(body, topic, number);
+    ElectLeadersResponse held = elect(body, topic, number, request);
     if (!held.failures().isEmpty()) {
       ElectLeadersResponse.Failure failure = held.failures().getFirst();
       throw new OttlaException(failure.code(), failure.message());
@@ -71,12 +74,13 @@ public final class ElectionsController {
   }
 
   private ElectLeadersResponse elect(PartitionRequests.@Nullable Elect body, @Nullable String topic,
-      @Nullable Integer partition) {
-    return admin.administer(new ElectLeadersRequest(PartitionRequests.Elect.typeOf(body), topic, partition));
+      @Nullable Integer partition, HttpServletRequest request) {
+    return admin.of(request)
+        .administer(new ElectLeadersRequest(PartitionRequests.Elect.typeOf(body), topic, partition));
   }
 
-  private TopicImage require(String topic) {
-    return view.image().topic(topic).orElseThrow(ApiException::unhosted);
+  private TopicImage require(String topic, HttpServletRequest request) {
+    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
   }
 
   private static ElectionResults results(ElectLeadersResponse held) {

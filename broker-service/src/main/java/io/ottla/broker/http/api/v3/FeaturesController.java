@@ -2,6 +2,7 @@ package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.common.wire.UpdateFeaturesRequest;
 import io.swagger.v3.oas.annotations.Operation;
@@ -19,10 +20,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class FeaturesController {
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
 
   /** Asks {@code admin}. */
-  public FeaturesController(AdminGateway admin) {
+  public FeaturesController(PerRequest<AdminGateway> admin) {
     this.admin = admin;
   }
 
@@ -33,7 +34,7 @@ public final class FeaturesController {
   public Collection<FeatureResource> list(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     return Collection.of("KafkaFeatureList", at.url("/features"),
-        List.of(FeatureResource.of(at, admin.administer(new UpdateFeaturesRequest(null, true, null)))));
+        List.of(FeatureResource.of(at, admin.of(request).administer(new UpdateFeaturesRequest(null, true, null)))));
   }
 
   /** Raises the level. */
@@ -42,7 +43,7 @@ public final class FeaturesController {
   @PostMapping("/features:upgrade")
   public FeatureResource upgrade(@PathVariable String cluster, @RequestBody SecurityRequests.UpgradeFeatures body,
       HttpServletRequest request) {
-    return FeatureResource.of(Resources.of(request, cluster), admin
+    return FeatureResource.of(Resources.of(request, cluster), admin.of(request)
         .administer(new UpdateFeaturesRequest(body.wanted(), Boolean.TRUE.equals(body.validateOnly()), null)));
   }
 }

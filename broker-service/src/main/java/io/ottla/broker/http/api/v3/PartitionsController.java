@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.PartitionRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -27,11 +28,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics/{topic}/partitions", produces = MediaTypes.JSON)
 public final class PartitionsController {
-  private final BrokerView view;
-  private final RecordGateway records;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<RecordGateway> records;
 
   /** Shows the image of {@code view}, and offsets from the partitions' leaders. */
-  public PartitionsController(BrokerView view, RecordGateway records) {
+  public PartitionsController(PerRequest<BrokerView> view, PerRequest<RecordGateway> records) {
     this.view = view;
     this.records = records;
   }
@@ -45,7 +46,7 @@ public final class PartitionsController {
     Resources at = Resources.of(request, cluster);
     ResourceMaker make = new ResourceMaker(at);
     List<PartitionResource> partitions = new ArrayList<>();
-    for (PartitionState state : requireTopic(topic).partitions()) {
+    for (PartitionState state : requireTopic(topic, request).partitions()) {
       partitions.add(make.partition(topic, partitions.size(), state));
     }
     return Collection.of("KafkaPartitionList", at.url(ResourceMaker.topicPath(topic) + "/partitions"), partitions);
@@ -59,7 +60,7 @@ public final class PartitionsController {
       @PathVariable String partition, HttpServletRequest request) {
     ResourceMaker make = maker(cluster, request);
     int number = PathParameters.partition(partition);
-    return make.partition(topic, number, requirePartition(topic, number));
+    return make.partition(topic, number, requirePartition(topic, number, request));
   }
 
   /** The readable range of a partition. */
@@ -70,8 +71,8 @@ public final class PartitionsController {
       @PathVariable String partition, HttpServletRequest request) {
     ResourceMaker make = maker(cluster, request);
     int number = PathParameters.partition(partition);
-    requirePartition(topic, number);
-    return make.offsets(topic, number, records.offsets(topic, number));
+    requirePartition(topic, number, request);
+    return make.offsets(topic, number, records.of(request).offsets(topic, number));
   }
 
   /** Deletes the oldest records of a partition. */
@@ -79,16 +80,17 @@ public final class PartitionsController {
   @ApiResponse(responseCode = "200", description = "The records below are gone.", useReturnTypeSchema = true)
   @PostMapping("/{partition}/records:delete")
   public DeletedRecordsResource deleteRecords(@PathVariable String cluster, @PathVariable String topic,
-      @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body) {
+      @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body,
+      HttpServletRequest request) {
     int number = PathParameters.partition(partition);
-    requirePartition(topic, number);
+    requirePartition(topic, number, request);
     try {
-      return new DeletedRecordsResource(records.deleteRecords(topic, number, body.beforeOffset()));
+      return new DeletedRecordsResource(records.of(request).deleteRecords(topic, number, body.beforeOffset()));
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
         throw new ApiException(400, 40002,
             "Offset " + body.beforeOffset() + " lies beyond what is committed, which ends at "
-                + records.offsets(topic, number).end() + ".");
+                + records.of(request).offsets(topic, number).end() + ".");
       }
       throw e;
     }
@@ -103,7 +105,7 @@ public final class PartitionsController {
     Resources at = Resources.of(request, cluster);
     ResourceMaker make = new ResourceMaker(at);
     int number = PathParameters.partition(partition);
-    PartitionState state = requirePartition(topic, number);
+    PartitionState state = requirePartition(topic, number, request);
     List<ReplicaResource> replicas = state.replicas().stream()
         .map(broker -> make.replica(topic, number, state, broker)).toList();
     return Collection.of("KafkaReplicaList", at.url(ResourceMaker.partitionPath(topic, number) + "/replicas"),
@@ -119,7 +121,7 @@ public final class PartitionsController {
     ResourceMaker make = maker(cluster, request);
     int number = PathParameters.partition(partition);
     int id = PathParameters.broker(broker);
-    PartitionState state = requirePartition(topic, number);
+    PartitionState state = requirePartition(topic, number, request);
     if (!state.isReplica(id)) {
       throw ApiException.notFound("Broker " + id + " holds no replica of this partition.");
     }
@@ -130,12 +132,12 @@ public final class PartitionsController {
     return new ResourceMaker(Resources.of(request, cluster));
   }
 
-  private TopicImage requireTopic(String topic) {
-    return view.image().topic(topic).orElseThrow(ApiException::unhosted);
+  private TopicImage requireTopic(String topic, HttpServletRequest request) {
+    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
   }
 
-  private PartitionState requirePartition(String topic, int partition) {
-    return requireTopic(topic).partition(partition)
+  private PartitionState requirePartition(String topic, int partition, HttpServletRequest request) {
+    return requireTopic(topic, request).partition(partition)
         .orElseThrow(() -> ApiException.unknownPartition(Integer.toString(partition)));
   }
 }

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.QuotaEntity;
@@ -27,10 +28,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class QuotasController {
   private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public QuotasController(BrokerView view, AdminGateway admin) {
+  public QuotasController(BrokerView view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -58,8 +59,9 @@ public final class QuotasController {
   @ApiResponse(responseCode = "204", description = "They are in force on every broker.")
   @PostMapping("/quotas:alter")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void alter(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.AlterQuotas body) {
-    admin.administer(
+  public void alter(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.AlterQuotas body,
+      HttpServletRequest request) {
+    admin.of(request).administer(
         AlterSecurityRequest.ofQuotas(body.data().stream().map(SecurityRequests.Quota::toCommand).toList()));
   }
 }

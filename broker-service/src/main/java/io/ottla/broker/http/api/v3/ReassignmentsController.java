@@ -4,6 +4,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.PartitionRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -34,11 +35,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
 public final class ReassignmentsController {
-  private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public ReassignmentsController(BrokerView view, AdminGateway admin) {
+  public ReassignmentsController(PerRequest<BrokerView> view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -49,7 +50,7 @@ public final class ReassignmentsController {
   @GetMapping("/-/partitions/-/reassignment")
   public Collection<ReassignmentResource> all(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     MaintenanceMaker make = new MaintenanceMaker(at, image);
     return list(at, "/topics/-", image.topics().stream().flatMap(topic -> make.reassignments(topic).stream()).toList());
   }
@@ -59,11 +60,11 @@ public final class ReassignmentsController {
   @ApiResponse(responseCode = "207", description = "Each partition is judged for itself.", useReturnTypeSchema = true)
   @PostMapping("/-/partitions/-/reassignment")
   public ResponseEntity<ReassignmentResults> change(@PathVariable String cluster,
-      @Valid @RequestBody PartitionRequests.ReassignMany body) {
+      @Valid @RequestBody PartitionRequests.ReassignMany body, HttpServletRequest request) {
     List<Target> targets = body.reassignments().stream().map(PartitionRequests.Reassignment::toCommand).toList();
     List<ReassignmentResults.Success> successes = new ArrayList<>();
     List<PartitionFailure> failures = new ArrayList<>();
-    for (Answer answer : admin.administer(new ReassignPartitionsRequest(targets)).answers()) {
+    for (Answer answer : admin.of(request).administer(new ReassignPartitionsRequest(targets)).answers()) {
       ErrorCode error = answer.error();
       if (error == null) {
         successes.add(new ReassignmentResults.Success(answer.topic(), answer.partition()));
@@ -82,7 +83,7 @@ public final class ReassignmentsController {
   public Collection<ReassignmentResource> ofTopic(@PathVariable String cluster, @PathVariable String topic,
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     return list(at, ResourceMaker.topicPath(topic),
         new MaintenanceMaker(at, image).reassignments(require(image, topic)));
   }
@@ -99,7 +100,7 @@ public final class ReassignmentsController {
   public ReassignmentResource one(@PathVariable String cluster, @PathVariable String topic,
       @PathVariable String partition, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     TopicImage found = require(image, topic);
     int number = PathParameters.partition(partition);
     PartitionState state = require(found, number);
@@ -118,9 +119,9 @@ public final class ReassignmentsController {
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.Reassign body, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     int number = PathParameters.partition(partition);
-    require(require(view.image(), topic), number);
-    change(topic, number, body.replicas());
-    MetadataImage image = view.image();
+    require(require(view.of(request).image(), topic), number);
+    change(topic, number, body.replicas(), request);
+    MetadataImage image = view.of(request).image();
     TopicImage found = require(image, topic);
     PartitionState state = require(found, number);
     return ResponseEntity.status(state.reassigning() ? 202 : 200)
@@ -132,15 +133,15 @@ public final class ReassignmentsController {
   @ApiResponse(responseCode = "204", description = "It stays with the brokers it had.")
   @DeleteMapping("/{topic}/partitions/{partition}/reassignment")
   public ResponseEntity<Void> cancel(@PathVariable String cluster, @PathVariable String topic,
-      @PathVariable String partition) {
+      @PathVariable String partition, HttpServletRequest request) {
     int number = PathParameters.partition(partition);
-    require(require(view.image(), topic), number);
-    change(topic, number, null);
+    require(require(view.of(request).image(), topic), number);
+    change(topic, number, null, request);
     return ResponseEntity.noContent().build();
   }
 
-  private void change(String topic, int partition, @Nullable List<Integer> replicas) {
-    Answer answer = admin.administer(new ReassignPartitionsRequest(
+  private void change(String topic, int partition, @Nullable List<Integer> replicas, HttpServletRequest request) {
+    Answer answer = admin.of(request).administer(new ReassignPartitionsRequest(
         List.of(new Target(topic, partition, replicas)))).answers().getFirst();
     ErrorCode error = answer.error();
     if (error != null) {

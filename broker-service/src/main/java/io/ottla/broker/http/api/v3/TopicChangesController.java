@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.TopicConfigs;
@@ -30,11 +31,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics/{topic}", produces = MediaTypes.JSON)
 public final class TopicChangesController {
-  private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public TopicChangesController(BrokerView view, AdminGateway admin) {
+  public TopicChangesController(PerRequest<BrokerView> view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -47,8 +48,8 @@ public final class TopicChangesController {
       @Valid @RequestBody TopicRequests.Grow body, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     int partitions = body.partitionsCount();
-    TopicImage found = require(topic);
-    admin.administer(new CreatePartitionsRequest(topic, partitions, false));
+    TopicImage found = require(topic, request);
+    admin.of(request).administer(new CreatePartitionsRequest(topic, partitions, false));
     return new ResourceMaker(at).topic(topic, found.partitions().getFirst().target().size(), partitions);
   }
 
@@ -57,8 +58,8 @@ public final class TopicChangesController {
   @ApiResponse(responseCode = "204", description = "Changed.", headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
   @PutMapping("/configs/{name}")
   public ResponseEntity<Void> set(@PathVariable String cluster, @PathVariable String topic, @PathVariable String name,
-      @Valid @RequestBody TopicRequests.SetConfig body) {
-    return change(topic, name, body.value());
+      @Valid @RequestBody TopicRequests.SetConfig body, HttpServletRequest request) {
+    return change(topic, name, body.value(), request);
   }
 
   /** Takes a setting back to its default. */
@@ -66,15 +67,15 @@ public final class TopicChangesController {
   @ApiResponse(responseCode = "204", description = "Reset.")
   @DeleteMapping("/configs/{name}")
   public ResponseEntity<Void> reset(@PathVariable String cluster, @PathVariable String topic,
-      @PathVariable String name) {
-    return change(topic, name, null);
+      @PathVariable String name, HttpServletRequest request) {
+    return change(topic, name, null, request);
   }
 
-  private ResponseEntity<Void> change(String topic, String name, @Nullable String value) {
-    require(topic);
+  private ResponseEntity<Void> change(String topic, String name, @Nullable String value, HttpServletRequest request) {
+    require(topic, request);
     requireKnown(name);
     return change(
-        new AlterTopicConfigsRequest(topic, List.of(new AlterTopicConfigsRequest.Change(name, value)), false));
+        new AlterTopicConfigsRequest(topic, List.of(new AlterTopicConfigsRequest.Change(name, value)), false), request);
   }
 
   /** Stores and resets several settings, all or none. */
@@ -82,15 +83,15 @@ public final class TopicChangesController {
   @ApiResponse(responseCode = "204", description = "All of them are changed, or with `validate_only` could be.", headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
   @PostMapping("/configs:alter")
   public ResponseEntity<Void> alter(@PathVariable String cluster, @PathVariable String topic,
-      @Valid @RequestBody TopicRequests.AlterConfigs body) {
+      @Valid @RequestBody TopicRequests.AlterConfigs body, HttpServletRequest request) {
     List<AlterTopicConfigsRequest.Change> changes = body.toChanges();
     changes.forEach(change -> requireKnown(change.name()));
-    require(topic);
-    return change(new AlterTopicConfigsRequest(topic, changes, Boolean.TRUE.equals(body.validateOnly())));
+    require(topic, request);
+    return change(new AlterTopicConfigsRequest(topic, changes, Boolean.TRUE.equals(body.validateOnly())), request);
   }
 
-  private ResponseEntity<Void> change(AlterTopicConfigsRequest changes) {
-    admin.administer(changes);
+  private ResponseEntity<Void> change(AlterTopicConfigsRequest changes, HttpServletRequest request) {
+    admin.of(request).administer(changes);
     List<String> set = changes.changes().stream().filter(change -> change.value() != null)
         .map(AlterTopicConfigsRequest.Change::name).toList();
     return ResponseEntity.noContent().headers(ConfigMaker.warnings(set)).build();
@@ -102,7 +103,7 @@ public final class TopicChangesController {
     }
   }
 
-  private TopicImage require(String topic) {
-    return view.image().topic(topic).orElseThrow(ApiException::unhosted);
+  private TopicImage require(String topic, HttpServletRequest request) {
+    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
   }
 }

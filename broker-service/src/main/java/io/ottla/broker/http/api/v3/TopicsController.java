@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.ConfigValue;
@@ -32,11 +33,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
 public final class TopicsController {
-  private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<BrokerView> view;
+  private final PerRequest<AdminGateway> admin;
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public TopicsController(BrokerView view, AdminGateway admin) {
+  public TopicsController(PerRequest<BrokerView> view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -47,7 +48,7 @@ public final class TopicsController {
   @GetMapping
   public Collection<TopicResource> topics(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     ResourceMaker make = new ResourceMaker(at);
     List<TopicResource> topics = image.topics().stream().map(topic -> make.topic(topic, image.isInternal(topic)))
         .toList();
@@ -68,7 +69,7 @@ public final class TopicsController {
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     CreateTopicRequest wanted = body.toCommand();
-    CreateTopicResponse made = admin.administer(wanted);
+    CreateTopicResponse made = admin.of(request).administer(wanted);
     TopicResource topic = new ResourceMaker(at).topic(made.name(), made.replicationFactor(), made.partitions());
     ResponseEntity.BodyBuilder answer = wanted.validateOnly()
         ? ResponseEntity.ok()
@@ -81,7 +82,7 @@ public final class TopicsController {
   @ApiResponse(responseCode = "200", description = "The topic.", useReturnTypeSchema = true)
   @GetMapping("/{topic}")
   public TopicResource topic(@PathVariable String cluster, @PathVariable String topic, HttpServletRequest request) {
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     TopicImage found = require(image, topic);
     return new ResourceMaker(Resources.of(request, cluster)).topic(found, image.isInternal(found));
   }
@@ -90,8 +91,9 @@ public final class TopicsController {
   @Operation(operationId = "deleteTopic", tags = "Topics", summary = "Delete a topic with all its records")
   @ApiResponse(responseCode = "204", description = "Deleted.")
   @DeleteMapping("/{topic}")
-  public ResponseEntity<Void> delete(@PathVariable String cluster, @PathVariable String topic) {
-    admin.administer(new DeleteTopicRequest(topic));
+  public ResponseEntity<Void> delete(@PathVariable String cluster, @PathVariable String topic,
+      HttpServletRequest request) {
+    admin.of(request).administer(new DeleteTopicRequest(topic));
     return ResponseEntity.noContent().build();
   }
 
@@ -102,7 +104,7 @@ public final class TopicsController {
   public Collection<TopicConfigResource> configs(@PathVariable String cluster, @PathVariable String topic,
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     ConfigMaker make = new ConfigMaker(at, image);
     TopicImage found = require(image, topic);
     List<TopicConfigResource> configs = image.topicConfigs(found).stream()
@@ -117,7 +119,7 @@ public final class TopicsController {
   public TopicConfigResource config(@PathVariable String cluster, @PathVariable String topic, @PathVariable String name,
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    MetadataImage image = view.image();
+    MetadataImage image = view.of(request).image();
     TopicImage found = require(image, topic);
     ConfigValue value = TopicConfigs.key(name).map(key -> image.topicConfig(found, key.name()))
         .orElseThrow(() -> ApiException.notFound("Config " + name + " cannot be found."));

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.User;
@@ -36,11 +37,11 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/v3/clusters/{cluster}/users", produces = MediaTypes.JSON)
 public final class UsersController {
   private final BrokerView view;
-  private final AdminGateway admin;
+  private final PerRequest<AdminGateway> admin;
   private final SecureRandom random = new SecureRandom();
 
   /** Shows the image of {@code view}; changes go to {@code admin}. */
-  public UsersController(BrokerView view, AdminGateway admin) {
+  public UsersController(BrokerView view, PerRequest<AdminGateway> admin) {
     this.view = view;
     this.admin = admin;
   }
@@ -69,7 +70,7 @@ public final class UsersController {
   @PostMapping
   public ResponseEntity<UserResource> create(@PathVariable String cluster,
       @Valid @RequestBody SecurityRequests.CreateUser body, HttpServletRequest request) {
-    change(body.userName(), UserAction.CREATE, verifier(body.password()), true);
+    change(body.userName(), UserAction.CREATE, verifier(body.password()), true, request);
     UserResource made = UserResource.of(Resources.of(request, cluster),
         new User(body.userName(), "", true));
     return ResponseEntity.created(URI.create(made.metadata().self())).body(made);
@@ -81,7 +82,7 @@ public final class UsersController {
   @PatchMapping("/{user}")
   public UserResource enable(@PathVariable String cluster, @PathVariable String user,
       @Valid @RequestBody SecurityRequests.ChangeUser body, HttpServletRequest request) {
-    change(user, UserAction.UPDATE, null, body.isEnabled());
+    change(user, UserAction.UPDATE, null, body.isEnabled(), request);
     return UserResource.of(Resources.of(request, cluster), require(user));
   }
 
@@ -91,9 +92,9 @@ public final class UsersController {
   @PutMapping("/{user}/password")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   public void password(@PathVariable String cluster, @PathVariable String user,
-      @Valid @RequestBody SecurityRequests.SetPassword body) {
+      @Valid @RequestBody SecurityRequests.SetPassword body, HttpServletRequest request) {
     require(user);
-    change(user, UserAction.UPDATE, verifier(body.password()), null);
+    change(user, UserAction.UPDATE, verifier(body.password()), null, request);
   }
 
   /** Removes a user. */
@@ -101,13 +102,14 @@ public final class UsersController {
   @ApiResponse(responseCode = "204", description = "The user cannot log in any more.")
   @DeleteMapping("/{user}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void delete(@PathVariable String cluster, @PathVariable String user) {
+  public void delete(@PathVariable String cluster, @PathVariable String user, HttpServletRequest request) {
     require(user);
-    change(user, UserAction.DELETE, null, null);
+    change(user, UserAction.DELETE, null, null, request);
   }
 
-  private void change(String user, UserAction action, @Nullable String verifier, @Nullable Boolean enabled) {
-    admin.administer(AlterSecurityRequest.of(new UserChange(user, action, verifier, enabled)));
+  private void change(String user, UserAction action, @Nullable String verifier, @Nullable Boolean enabled,
+      HttpServletRequest request) {
+    admin.of(request).administer(AlterSecurityRequest.of(new UserChange(user, action, verifier, enabled)));
   }
 
   private String verifier(String password) {

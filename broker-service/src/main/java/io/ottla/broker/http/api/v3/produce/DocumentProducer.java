@@ -51,6 +51,11 @@ final class DocumentProducer {
     return reports;
   }
 
+  /** Returns whether this broker is about to stop. */
+  boolean isStopping() {
+    return records.pollsEnded();
+  }
+
   private List<RecordResult> produce(List<ProducerRecord> good, HeldMemory memory) {
     if (good.isEmpty()) {
       return List.of();

@@ -10,6 +10,7 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
@@ -36,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ProduceRecordsController {
   private static final int MAX_ID = 80;
 
-  private final RecordGateway records;
+  private final PerRequest<RecordGateway> records;
   private final BrokerView view;
   private final HttpLimits limits;
   private final BodyReader bodies;
@@ -47,13 +48,14 @@ public final class ProduceRecordsController {
    *
    * @param memory what the batches of streams are taken from
    */
-  public ProduceRecordsController(RecordGateway records, BrokerView view, HttpLimits limits, ObjectMapper json,
+  public ProduceRecordsController(PerRequest<RecordGateway> records, BrokerView view, HttpLimits limits,
+      ObjectMapper json,
       MemoryBudget memory, MonotonicClock clock) {
     this.records = records;
     this.view = view;
     this.limits = limits;
     this.bodies = new BodyReader(limits.maxBodyBytes());
-    this.services = new RecordStream.Services(json, memory, clock, limits.maxRecords(), records::pollsEnded);
+    this.services = new RecordStream.Services(json, memory, clock, limits.maxRecords());
   }
 
   /** Writes records that come one after the other, and reports each as soon as it is written. */
@@ -71,7 +73,7 @@ public final class ProduceRecordsController {
     if (chunked && request.getHeader("Expect") == null) {
       response.flushBuffer(); // the client may wait for this before it sends a record
     }
-    new RecordStream(request, response.getOutputStream(), producer(topic), services, ApiFilter.memory(request))
+    new RecordStream(request, response.getOutputStream(), producer(topic, request), services, ApiFilter.memory(request))
         .run(new DocumentReader(body, limits.maxBodyBytes(), ApiFilter.memory(request)));
   }
 
@@ -98,7 +100,7 @@ public final class ProduceRecordsController {
     }
     List<RecordReport.Written> successes = new ArrayList<>();
     List<RecordReport.Failed> failures = new ArrayList<>();
-    for (RecordReport report : producer(topic).write(documents, ApiFilter.memory(request))) {
+    for (RecordReport report : producer(topic, request).write(documents, ApiFilter.memory(request))) {
       switch (report) {
         case RecordReport.Written written -> successes.add(written);
         case RecordReport.Failed failed -> {
@@ -138,7 +140,7 @@ public final class ProduceRecordsController {
     return new ApiException(422, 42208, message);
   }
 
-  private DocumentProducer producer(String topic) {
-    return new DocumentProducer(records, view.clusterId(), topic, limits.produceTimeoutMs());
+  private DocumentProducer producer(String topic, HttpServletRequest request) {
+    return new DocumentProducer(records.of(request), view.clusterId(), topic, limits.produceTimeoutMs());
   }
 }

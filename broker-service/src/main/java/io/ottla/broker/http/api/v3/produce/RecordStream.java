@@ -21,7 +21,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,9 +52,7 @@ final class RecordStream {
   private final Semaphore room = new Semaphore(MAX_WAITING_BYTES);
   private volatile boolean over;
 
-  /** @param isStopping whether this broker is about to stop */
-  record Services(ObjectMapper json, MemoryBudget budget, MonotonicClock clock, int maxRecords,
-      BooleanSupplier isStopping) {}
+  record Services(ObjectMapper json, MemoryBudget budget, MonotonicClock clock, int maxRecords) {}
 
   /**
    * @param document null at the end
@@ -182,7 +179,7 @@ final class RecordStream {
       say(List.of(new RecordReport.Failed(null, e.code().number(), e.getMessage(), "refused")));
       return false;
     }
-    if (services.isStopping().getAsBoolean()) {
+    if (producer.isStopping()) {
       say(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; go on at another one.", "refused")));
       return false;
     }
