@@ -275,7 +275,7 @@ public class ClientApiWiring {
     FilterRegistrationBean<ApiFilter> registration = new FilterRegistrationBean<>(
         new ApiFilter(config.http().maxBodyBytes(), memory, SingletonSupplier.of(entrance::getObject),
             SingletonSupplier.of(direct::getObject),
-            byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at))),
+            byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at))),
             code -> counters.obtain().accept(code)));
     registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
     return registration;

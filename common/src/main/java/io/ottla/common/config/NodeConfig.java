@@ -85,10 +85,11 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue GroupDefaults groups,
     @Valid @Name("") @DefaultValue HttpLimits http,
     @Valid @Name("") @DefaultValue ClientSecurity security,
-    @Name("http.api.dialect") @DefaultValue("confluent")
-    @Doc("How the CLIENT listener answers where Kafka's REST proxies differ: `confluent`, `strimzi` or "
-        + "`redpanda`.")
-    Dialect dialect,
+    @Name("http.api.dialect")
+    @Doc("Which REST proxy the CLIENT listener imitates where the proxies differ: `confluent`, `strimzi` or "
+        + "`redpanda`. If unset, the listener follows `confluent` with the exceptions listed under Dialects in the "
+        + "REST API manual.")
+    @Nullable Dialect dialect,
     @Name("http.cors.allowed.origins") @DefaultValue
     @Doc("Web pages from elsewhere that may call the REST API: `https://shop.example,...`, with `STRIMZI=https://...` "
         + "for those of one listener; none when empty.")
@@ -350,9 +351,15 @@ public record NodeConfig(
   /** The addresses where clients are served, and how each of them talks. */
   public Map<Listener, Dialect> clientListeners() {
     Map<Listener, Dialect> clients = new LinkedHashMap<>();
+    Dialect main = dialect == null ? Dialect.CONFLUENT : dialect;
     listeners.stream().filter(one -> !one.name().equals(Listener.INTERNAL)).forEach(
-        one -> clients.put(one, one.name().equals(Listener.CLIENT) ? dialect : Dialect.valueOf(one.name())));
+        one -> clients.put(one, one.name().equals(Listener.CLIENT) ? main : Dialect.valueOf(one.name())));
     return clients;
+  }
+
+  /** Whether the dialect of a client listener was chosen explicitly, by the listener's name or by {@code http.api.dialect}. */
+  public boolean namesDialect(Listener listener) {
+    return dialect != null || !listener.name().equals(Listener.CLIENT);
   }
 
   /** Origins of web pages that may call a listener. */

@@ -195,4 +195,14 @@ class NodeConfigTest {
     assertThatThrownBy(() -> read(Map.of("process.roles", "broker", "node.id", "101")))
         .hasMessageContaining("no controllers known");
   }
+
+  @Test
+  void theDefaultDialectDiffersFromANamedOne() {
+    Listener client = new Listener(Listener.CLIENT, "h", 1);
+    NodeConfig unset = read(with("listeners", "CLIENT://h:1,INTERNAL://h:2,CONFLUENT://h:3"));
+    assertThat(unset.clientListeners()).containsEntry(client, Dialect.CONFLUENT);
+    assertThat(unset.namesDialect(client)).isFalse();
+    assertThat(unset.namesDialect(unset.listener("CONFLUENT"))).isTrue();
+    assertThat(read(with("http.api.dialect", "confluent")).namesDialect(client)).isTrue();
+  }
 }

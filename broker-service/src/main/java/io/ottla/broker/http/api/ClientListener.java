@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * nothing they agree, or there is one answer that suits all clients.
  *
  * @param published where clients are told to find it, null when they are told the address that they used themselves
+ * @param named whether the operator chose the dialect explicitly
  */
-public record ClientListener(Dialect dialect, @Nullable Listener published) {
+public record ClientListener(Dialect dialect, @Nullable Listener published, boolean named) {
   /** Request attribute with the listener. */
   static final String ATTRIBUTE = "io.ottla.listener";
 
@@ -32,6 +33,20 @@ public record ClientListener(Dialect dialect, @Nullable Listener published) {
       "The specified consumer instance was not found.", 40902,
       "A consumer instance with the specified name already exists in the Kafka Bridge.", 40601,
       "Consumer format does not match the embedded format requested by the Accept header.");
+
+  /** A listener whose dialect is the default, not the operator's choice. */
+  public ClientListener(Dialect dialect, @Nullable Listener published) {
+    this(dialect, published, false);
+  }
+
+  /**
+   * Whether the request, on any path, came to a listener that names the {@code confluent} dialect. Only such a listener copies Confluent's
+   * responses where they differ from the default ones.
+   */
+  public static boolean namesConfluent(HttpServletRequest request) {
+    return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.named
+        && listener.dialect == Dialect.CONFLUENT;
+  }
 
   /** The listener that a request came to. Only one proxy has the resource paths, so these speak its dialect everywhere. */
   public static ClientListener of(HttpServletRequest request) {
@@ -113,9 +128,9 @@ public record ClientListener(Dialect dialect, @Nullable Listener published) {
   /** With the port where this dialect always has one, and otherwise where it is not the scheme's own. */
   String authority(String scheme, String given) {
     String standard = scheme.equals("https") ? ":443" : ":80";
-    boolean named = given.matches(".*:\\d+");
+    boolean hasPort = given.matches(".*:\\d+");
     if (dialect == Dialect.STRIMZI) {
-      return named ? given : given + standard;
+      return hasPort ? given : given + standard;
     }
     return given.endsWith(standard) ? given.substring(0, given.length() - standard.length()) : given;
   }

@@ -52,11 +52,13 @@ final class ApiServer {
   private static final FakeCluster CLUSTER = new FakeCluster();
   /** Of the listeners beside the usual one. */
   private static final Map<Dialect, Integer> PORTS = Map.of(Dialect.STRIMZI, freePort(), Dialect.REDPANDA, freePort());
+  /** Port of the listener that names the {@code confluent} dialect; the main listener names none. */
+  static final int CONFLUENT_PORT = freePort();
   private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final ConfigurableApplicationContext CONTEXT = run(CLUSTER, Map.of("http.max.body.bytes",
       "" + MAX_BODY_BYTES, "http.max.records", "" + MAX_RECORDS, "message.max.bytes", "10000", "listeners",
       "CLIENT://127.0.0.1:8081,INTERNAL://127.0.0.1:19081,STRIMZI://127.0.0.1:" + PORTS.get(Dialect.STRIMZI)
-          + ",REDPANDA://127.0.0.1:" + PORTS.get(Dialect.REDPANDA),
+          + ",REDPANDA://127.0.0.1:" + PORTS.get(Dialect.REDPANDA) + ",CONFLUENT://127.0.0.1:" + CONFLUENT_PORT,
       "http.cors.allowed.origins", "STRIMZI=https://shop.example"));
 
   private static @Nullable ApiDocument document;

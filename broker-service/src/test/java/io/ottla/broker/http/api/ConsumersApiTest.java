@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.common.record.Record;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -263,5 +264,20 @@ class ConsumersApiTest {
     assertThat(expect(200, "GET", "/consumers/loop/offsets", null).body()).isEqualTo(offsets);
     assertThat(expect(200, "GET", "/consumers/loop/offsets?topic=orders&partition=0", null).body())
         .isEqualTo("{\"offsets\":[]}");
+  }
+
+  @Test
+  void aCommitReturnsAnEmptyListOnlyWhereTheConfluentDialectIsNamed() throws Exception {
+    write("1");
+    expect(204, "POST", C1 + "/subscription", subscribeTo("orders"));
+    poll();
+    HttpResponse<String> named = ApiServer
+        .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ApiServer.CONFLUENT_PORT + C1 + "/offsets"))
+            .POST(BodyPublishers.noBody()).build());
+    assertThat(named.statusCode()).isEqualTo(200);
+    assertThat(named.body()).isEqualTo("[]");
+    assertThat(named.headers().firstValue("Content-Type")).contains(V2);
+    assertThat(committed()).contains("\"offset\":1");
+    expect(204, "POST", C1 + "/offsets", null);
   }
 }

@@ -18,6 +18,7 @@ import io.ottla.broker.http.api.v2.CommittedView.CommittedOffsetView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -57,13 +58,18 @@ public final class ConsumerOffsetsController {
 
   /** Commits what was delivered, or the offsets in the body. */
   @PostMapping("/instances/{instance}/offsets")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void commit(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
-      throws IOException {
+  public void commit(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
     ConsumerBody body = ConsumerBody.read(bodies, request);
     groups.of(request).call(body.hasNoOffsets()
         ? new GroupCall.CommitDelivered(group, instance)
         : new GroupCall.Commit(group, instance, body.commits()));
+    if (ClientListener.namesConfluent(request)) {
+      response.setContentType(MediaTypes.V2);
+      response.getOutputStream().write(new byte[] {'[', ']'});
+    } else {
+      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+    }
   }
 
   /** What a consumer's group has committed. */

@@ -799,7 +799,7 @@ paths:
               delivered: {summary: 'What was delivered', value: {}}
               chosen: {summary: 'The last record that was worked through', value: {"offsets":[{"topic":"orders","partition":0,"offset":0}]}}
       responses:
-        '204': {description: 'Committed.'}
+        '204': {description: 'Committed. A listener that names the `confluent` dialect returns 200 with an empty array instead.'}
         '409': {$ref: '#/components/responses/ConsumerConflict'}
     get:
       operationId: listCommittedOffsets
