@@ -11,6 +11,7 @@ import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
 import io.ottla.broker.http.outbound.ActiveController;
 import io.ottla.broker.http.outbound.ControllerClient;
+import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpMetadataSource;
 import io.ottla.broker.http.outbound.PeerFetchCalls;
 import io.ottla.broker.http.outbound.StreamOpener;
@@ -106,10 +107,11 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
    * @param memory what clients and other nodes can make this broker hold
    * @param peers the way to other brokers
    * @param observer counts what happens to the partitions
+   * @param resilience the circuit breakers and the retry policy for requests to the controllers
    */
   public BrokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, LongSupplier wallClock,
       RandomSource random, Consumer<Throwable> onFatal, NodeFaults faults, MemoryBudget memory,
-      StreamLoop peers, PartitionObserver observer) {
+      StreamLoop peers, PartitionObserver observer, ControllerResilience resilience) {
     this.config = config;
     this.server = server;
     this.clock = clock;
@@ -121,7 +123,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.rights = new Rights(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);
     this.controllers = new ControllerClient(config.bootstrapServers(), config.broker().sessionMs(), clock,
-        activeController, faults, server.credentials(), rights::clients);
+        activeController, faults, server.credentials(), rights::clients, resilience);
     this.peers = peers;
     this.observer = observer;
     this.metadataSource = new HttpMetadataSource(config.bootstrapServers(), config.nodeId(), activeController, faults,

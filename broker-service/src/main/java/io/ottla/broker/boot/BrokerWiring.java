@@ -1,8 +1,5 @@
 package io.ottla.broker.boot;
 
-import org.springframework.web.context.request.ServletRequestAttributes;
-import org.springframework.web.context.request.RequestContextHolder;
-import io.ottla.common.http.AnyHostProtocol;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.AppliedEverywhere;
@@ -13,6 +10,7 @@ import io.ottla.broker.gateway.GatewayLimits;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.ProducerIdManager;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
@@ -23,6 +21,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
@@ -37,11 +36,13 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 
 /** A broker process: the node, the gateways over it, and the client API over these. Needs {@link NodeConfig} in the context. */
 @Configuration(proxyBeanMethods = false)
 @BrokerAutoConfiguration
-@Import({ClientApiWiring.class, BrokerHealthWiring.class})
+@Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class})
 public class BrokerWiring {
   @Bean
   MonotonicClock monotonicClock() {
@@ -66,9 +67,10 @@ public class BrokerWiring {
 
   @Bean
   BrokerNode brokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, RandomSource random,
-      FatalExit fatalExit, NodeFaults faults, MemoryBudget memory, StreamLoop peers, PartitionMetrics metrics) {
+      FatalExit fatalExit, NodeFaults faults, MemoryBudget memory, StreamLoop peers, PartitionMetrics metrics,
+      ControllerResilience resilience) {
     return new BrokerNode(config, server, clock, faults::wallMs, random, fatalExit, faults,
-        memory, peers, metrics);
+        memory, peers, metrics, resilience);
   }
 
   @Bean

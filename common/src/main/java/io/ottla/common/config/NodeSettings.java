@@ -23,7 +23,8 @@ import org.springframework.core.env.PropertySource;
  */
 public final class NodeSettings {
   private static final String PREFIX = "OTTLA_";
-  private static final List<String> FRAMEWORK = List.of("spring.", "logging.", "server.", "management.", "debug",
+  private static final List<String> FRAMEWORK = List.of("spring.", "logging.", "server.", "management.",
+      "resilience4j.", "debug",
       "trace");
   /** Variables of the launcher, of the command line and of images, not settings of a node. */
   private static final Set<String> IGNORED_VARIABLES = Set.of("OTTLA_HOME", "OTTLA_OPTS", "OTTLA_SERVER",
@@ -108,7 +109,7 @@ public final class NodeSettings {
       if (variable.startsWith(PREFIX) && !IGNORED_VARIABLES.contains(variable)) {
         String name = variable.substring(PREFIX.length());
         requireKnown(dotted(name), Setting::environmentName, variable + " in the environment",
-            List.of("spring.", "logging."));
+            List.of("spring.", "logging.", "resilience4j."));
         variables.put(name, value);
       }
     });

@@ -1,10 +1,48 @@
 package io.ottla.broker.http.outbound;
 
+import io.github.resilience4j.circuitbreaker.CircuitBreaker;
+import io.github.resilience4j.retry.Retry;
+import io.ottla.broker.http.outbound.ActiveController.Address;
+import io.ottla.broker.http.outbound.ControllerResilience.NoActiveController;
+import io.ottla.broker.lifecycle.ControllerCalls;
+import io.ottla.common.config.Listener;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.NodeCredentials;
+import io.ottla.common.http.PeerClient;
+import io.ottla.common.http.PeerException;
+import io.ottla.common.http.PeerResponse;
+import io.ottla.common.security.Caller;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.AdminCall;
+import io.ottla.common.wire.AdminClients;
+import io.ottla.common.wire.AdminRequest;
+import io.ottla.common.wire.AdminResponse;
+import io.ottla.common.wire.AllocateProducerIdsRequest;
+import io.ottla.common.wire.AllocateProducerIdsResponse;
+import io.ottla.common.wire.AlterClusterConfigsRequest;
+import io.ottla.common.wire.AlterPartitionsRequest;
+import io.ottla.common.wire.AlterPartitionsResponse;
+import io.ottla.common.wire.AlterSecurityRequest;
+import io.ottla.common.wire.AlterTopicConfigsRequest;
+import io.ottla.common.wire.CreateOffsetsTopicRequest;
+import io.ottla.common.wire.CreatePartitionsRequest;
+import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.DecommissionBrokerRequest;
+import io.ottla.common.wire.DeleteTopicRequest;
+import io.ottla.common.wire.ElectLeadersRequest;
+import io.ottla.common.wire.ErrorReply;
+import io.ottla.common.wire.HeartbeatRequest;
+import io.ottla.common.wire.HeartbeatResponse;
+import io.ottla.common.wire.LeaderAddress;
+import io.ottla.common.wire.ReassignPartitionsRequest;
+import io.ottla.common.wire.RegisterBrokerRequest;
+import io.ottla.common.wire.RegisterBrokerResponse;
+import io.ottla.common.wire.UnregisterBrokerRequest;
+import io.ottla.common.wire.UpdateFeaturesRequest;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -17,52 +55,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.github.resilience4j.circuitbreaker.CircuitBreaker;
-import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
-import io.github.resilience4j.core.IntervalFunction;
-import io.ottla.broker.http.outbound.ActiveController.Address;
-import io.ottla.broker.lifecycle.ControllerCalls;
-import io.ottla.common.config.Listener;
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
-import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.http.NodeCredentials;
-import io.ottla.common.http.PeerClient;
-import io.ottla.common.http.PeerException;
-import io.ottla.common.http.PeerResponse;
-import io.ottla.common.security.Caller;
-import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.AdminClients;
-import io.ottla.common.wire.UnregisterBrokerRequest;
-import io.ottla.common.wire.UpdateFeaturesRequest;
-import io.ottla.common.wire.ReassignPartitionsRequest;
-import io.ottla.common.wire.ElectLeadersRequest;
-import io.ottla.common.wire.DecommissionBrokerRequest;
-import io.ottla.common.wire.CreateOffsetsTopicRequest;
-import io.ottla.common.wire.CreatePartitionsRequest;
-import io.ottla.common.wire.AlterClusterConfigsRequest;
-import io.ottla.common.wire.AlterSecurityRequest;
-import io.ottla.common.wire.AlterTopicConfigsRequest;
-import io.ottla.common.wire.AdminCall;
-import io.ottla.common.wire.AdminRequest;
-import io.ottla.common.wire.AdminResponse;
-import io.ottla.common.wire.AllocateProducerIdsRequest;
-import io.ottla.common.wire.AllocateProducerIdsResponse;
-import io.ottla.common.wire.AlterPartitionsRequest;
-import io.ottla.common.wire.AlterPartitionsResponse;
-import io.ottla.common.wire.CreateTopicRequest;
-import io.ottla.common.wire.DeleteTopicRequest;
-import io.ottla.common.wire.ErrorReply;
-import io.ottla.common.wire.HeartbeatRequest;
-import io.ottla.common.wire.HeartbeatResponse;
-import io.ottla.common.wire.LeaderAddress;
-import io.ottla.common.wire.RegisterBrokerRequest;
-import io.ottla.common.wire.RegisterBrokerResponse;
 import reactor.netty.resources.LoopResources;
 
 /**
@@ -80,9 +75,6 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final int CONNECTIONS = 32;
   private static final Duration ADMIN_LIMIT = Duration.ofSeconds(15);
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(5);
-  /** Between rounds of the searching call: shorter than an election while one may be under way, and growing after that. */
-  private static final IntervalFunction PAUSE = IntervalFunction.ofExponentialRandomBackoff(5L, 1.25, 0.5, 300L);
-  private static final int MAX_PAUSES = 30;
   /** The other calls wait for the new controller to become known, and one of them takes over when the searching call has given up. */
   private static final long MAY_SEARCH_CHECK_MS = 100;
 
@@ -92,7 +84,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private final List<Address> bootstrap;
   private final Duration attemptLimit;
   private final MonotonicClock clock;
-  private final CircuitBreakerConfig breaker;
+  private final ControllerResilience resilience;
   private final LoopResources loops;
   private final NodeFaults faults;
   private final NodeCredentials credentials;
@@ -109,9 +101,11 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
    * @param faults what is done to calls in tests
    * @param credentials of this node
    * @param clients for whom the calling thread works, as controllers are told
+   * @param resilience the circuit breakers and the retry policy
    */
   public ControllerClient(List<Listener> bootstrap, int sessionMs, MonotonicClock clock, ActiveController active,
-      NodeFaults faults, NodeCredentials credentials, Supplier<@Nullable List<Caller>> clients) {
+      NodeFaults faults, NodeCredentials credentials, Supplier<@Nullable List<Caller>> clients,
+      ControllerResilience resilience) {
     this.clients = clients;
     this.credentials = credentials;
     this.faults = faults;
@@ -119,17 +113,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     this.bootstrap = bootstrap.stream().map(one -> new Address(one.host(), one.port())).toList();
     this.attemptLimit = Duration.ofMillis(Math.max(100, Math.min(1_000, sessionMs / 3)));
     this.clock = clock;
-    this.breaker = breaker(clock);
+    this.resilience = resilience;
     this.loops = PeerClient.loops("controller", 1);
-  }
-
-  /** Left to itself the library goes by the wall clock: set back by an hour, that would keep a breaker open for an hour. */
-  static CircuitBreakerConfig breaker(MonotonicClock clock) {
-    InstantSource time = () -> Instant.ofEpochMilli(clock.millis());
-    return CircuitBreakerConfig.custom().slidingWindowType(CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
-        .slidingWindowSize(4).minimumNumberOfCalls(2).failureRateThreshold(50)
-        .waitDurationInOpenState(Duration.ofMillis(500)).permittedNumberOfCallsInHalfOpenState(1)
-        .clock(time.withZone(ZoneOffset.UTC)).build();
   }
 
   @Override
@@ -197,6 +182,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final class Progress {
     private final long deadlineMs;
     private boolean uncertain;
+    private boolean attemptsExhausted;
 
     Progress(long deadlineMs) {
       this.deadlineMs = deadlineMs;
@@ -204,23 +190,41 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   }
 
   private <T> T call(Call<T> call) {
+    Retry.AsyncContext<T> retry = resilience.newRequest();
     Progress progress = new Progress(clock.millis() + call.limit().toMillis());
+    try {
+      T value = callWithRetries(call, progress, retry);
+      retry.onComplete();
+      return value;
+    } catch (OttlaException e) {
+      if (!progress.attemptsExhausted) { // otherwise the failure is counted already
+        retry.onError(e);
+      }
+      throw e;
+    }
+  }
+
+  private <T> T callWithRetries(Call<T> call, Progress progress, Retry.AsyncContext<T> retry) {
     boolean searching = false;
     boolean ask = true;
+    long backoffMs = 0;
     try {
       for (int round = 1; !closed; round++) {
         CompletableFuture<Void> news = active.news();
-        T value = ask ? round(call, progress, round) : null;
-        if (value != null) {
-          return value;
+        if (ask) {
+          T value = round(call, progress, round);
+          if (value != null) {
+            return value;
+          }
+          backoffMs = retry.onError(new NoActiveController());
+          progress.attemptsExhausted = backoffMs < 0;
         }
-        searching = searching || active.trySearch();
-        long pauseMs = searching ? PAUSE.apply(Math.min(round, MAX_PAUSES)) : MAY_SEARCH_CHECK_MS;
         long leftMs = progress.deadlineMs - clock.millis();
-        if (leftMs <= 0) {
+        if (leftMs <= 0 || progress.attemptsExhausted) {
           break;
         }
-        ask = await(news, Math.min(pauseMs, leftMs)) || searching;
+        searching = searching || active.trySearch();
+        ask = await(news, Math.min(searching ? backoffMs : MAY_SEARCH_CHECK_MS, leftMs)) || searching;
       }
     } finally {
       if (searching) {
@@ -390,7 +394,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     return controllers.computeIfAbsent(address,
         at -> new Controller(at,
             new PeerClient("controller", at.host(), at.port(), CONNECTIONS, loops, faults, credentials),
-            CircuitBreaker.of("controller-" + at.host() + "-" + at.port(), breaker)));
+            resilience.breaker(at.host(), at.port())));
   }
 
   /** Whether there was news in that time. */

@@ -80,7 +80,7 @@ class ControllerClientTest {
     List<Listener> bootstrap = java.util.Arrays.stream(ports)
         .mapToObj(port -> new Listener(Listener.INTERNAL, "127.0.0.1", port)).toList();
     return new ControllerClient(bootstrap, SESSION_MS, MonotonicClock.system(), active, NodeFaults.OFF,
-        NodeCredentials.NONE, () -> null);
+        NodeCredentials.NONE, () -> null, DefaultResilience.create(MonotonicClock.system()));
   }
 
   @AfterEach
@@ -110,7 +110,7 @@ class ControllerClientTest {
   @Test
   void howLongABreakerIsOpenIsNoMatterOfTheWallClock() {
     AtomicLong clock = new AtomicLong(7);
-    CircuitBreaker breaker = CircuitBreaker.of("controller", ControllerClient.breaker(clock::get));
+    CircuitBreaker breaker = DefaultResilience.create(clock::get).breaker("host", 1);
     breaker.transitionToOpenState();
     assertThat(breaker.tryAcquirePermission()).isFalse();
     clock.addAndGet(501);
