@@ -1,6 +1,5 @@
 package io.ottla.common.config;
 
-import io.ottla.common.text.NearestName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +29,10 @@ public final class NodeSettings {
   private static final Set<String> IGNORED_VARIABLES = Set.of("OTTLA_HOME", "OTTLA_OPTS", "OTTLA_SERVER",
       "OTTLA_CONTROLLERS", "OTTLA_DATA_DIR", "OTTLA_TAG", "OTTLA_JVM_OPTS", "OTTLA_USER", "OTTLA_PASSWORD_FILE",
       "OTTLA_TOKEN_FILE", "OTTLA_CA_FILE", "OTTLA_JAVA_HOME", "OTTLA_NO_BUILD", "OTTLA_NO_AOT");
+  /** Kubernetes sets such variables, as {@code NAME=value}, for each Service whose name begins with {@code ottla}. */
+  private static final Pattern SERVICE_LINK = Pattern.compile(
+      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*|\\w+_PORT=(tcp|udp|sctp)://.*");
+  private static final Pattern SETTINGS_FILE = Pattern.compile("[^=]+\\.(properties|ya?ml)");
   private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|\\.\\d+)$");
   /** Variables with which a machine tells other programs to talk more. */
   private static final Set<String> NEVER_BOUND = Set.of("DEBUG", "TRACE");
@@ -84,7 +87,10 @@ public final class NodeSettings {
       int equals = argument.indexOf('=');
       String name = argument.startsWith("--") ? argument.substring(2, equals < 0 ? argument.length() : equals) : "";
       if (name.isEmpty()) {
-        throw new ConfigException("argument '" + argument + "' is not --name=value");
+        throw new ConfigException("argument '" + argument + "' is not --name=value"
+            + (SETTINGS_FILE.matcher(argument).matches()
+                ? "; to read settings from this file, pass --spring.config.additional-location=file:" + argument
+                : ""));
       }
       boolean setting = requireKnown(name, one -> "--" + one.name(), "--" + name, FRAMEWORK);
       if (setting && equals < 0) {
@@ -106,7 +112,8 @@ public final class NodeSettings {
     variables.keySet().removeIf(name -> name.startsWith(PREFIX) || NEVER_BOUND.contains(name)
         || isSetting(LIST_INDEX.matcher(dotted(name)).replaceAll("")));
     machine.forEach((variable, value) -> {
-      if (variable.startsWith(PREFIX) && !IGNORED_VARIABLES.contains(variable)) {
+      if (variable.startsWith(PREFIX) && !IGNORED_VARIABLES.contains(variable)
+          && !SERVICE_LINK.matcher(variable + "=" + value).matches()) {
         String name = variable.substring(PREFIX.length());
         requireKnown(dotted(name), Setting::environmentName, variable + " in the environment",
             List.of("spring.", "logging.", "resilience4j."));
@@ -137,9 +144,7 @@ public final class NodeSettings {
       return true;
     }
     if (framework.stream().noneMatch(name::startsWith)) {
-      String nearest = NearestName.of(name, Setting.all().stream().map(Setting::name).toList());
-      throw new ConfigException("unknown setting " + given + "; did you mean " + Setting.all().stream()
-          .filter(setting -> setting.name().equals(nearest)).map(spelling).findFirst().orElseThrow() + "?");
+      throw new ConfigException("unknown setting " + given + "; " + SettingAdvice.forUnknown(name, spelling));
     }
     return false;
   }

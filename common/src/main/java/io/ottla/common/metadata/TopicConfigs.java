@@ -124,6 +124,11 @@ public final class TopicConfigs {
     return key == null ? Optional.of(unknown(name)) : key.problem(value);
   }
 
+  /** Finds a setting by its own name, by the name of its cluster-wide default, or by another name that Kafka has for it. */
+  public static Optional<ConfigKey> keyOfAnyName(String name) {
+    return key(OTHER_NAMES.getOrDefault(name, name));
+  }
+
   /** The message for a setting that does not exist. */
   public static String unknown(String name) {
     String unknown = "Unknown topic configuration " + ConfigKey.shown(name) + ".";

@@ -1,6 +1,7 @@
 package io.ottla.common.text;
 
 import java.util.Collection;
+import java.util.Optional;
 
 /** Finds the known name that is closest to a mistyped one. */
 public final class NearestName {
@@ -19,6 +20,12 @@ public final class NearestName {
       }
     }
     return best;
+  }
+
+  /** Returns the nearest name if it is close enough to be what was meant: three edits away at most, fewer for a short name. */
+  public static Optional<String> ofTypo(String wrong, Collection<String> names) {
+    String nearest = of(wrong, names);
+    return distance(wrong, nearest) <= Math.clamp(wrong.length() / 4, 1, 3) ? Optional.of(nearest) : Optional.empty();
   }
 
   private static int distance(String left, String right) {

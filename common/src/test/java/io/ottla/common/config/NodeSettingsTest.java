@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.core.env.StandardEnvironment;
@@ -103,6 +105,46 @@ final class NodeSettingsTest {
     assertThatThrownBy(() -> config(CONTROLLER, Map.of())).isInstanceOf(ConfigException.class)
         .hasMessageContaining("unknown setting log.dris[0] in").hasMessageContaining("application.yml")
         .hasMessageContaining("did you mean log.dirs?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      --log.retention.hours=168         | ottla configs alter --config log.retention.ms=VALUE
+      --retention.bytes=1               | --config log.retention.bytes=VALUE
+      --auto.create.topics.enable=true  | does not create topics automatically
+      --ssl.keystore.location=x.jks     | spring.ssl.bundle.jks.NAME
+      --broker.id=1                     | use node.id
+      --controller.quorum.voters=1@a:1  | use controller.quorum.initial.voters
+      --num.io.threads=8                | remove it
+      --remote.log.storage.enable=true  | docs/settings.md lists all node settings
+      server.properties                 | --spring.config.additional-location=file:server.properties
+      """)
+  void kafkaSettingsGetTheirCounterpartAndNoDistantGuess(String argument, String advice) {
+    assertThatThrownBy(() -> NodeSettings.arguments(argument)).isInstanceOf(ConfigException.class)
+        .hasMessageContaining(advice).hasMessageNotContaining("did you mean");
+  }
+
+  @Test
+  void theSuggestedArgumentReadsAPropertiesFile() throws IOException {
+    Path file = Files.writeString(directory.resolve("server.properties"), "num.partitions=7\n");
+    assertThat(config(with(CONTROLLER, "--spring.config.additional-location=file:" + file), Map.of()).topics()
+        .partitions()).isEqualTo(7);
+  }
+
+  @Test
+  void kubernetesServiceLinksAreIgnored() {
+    Map<String, String> links = Map.of("OTTLA_SERVICE_HOST", "10.0.0.1", "OTTLA_SERVICE_PORT", "8082",
+        "OTTLA_SERVICE_PORT_HTTP", "8082", "OTTLA_PORT", "tcp://10.0.0.1:8082", "OTTLA_PORT_8082_TCP",
+        "tcp://10.0.0.1:8082", "OTTLA_BROKER_PORT_8082_TCP_ADDR", "10.0.0.2", "OTTLA_BROKER_PORT_8082_TCP_PROTO", "tcp",
+        "OTTLA_MANAGEMENT_SERVER_PORT", "tcp://10.0.0.3:9091");
+    assertThat(NodeSettings.variables(links)).isEmpty();
+    assertRefused(CONTROLLER, Map.of("OTTLA_PORT", "8082"), "use listeners");
+  }
+
+  @Test
+  void resilience4jPropertiesAreAccepted() {
+    String argument = "--resilience4j.retry.instances.controller.max-attempts=5";
+    assertThat(NodeSettings.arguments(argument)).containsExactly(argument);
   }
 
   private void assertRefused(List<String> arguments, Map<String, String> variables, String message) {

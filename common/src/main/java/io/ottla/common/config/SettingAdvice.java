@@ -1,0 +1,65 @@
+package io.ottla.common.config;
+
+import io.ottla.common.metadata.ClusterConfigs;
+import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.text.NearestName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Explains what to do about an unknown node setting: a Kafka setting gets its counterpart, and a typo gets the correct spelling. */
+final class SettingAdvice {
+  private static final String REMOVE = "; remove it";
+  private static final List<Rule> KAFKA_SETTINGS = List.of(
+      new Rule("broker\\.id", "use node.id"),
+      new Rule("controller\\.quorum\\.voters", "use controller.quorum.initial.voters"),
+      new Rule("zookeeper\\..*", "Ottla does not use ZooKeeper; set controller.quorum.bootstrap.servers"),
+      new Rule("(advertised\\.)?(port|host\\.name)", "use listeners and advertised.listeners"),
+      new Rule("controller\\.listener\\.names|(security\\.)?inter\\.broker\\.(listener\\.name|protocol)",
+          "nodes always communicate over the INTERNAL listener" + REMOVE),
+      new Rule("auto\\.create\\.topics\\.enable", "Ottla does not create topics automatically" + REMOVE),
+      new Rule("delete\\.topic\\.enable", "topics can always be deleted, subject to ACLs" + REMOVE),
+      new Rule("ssl\\.client\\.auth", "use authentication.mechanisms=mtls"),
+      new Rule("ssl\\.(keystore|truststore|key)\\..*|ssl\\.(enabled\\.protocols|cipher\\.suites)",
+          "define an SSL bundle (spring.ssl.bundle.jks.NAME.* or spring.ssl.bundle.pem.NAME.*) and name it in"
+              + " ssl.bundle.client"),
+      new Rule("sasl\\.(enabled\\.mechanisms|jaas\\.config|mechanism.*)", "use authentication.mechanisms"),
+      new Rule("authorizer\\.class\\.name", "use authorizer=acl"),
+      new Rule("socket\\.request\\.max\\.bytes", "use http.max.body.bytes"),
+      new Rule("num\\..*threads.*|num\\.replica\\.fetchers|socket\\..*buffer\\.bytes|queued\\.max\\..*",
+          "Ottla sizes its threads and buffers automatically" + REMOVE),
+      new Rule("(transaction|share\\.coordinator)\\..*|group\\.initial\\.rebalance\\.delay\\.ms"
+          + "|log\\.retention\\.check\\.interval\\.ms|log\\.cleaner\\.(enable|threads)",
+          "Ottla has no counterpart of this Kafka setting" + REMOVE));
+
+  private record Rule(Pattern names, String advice) {
+    Rule(String names, String advice) {
+      this(Pattern.compile(names), advice);
+    }
+  }
+
+  private SettingAdvice() {
+  }
+
+  /** @param spelling how a setting is written in the place where the unknown name was found */
+  static String forUnknown(String name, Function<Setting, String> spelling) {
+    return KAFKA_SETTINGS.stream().filter(rule -> rule.names().matcher(name).matches()).map(Rule::advice).findFirst()
+        .or(() -> topicDefault(name, spelling)).or(() -> typo(name, spelling))
+        .orElse("docs/settings.md lists all node settings");
+  }
+
+  /** Kafka reads the defaults for topics from each broker's settings. Ottla keeps them in the metadata log. */
+  private static Optional<String> topicDefault(String name, Function<Setting, String> spelling) {
+    return TopicConfigs.keyOfAnyName(name).flatMap(key -> ClusterConfigs.isDynamic(key.clusterName())
+        ? Optional.of("this is a default for topics, which you set on the running cluster: ottla configs alter"
+            + " --config " + key.clusterName() + "=VALUE, where VALUE is " + key.expected())
+        : typo(key.clusterName(), spelling));
+  }
+
+  private static Optional<String> typo(String name, Function<Setting, String> spelling) {
+    return NearestName.ofTypo(name, Setting.all().stream().map(Setting::name).toList())
+        .flatMap(nearest -> Setting.all().stream().filter(setting -> setting.name().equals(nearest)).findFirst())
+        .map(setting -> "did you mean " + spelling.apply(setting) + "?");
+  }
+}
