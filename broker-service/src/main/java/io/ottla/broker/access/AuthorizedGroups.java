@@ -8,7 +8,6 @@ import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
-import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
@@ -18,8 +17,6 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -99,12 +96,8 @@ final class AuthorizedGroups implements GroupGateway {
     if (!access.knowsCallers()) {
       return create;
     }
-    Caller caller = context.caller();
-    SortedMap<String, String> properties = new TreeMap<>(create.settings().properties());
-    properties.put(MemberOwner.PRINCIPAL, caller.principal());
-    properties.put(MemberOwner.GROUPS, String.join("\n", caller.groups()));
     return new GroupCall.CreateMember(create.group(), create.member(),
-        new MemberSettings(create.settings().autoCommit(), properties));
+        MemberOwner.set(create.settings(), context.caller()));
   }
 
   private MemberDescription own(MemberDescription member) {
