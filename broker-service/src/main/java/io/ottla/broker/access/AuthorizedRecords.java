@@ -5,6 +5,7 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 import static io.ottla.common.security.AclOperation.WRITE;
 
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.OffsetLookup;
 import io.ottla.broker.gateway.PartitionOffsets;
@@ -18,27 +19,22 @@ import io.ottla.broker.gateway.TopicReadResult;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
-import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
+import java.util.function.Function;
 
-/** Lets clients write and read what they may. A read that waits asks again every second, so that it ends with the right to it. */
+/** Authorizes the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
-  private static final int ASK_AGAIN_MS = 1_000;
-
   private final RecordGateway records;
   private final Access access;
   private final RequestContext context;
-  private final MonotonicClock clock;
 
   /** Passes on to {@code records} what {@code access} allows. */
-  AuthorizedRecords(RecordGateway records, Access access, RequestContext context, MonotonicClock clock) {
+  AuthorizedRecords(RecordGateway records, Access access, RequestContext context) {
     this.records = records;
     this.access = access;
     this.context = context;
-    this.clock = clock;
   }
 
   private void require(AclOperation operation, String topic) {
@@ -53,41 +49,26 @@ final class AuthorizedRecords implements RecordGateway {
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    return waiting(command.topic(), command.timeoutMs(), memory, ms -> records.read(command.waiting(ms), memory));
+    return fetch(command.topic(), check -> records.read(command.checkedBy(check), memory));
   }
 
   @Override
   public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
-    return waiting(command.topic(), command.timeoutMs(), memory,
-        ms -> records.readBatches(command.waiting(ms), memory));
+    return fetch(command.topic(), check -> records.readBatches(command.checkedBy(check), memory));
   }
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    return waiting(command.topic(), command.timeoutMs(), memory,
-        ms -> records.readTopic(new TopicReadCommand(command.topic(),
-            command.positions(), command.start(), command.maxBytes(), command.minBytes(), command.maxRecords(), ms,
-            command.topicId()), memory));
+    return fetch(command.topic(), check -> records.readTopic(command.checkedBy(check), memory));
   }
 
-  /** Reads until a read ends before its time, or the whole time is over. */
-  private <A> A waiting(String topic, int timeoutMs, HeldMemory memory, IntFunction<A> read) {
-    if (!access.isLimited()) {
-      return context.forwarding(() -> read.apply(timeoutMs));
-    }
-    long endMs = clock.millis() + timeoutMs;
-    long before = memory.bytes();
-    while (true) {
-      require(READ, topic);
-      int leftMs = (int) Math.max(0, endMs - clock.millis());
-      long untilMs = clock.millis() + ASK_AGAIN_MS;
-      A found = context.forwarding(() -> read.apply(Math.min(leftMs, ASK_AGAIN_MS)));
-      if (leftMs <= ASK_AGAIN_MS || clock.millis() < untilMs || records.pollsEnded()) {
-        require(READ, topic);
-        return found;
-      }
-      memory.hold(before); // it is read again
-    }
+  /** Checks access before a read, while it waits, and before its records are returned. */
+  private <A> A fetch(String topic, Function<AccessCheck, A> read) {
+    AccessCheck check = access.isLimited() ? () -> require(READ, topic) : AccessCheck.NONE;
+    check.run();
+    A found = context.forwarding(() -> read.apply(check));
+    check.run();
+    return found;
   }
 
   @Override
@@ -99,7 +80,8 @@ final class AuthorizedRecords implements RecordGateway {
   @Override
   public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
     return context.forwarding(
-        () -> records.awaitNews(command, access.isLimited() ? Math.min(maxWaitMs, ASK_AGAIN_MS) : maxWaitMs));
+        () -> records.awaitNews(command,
+            access.isLimited() ? Math.min(maxWaitMs, AccessCheck.INTERVAL_MS) : maxWaitMs));
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.common.time.MonotonicClock;
 
 /** The operations that protocol adapters call. Each gateway is bound to one {@link RequestContext} and authorizes every operation for it. Thread-safe. */
 public final class ClientGateways {
@@ -13,17 +12,15 @@ public final class ClientGateways {
   private final RecordGateway records;
   private final GroupGateway groups;
   private final AdminGateway admin;
-  private final MonotonicClock clock;
 
   /** Wraps gateways that perform no checks of their own. */
-  public ClientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups, AdminGateway admin,
-      MonotonicClock clock) {
+  public ClientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
+      AdminGateway admin) {
     this.access = access;
     this.view = view;
     this.records = records;
     this.groups = groups;
     this.admin = admin;
-    this.clock = clock;
   }
 
   /** Returns the metadata with only the topics that the caller may describe. */
@@ -33,7 +30,7 @@ public final class ClientGateways {
 
   /** Returns the produce and fetch operations. */
   public RecordGateway records(RequestContext context) {
-    return new AuthorizedRecords(records, access, context, clock);
+    return new AuthorizedRecords(records, access, context);
   }
 
   /** Returns the consumer group operations. */

@@ -50,7 +50,7 @@ class ClientAccessWiring {
   @Bean
   ClientGateways clientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
       AdminGateway admin) {
-    return new ClientGateways(access, view, records, groups, admin, MonotonicClock.system());
+    return new ClientGateways(access, view, records, groups, admin);
   }
 
   @Bean

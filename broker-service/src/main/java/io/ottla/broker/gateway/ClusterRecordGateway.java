@@ -133,22 +133,35 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
   }
 
-  /** Batches from the partition's leader; none when the time to wait is over. */
-  private ReadOutcome.Ok fetch(ReadCommand command, TopicIdPartition partition, OffsetSpec from, long waitUntilMs,
+  /**
+   * Fetches batches from the partition's leader; the result is empty if the timeout expires. A wait can consist of several requests, because of access
+   * checks, a leader change or a shutdown. A relative position such as {@code latest} is therefore resolved once, before the wait.
+   */
+  private ReadOutcome.Ok fetch(ReadCommand command, TopicIdPartition partition, OffsetSpec start, long waitUntilMs,
       HeldMemory memory) {
-    while (true) {
-      long waitMs = router.pollsEnded() ? 0 : Math.max(0, waitUntilMs - clock.millis());
+    long before = memory.bytes();
+    for (OffsetSpec from = start;; command.check().run()) {
+      long beganMs = clock.millis();
+      long leftMs = router.pollsEnded() ? 0 : Math.max(0, waitUntilMs - beganMs);
+      long waitMs = from instanceof OffsetSpec.At ? command.check().untilNextMs(leftMs) : 0;
       switch (router.read(partition, from, command.maxBytes(), command.minBytes(), waitMs,
-          clock.millis() + Math.max(waitMs, limits.leaderWaitMs()), memory)) {
+          beganMs + Math.max(leftMs, limits.leaderWaitMs()), memory, command.check())) {
         case ReadOutcome.Ok found -> {
-          return found;
+          // The leader responds early with fewer than minBytes when the page is full.
+          boolean enough = found.batches().remaining() >= Math.max(1, command.minBytes())
+              || clock.millis() - beganMs < waitMs / 2;
+          if (enough || waitMs == leftMs) {
+            return found;
+          }
+          from = new OffsetSpec.At(found.startOffset());
+          memory.hold(before);
         }
         case ReadOutcome.Failed failed -> {
           boolean mayStillCome = failed.code() == ErrorCode.OFFSET_OUT_OF_RANGE && command.timeoutMs() > 0;
           if (!mayStillCome) {
             throw new OttlaException(failed.code(), failed.message());
           }
-          if (!pause(Math.min(waitMs, BEYOND_END_POLL_MS))) {
+          if (!pause(Math.min(leftMs, BEYOND_END_POLL_MS))) {
             PartitionOffsets range = offsets(command.topic(), command.partition());
             long next = from instanceof OffsetSpec.At(long offset) ? offset : range.end();
             return new ReadOutcome.Ok(next, ByteBuffer.allocate(0), range.end(), range.beginning(), NO_LEADER_EPOCH);
@@ -214,7 +227,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public PartitionOffsets offsets(String topic, int partition) {
     ReadOutcome outcome = router.read(partition(topic, partition), OffsetSpec.latest(), 1, 0, 0,
-        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited());
+        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited(), AccessCheck.NONE);
     return switch (outcome) {
       case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
       case ReadOutcome.Ok found -> new PartitionOffsets(found.logStartOffset(), found.highWatermark());
@@ -224,7 +237,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public OffsetLookup offsetAt(String topic, int partition, long timestamp) {
     ReadOutcome outcome = router.read(partition(topic, partition), new OffsetSpec.AtTime(timestamp), 1, 0, 0,
-        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited());
+        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited(), AccessCheck.NONE);
     return switch (outcome) {
       case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
       case ReadOutcome.Ok found -> {

@@ -93,7 +93,7 @@ final class LeaderRouter {
   }
 
   ReadOutcome read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
-      long deadlineMs, HeldMemory memory) {
+      long deadlineMs, HeldMemory memory, AccessCheck check) {
     long before = memory.bytes();
     RetryBackoff backoff = backoff();
     while (true) {
@@ -117,6 +117,7 @@ final class LeaderRouter {
         return outcome;
       }
       memory.hold(before); // an answer that broke off is let go of
+      check.run();
     }
   }
 

@@ -15,12 +15,19 @@ import io.ottla.broker.partition.OffsetSpec;
  * @param maxRecords bound on the number of records
  * @param timeoutMs how long to wait for the first record; 0 does not wait
  * @param topicId the topic that the offset belongs to, null for the one that has the name now; another one under the name is UNKNOWN_TOPIC_ID
+ * @param check runs while the read waits, and ends it with an exception
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
-    int timeoutMs, @Nullable UUID topicId) {
+    int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
 
-  /** The same read with another time to wait. */
-  public ReadCommand waiting(int ms) {
-    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, ms, topicId);
+  /** Creates a read without a check. */
+  public ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
+      int timeoutMs, @Nullable UUID topicId) {
+    this(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
+  }
+
+  /** Returns the same read with this check. */
+  public ReadCommand checkedBy(AccessCheck access) {
+    return new ReadCommand(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
   }
 }

@@ -135,7 +135,8 @@ final class TopicRead {
         }
         return result(null);
       }
-      awaitNews(leftMs, Math.min(MAX_RETRY_MS, FIRST_RETRY_MS << Math.min(tries, 10)));
+      awaitNews(command.check().untilNextMs(leftMs), Math.min(MAX_RETRY_MS, FIRST_RETRY_MS << Math.min(tries, 10)));
+      command.check().run();
     }
   }
 

@@ -18,6 +18,19 @@ import io.ottla.broker.partition.ReadPosition;
  * @param maxRecords bound on the number of records
  * @param timeoutMs how long to wait for the first record of any partition; 0 does not wait
  * @param topicId the topic that the positions belong to, null for the one that has the name now; another one under the name is UNKNOWN_TOPIC_ID
+ * @param check runs while the read waits, and ends it with an exception
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
-    int maxRecords, int timeoutMs, @Nullable UUID topicId) {}
+    int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
+
+  /** Creates a read without a check. */
+  public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
+      int maxRecords, int timeoutMs, @Nullable UUID topicId) {
+    this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);
+  }
+
+  /** Returns the same read with this check. */
+  public TopicReadCommand checkedBy(AccessCheck access) {
+    return new TopicReadCommand(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, access);
+  }
+}

@@ -42,7 +42,10 @@ class AuthorizedRecordsTest {
   private RecordGateway records(String authorizer) {
     // without records a read takes the time that it may
     when(cluster.read(any(), any())).thenAnswer(call -> {
-      nowMs += call.getArgument(0, ReadCommand.class).timeoutMs();
+      ReadCommand command = call.getArgument(0);
+      for (long endMs = nowMs + command.timeoutMs(); nowMs < endMs; command.check().run()) {
+        nowMs += command.check().untilNextMs(endMs - nowMs);
+      }
       return NOTHING;
     });
     Access access = new Access(
@@ -50,8 +53,7 @@ class AuthorizedRecordsTest {
             "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
             "basic", "super.users", "User:admin", "authorizer", authorizer)).security(),
         () -> nowMs < revokedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
-    return new AuthorizedRecords(cluster, access, new RequestContext(Caller.user("alice", "127.0.0.1"), "CLIENT"),
-        () -> nowMs);
+    return new AuthorizedRecords(cluster, access, new RequestContext(Caller.user("alice", "127.0.0.1"), "CLIENT"));
   }
 
   private static ReadCommand waiting(int ms) {

@@ -40,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Partition logs in memory behind the port: appends are counted, held back, refused or lost as a test asks. */
-final class FakePartitions implements PartitionService {
+class FakePartitions implements PartitionService {
   final Map<TopicIdPartition, List<Record>> logs = new HashMap<>();
   final List<Integer> batchSizes = new ArrayList<>();
   final List<Compression> compressions = new ArrayList<>();

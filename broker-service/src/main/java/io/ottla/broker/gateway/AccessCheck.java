@@ -1,0 +1,33 @@
+package io.ottla.broker.gateway;
+
+/** Checks again, while a long-lived request waits, that its client is still authenticated and authorized. */
+@FunctionalInterface
+public interface AccessCheck {
+  /** The longest time between two checks. */
+  long INTERVAL_MS = 1_000;
+
+  /** The check for a request that nothing can revoke. It does not interrupt waits. */
+  AccessCheck NONE = new AccessCheck() {
+    @Override
+    public void run() {
+      // nothing to check
+    }
+
+    @Override
+    public long untilNextMs(long waitMs) {
+      return waitMs;
+    }
+  };
+
+  /**
+   * Returns if the request may continue.
+   *
+   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED or NOT_AUTHORIZED
+   */
+  void run();
+
+  /** Returns how much of a wait may pass before the next check. */
+  default long untilNextMs(long waitMs) {
+    return Math.min(waitMs, INTERVAL_MS);
+  }
+}
