@@ -93,7 +93,8 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     /** Without the verifier: this text may end up in logs. */
     @Override
     public String toString() {
-      return action + " " + name;
+      return action + " " + name + (verifier == null ? "" : " password=set")
+          + (enabled == null ? "" : " enabled=" + enabled);
     }
   }
 
