@@ -86,7 +86,7 @@ public final class AccessTokens {
       throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED,
           "The access token has no claim '" + issuer.principalClaim() + "'.");
     }
-    return new Login("User:" + name, groups(jwt), null, null,
+    return Login.external(name, groups(jwt),
         Objects.requireNonNull(jwt.getExpiresAt()).plus(SKEW).toEpochMilli());
   }
 

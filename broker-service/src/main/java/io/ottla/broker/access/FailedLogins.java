@@ -11,6 +11,8 @@ final class FailedLogins {
   private static final int FREE = 3;
   private static final long FIRST_MS = 1_000;
   private static final long LONGEST_MS = 60_000;
+  /** A cached password does not reset the count, so the count expires instead. */
+  private static final long FORGET_AFTER_MS = 15 * 60_000;
   private static final int MAX_ENTRIES = 10_000;
 
   private record Source(String user, String host) {}
@@ -36,7 +38,7 @@ final class FailedLogins {
   synchronized void failed(String user, String host, long nowMs) {
     Source source = new Source(user, host);
     Failures before = failures.remove(source);
-    int count = before == null ? 1 : before.count + 1;
+    int count = before == null || nowMs - before.nextMs > FORGET_AFTER_MS ? 1 : before.count + 1;
     long waitMs = count <= FREE ? 0 : Math.min(LONGEST_MS, FIRST_MS << Math.min(10, count - FREE - 1));
     failures.put(source, new Failures(count, nowMs + waitMs));
   }

@@ -7,26 +7,37 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody who has proved who it is. Holds while what proved it is as it was.
+ * The result of verifying one credential. It stays valid until the credential expires or the metadata it was verified against changes.
  *
- * @param principal {@code User:name}
+ * @param name the user name, without {@code User:}
  * @param groups {@code Group:name} of each group
- * @param user as the metadata had it; null when they do not know the user
- * @param key the API key, if that was shown
- * @param endMs time since 1970 when it ends
+ * @param user the user in the metadata at the time of verification; null for tokens and certificates
+ * @param key the API key, if the credential is one
+ * @param endMs the expiry, in milliseconds since the epoch
  */
-record Login(String principal, Set<String> groups, @Nullable User user, @Nullable ApiKey key, long endMs) {
+record Login(String name, Set<String> groups, @Nullable User user, @Nullable ApiKey key, long endMs) {
   static Login of(User user) {
-    return new Login("User:" + user.name(), Set.of(), user, null, Long.MAX_VALUE);
+    return new Login(user.name(), Set.of(), user, null, Long.MAX_VALUE);
   }
 
   static Login of(User user, ApiKey key) {
-    return new Login("User:" + user.name(), Set.of(), user, key,
+    return new Login(user.name(), Set.of(), user, key,
         key.expiresMs() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMs());
   }
 
-  boolean holds(SecurityImage now, long wallMs) {
-    return wallMs < endMs && (user == null || user.equals(now.users().get(user.name())))
-        && (key == null || key.equals(now.keys().get(key.id())));
+  /** An identity that a token issuer or a certificate authority asserts. */
+  static Login external(String name, Set<String> groups, long endMs) {
+    return new Login(name, groups, null, null, endMs);
+  }
+
+  boolean isByPassword() {
+    return user != null && key == null;
+  }
+
+  /** An external identity needs no user in the metadata, but a disabled user of the same name blocks it. */
+  boolean isValid(SecurityImage now, long wallMs) {
+    User current = now.users().get(name);
+    boolean userValid = user == null ? current == null || current.enabled() : user.equals(current);
+    return wallMs < endMs && userValid && (key == null || key.equals(now.keys().get(key.id())));
   }
 }

@@ -3,29 +3,23 @@ package io.ottla.broker.access;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.access.Audit;
-import io.ottla.common.security.Caller;
 import io.ottla.common.config.CertificateNames;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Base64;
-import java.util.Iterator;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.crypto.KeyGenerator;
@@ -33,35 +27,33 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who sends a request. Every request carries what proves it, so a proof that was checked once is remembered, by a fingerprint, until the user,
- * the key or the token changes or ends. Any thread that may block.
+ * Authenticates requests. Every request carries its credentials, so a verified credential is cached by its HMAC until it expires or its user or API key
+ * changes. Thread-safe; callers may block.
  */
 public final class Logins implements AutoCloseable {
-  private static final int MAX_KNOWN = 10_000;
-  private static final int MAX_CREDENTIALS = 8 * 1024;
+  private static final long CACHE_BYTES = 8L << 20;
   private static final int MAX_NAME = 256;
-  private static final String WRONG = "This is not a user with this password, or not a key with this secret.";
+  private static final String BASIC = name(Mechanism.BASIC);
+  private static final String BEARER = name(Mechanism.BEARER);
+  private static final String MTLS = name(Mechanism.MTLS);
+  private static final String OTHER = "other";
+  private static final byte FROM_HEADER = 0;
+  private static final byte FROM_CERTIFICATE = 1;
 
   private final ClientSecurity settings;
   private final Supplier<SecurityImage> image;
   private final @Nullable AccessTokens tokens;
-  private final MonotonicClock clock;
   private final LongSupplier wallClock;
   private final MeterRegistry meters;
-  private final Passwords passwords = new Passwords(Runtime.getRuntime().availableProcessors());
-  private final FailedLogins failures = new FailedLogins();
+  private final PasswordLogins passwords;
   private final CertificateNames certificateNames;
-  private final Mac fingerprint = fingerprint();
-  private final Map<ByteBuffer, Login> known = new ConcurrentHashMap<>();
-  private final Map<Check, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
-
-  /** A password that is being checked against what the metadata had of the user then. */
-  private record Check(ByteBuffer proof, @Nullable User user) {}
+  private final Mac hmac = newHmac();
+  private final LoginCache cache = new LoginCache(CACHE_BYTES);
 
   /**
-   * @param image users and keys as they are now
-   * @param tokens checks tokens of the issuer, null without one
-   * @param wallClock milliseconds since 1970
+   * @param image the current users and API keys
+   * @param tokens verifies access tokens; null if no issuer is configured
+   * @param wallClock milliseconds since the epoch
    */
   public Logins(ClientSecurity settings, Supplier<SecurityImage> image, @Nullable AccessTokens tokens,
       MonotonicClock clock, LongSupplier wallClock, MeterRegistry meters) {
@@ -69,16 +61,16 @@ public final class Logins implements AutoCloseable {
     this.certificateNames = settings.certificateNames();
     this.image = image;
     this.tokens = tokens;
-    this.clock = clock;
+    this.passwords = new PasswordLogins(new Passwords(Runtime.getRuntime().availableProcessors()), clock);
     this.wallClock = wallClock;
     this.meters = meters;
     settings.mechanisms().forEach(mechanism -> {
-      count(name(mechanism), true, 0);
-      count(name(mechanism), false, 0);
+      counter(name(mechanism), true);
+      counter(name(mechanism), false);
     });
   }
 
-  private static Mac fingerprint() {
+  private static Mac newHmac() {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
@@ -89,173 +81,172 @@ public final class Logins implements AutoCloseable {
   }
 
   /**
-   * Who it is.
+   * Authenticates a new request. A long-lived request checks its credentials again with {@link Authentication#revalidate}.
    *
-   * @param credentials as in the header {@code Authorization}; null without it
-   * @param host address at the other end of the connection
-   * @param certificate of the client, which counts when there is no such header; null without one
-   * @throws OttlaException AUTHENTICATION_FAILED, THROTTLED after many failures, BUSY when too many passwords are being checked
+   * @param credentials the value of the {@code Authorization} header, or null
+   * @param host the client's address
+   * @param certificate the client's verified certificate, or null; it is used only if there are no other credentials
+   * @param connection an object that is the same for all requests of one connection, and unreachable after the connection is closed
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures; BUSY if the credentials cannot be verified at the moment
    */
-  public Caller login(@Nullable String credentials, String host, @Nullable X509Certificate certificate) {
+  public Authentication authenticate(@Nullable String credentials, String host, @Nullable X509Certificate certificate,
+      Object connection) {
+    Login login;
     if (credentials == null && certificate != null) {
-      return new Caller("User:" + user(certificate, host), Set.of(), host);
+      login = byCertificate(certificate, host);
+    } else if (credentials != null && !settings.mechanisms().isEmpty()) {
+      login = byHeader(credentials, host, connection);
+    } else if (settings.anonymousAllowed()) {
+      return new Authentication(Caller.anonymous(host), false, () -> true);
+    } else {
+      throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
     }
-    if (credentials == null || settings.mechanisms().isEmpty()) {
-      if (!settings.anonymousAllowed()) {
-        throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
-      }
-      return Caller.anonymous(host);
-    }
-    ByteBuffer proof = ByteBuffer.wrap(fingerprint(credentials));
-    Login login = known.get(proof);
-    if (login == null || !login.holds(image.get(), wallClock.getAsLong())) {
-      login = check(credentials, proof, host);
-      remember(proof, login);
-    }
-    return new Caller(login.principal(), login.groups(), host);
+    return new Authentication(caller(login, host), login.isByPassword(), () -> isValid(login));
   }
 
-  private String user(X509Certificate certificate, String host) {
-    String name = certificate.getSubjectX500Principal().getName();
-    return certificateNames.user(name).orElseThrow(() -> {
-      count(name(Mechanism.MTLS), false, 1);
-      Audit.notLoggedIn(name, host, name(Mechanism.MTLS), "no rule knows the name");
-      return refused("Nobody is known by the name in this certificate.");
+  private static Caller caller(Login login, String host) {
+    return new Caller("User:" + login.name(), login.groups(), host);
+  }
+
+  private boolean isValid(Login login) {
+    return login.isValid(image.get(), wallClock.getAsLong());
+  }
+
+  private Login byCertificate(X509Certificate certificate, String host) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    ByteBuffer fingerprint = fingerprint(FROM_CERTIFICATE, certificate.getSerialNumber() + " " + subject);
+    Login cached = cache.get(fingerprint);
+    if (cached != null && isValid(cached)) {
+      return cached;
+    }
+    return verify(MTLS, subject, host, fingerprint,
+        () -> enabled(Login.external(certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
+            "No rule in ssl.principal.mapping.rules matches the subject of this certificate.")), Set.of(),
+            Long.MAX_VALUE)));
+  }
+
+  private Login byHeader(String credentials, String host, Object connection) {
+    ByteBuffer fingerprint = fingerprint(FROM_HEADER, credentials);
+    Login cached = cache.get(fingerprint);
+    if (cached != null && isValid(cached)
+        && (!cached.isByPassword() || passwords.admits(cached.name(), fingerprint, host, connection))) {
+      return cached;
+    }
+    int space = credentials.indexOf(' ');
+    String scheme = credentials.substring(0, Math.max(0, space));
+    String value = credentials.substring(space + 1).strip();
+    if (scheme.equalsIgnoreCase(BASIC)) {
+      String[] pair = decodeBasic(value);
+      return verify(BASIC, pair.length == 0 ? "" : pair[0], host, fingerprint,
+          () -> basic(pair, fingerprint, host, connection));
+    }
+    if (scheme.equalsIgnoreCase(BEARER)) {
+      return verify(BEARER, "", host, fingerprint, () -> bearer(value));
+    }
+    return verify(OTHER, "", host, fingerprint, () -> {
+      throw new RejectedCredentials("The scheme of the Authorization header must be Basic or Bearer.");
     });
   }
 
-  private byte[] fingerprint(String credentials) {
+  /** Runs a verification, and records its outcome in the cache, the metrics and the audit log. */
+  private Login verify(String mechanism, String claimedName, String host, ByteBuffer fingerprint,
+      Supplier<Login> verification) {
+    Login login;
     try {
-      return ((Mac) fingerprint.clone()).doFinal(credentials.getBytes(StandardCharsets.UTF_8));
+      login = verification.get();
+    } catch (OttlaException e) {
+      counter(mechanism, false).increment();
+      if (e instanceof RejectedCredentials rejected) {
+        Audit.notLoggedIn(rejected.user().isEmpty() ? claimedName : rejected.user(), host, mechanism,
+            rejected.reason());
+      } else {
+        Audit.notLoggedIn(claimedName, host, mechanism, e.getMessage());
+      }
+      throw e;
+    }
+    counter(mechanism, true).increment();
+    Audit.loggedIn(caller(login, host), mechanism);
+    cache.put(fingerprint, login);
+    return login;
+  }
+
+  /** @param source keeps the text of a header from matching the cache entry of a certificate */
+  private ByteBuffer fingerprint(byte source, String text) {
+    try {
+      Mac mac = (Mac) hmac.clone();
+      mac.update(source);
+      return ByteBuffer.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (CloneNotSupportedException e) {
       throw new IllegalStateException("the JDK's own HMAC can be cloned", e);
     }
   }
 
-  private void remember(ByteBuffer proof, Login login) {
-    if (known.size() >= MAX_KNOWN) {
-      Iterator<ByteBuffer> any = known.keySet().iterator();
-      any.next();
-      any.remove();
-    }
-    known.put(proof, login);
-  }
-
-  private Login check(String credentials, ByteBuffer proof, String host) {
-    int space = credentials.indexOf(' ');
-    String scheme = credentials.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT);
-    String value = credentials.substring(space + 1).strip();
-    String name = "";
-    try {
-      if (credentials.length() > MAX_CREDENTIALS) {
-        throw refused("The header Authorization is too long.");
-      }
-      Login login = switch (scheme) {
-        case "basic" -> {
-          String[] pair = basic(value);
-          name = pair[0];
-          yield basic(pair[0], pair[1], proof, host);
-        }
-        case "bearer" -> bearer(value);
-        default -> throw refused("This way to log in is not known here.");
-      };
-      count(scheme, true, 1);
-      Audit.loggedIn(new Caller(login.principal(), login.groups(), host), scheme);
-      return login;
-    } catch (OttlaException e) {
-      count(scheme, false, 1);
-      Audit.notLoggedIn(name, host, scheme, e.getMessage());
-      throw e;
-    }
-  }
-
-  private static OttlaException refused(String message) {
-    return new OttlaException(ErrorCode.AUTHENTICATION_FAILED, message);
-  }
-
-  private static String[] basic(String value) {
+  /** Returns the name and the password, or an empty array if the value is malformed. */
+  private static String[] decodeBasic(String value) {
     String text;
     try {
       text = new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw refused("The header Authorization cannot be understood.");
+      return new String[0];
     }
     int colon = text.indexOf(':');
-    if (colon < 0 || colon > MAX_NAME || text.chars().anyMatch(Character::isISOControl)) {
-      throw refused("The header Authorization cannot be understood.");
-    }
-    return new String[] {text.substring(0, colon), text.substring(colon + 1)};
+    return colon < 0 || colon > MAX_NAME || text.chars().anyMatch(Character::isISOControl)
+        ? new String[0]
+        : new String[] {text.substring(0, colon), text.substring(colon + 1)};
   }
 
-  private Login basic(String name, String password, ByteBuffer proof, String host) {
+  private Login basic(String[] pair, ByteBuffer fingerprint, String host, Object connection) {
+    if (pair.length == 0) {
+      throw new RejectedCredentials("Basic credentials must be the Base64 encoding of user:password,"
+          + " without a line break or other control character.");
+    }
+    String name = pair[0];
     ApiKey key = image.get().keys().get(name);
     if (key != null) {
-      return check(key, password);
+      return apiKey(key, pair[1]);
     }
     if (!settings.mechanisms().contains(Mechanism.BASIC)) {
-      throw refused("Passwords are not taken here.");
-    }
-    long waitMs = failures.waitMs(name, host, clock.millis());
-    if (waitMs > 0) {
-      throw new ThrottledException("Too many logins as this user have failed from this address.", waitMs);
+      throw new RejectedCredentials("Password authentication is not enabled on this broker.");
     }
     User user = image.get().user(name).filter(User::enabled).orElse(null);
-    Check asked = new Check(proof, user);
-    CompletableFuture<Boolean> check = checks.computeIfAbsent(asked,
-        _ -> passwords.matches(user, password).thenApply(right -> {
-          if (right) {
-            failures.succeeded(name, host);
-          } else {
-            failures.failed(name, host, clock.millis());
-          }
-          return right;
-        }));
-    try {
-      boolean right = check.join();
-      if (user == null || !right) {
-        throw refused(WRONG);
-      }
-      return Login.of(user);
-    } finally {
-      checks.remove(asked, check);
-    }
+    return passwords.verify(name, user, pair[1], fingerprint, host, connection);
   }
 
   private Login bearer(String value) {
     int dot = value.indexOf('.');
     ApiKey key = dot < 0 ? null : image.get().keys().get(value.substring(0, dot));
     if (key != null) {
-      return check(key, value.substring(dot + 1));
+      return apiKey(key, value.substring(dot + 1));
     }
     if (tokens == null) {
-      throw refused("Tokens are not taken here.");
+      throw new RejectedCredentials("This is not a valid API key, and access tokens are not enabled on this broker.");
     }
-    return tokens.check(value);
+    return enabled(tokens.check(value));
   }
 
-  private Login check(ApiKey key, String secret) {
-    User user = image.get().user(key.user()).filter(User::enabled).orElseThrow(() -> refused(WRONG));
-    Login login = Login.of(user, key);
-    if (!MessageDigest.isEqual(key.hash().getBytes(StandardCharsets.US_ASCII),
-        Base64.getEncoder().encode(sha256(secret))) || !login.holds(image.get(), wallClock.getAsLong())) {
-      throw refused(WRONG);
+  private Login enabled(Login external) {
+    if (image.get().user(external.name()).filter(user -> !user.enabled()).isPresent()) {
+      throw new RejectedCredentials("User " + external.name() + " is disabled.", external.name(),
+          "the user is disabled");
+    }
+    return external;
+  }
+
+  private Login apiKey(ApiKey key, String secret) {
+    if (!key.matches(secret)) {
+      throw new RejectedCredentials(PasswordLogins.WRONG, key.id(), "wrong secret for the API key");
+    }
+    Login login = image.get().user(key.user()).filter(User::enabled).map(user -> Login.of(user, key)).orElseThrow(
+        () -> new RejectedCredentials(PasswordLogins.WRONG, key.id(), "user " + key.user() + " is disabled"));
+    if (!isValid(login)) {
+      throw new RejectedCredentials(PasswordLogins.WRONG, key.id(), "the API key has expired");
     }
     return login;
   }
 
-  private static byte[] sha256(String text) {
-    try {
-      return MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
-
-  private void count(String mechanism, boolean success, int times) {
-    String known = Arrays.stream(Mechanism.values()).map(Logins::name).anyMatch(mechanism::equals) ? mechanism
-        : "other";
-    Counter.builder("ottla.auth").description("Logins that were checked, without those known from before")
-        .tag("mechanism", known).tag("result", success ? "success" : "failure").register(meters).increment(times);
+  private Counter counter(String mechanism, boolean success) {
+    return Counter.builder("ottla.auth").description("Logins that were checked, without those known from before")
+        .tag("mechanism", mechanism).tag("result", success ? "success" : "failure").register(meters);
   }
 
   private static String name(Mechanism mechanism) {

@@ -8,6 +8,7 @@ import io.ottla.formats.security.PasswordVerifier;
 import java.util.Base64;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,13 +27,21 @@ final class Passwords implements AutoCloseable {
   /** How many times as long as the check took. */
   private static final int REST_AFTER_A_WRONG_ONE = 2;
 
-  private final ThreadPoolExecutor threads;
+  private final ExecutorService threads;
 
   Passwords(int processors) {
-    int places = Math.max(1, processors / 2);
-    threads = new ThreadPoolExecutor(places, places, 10, TimeUnit.SECONDS,
+    this(pool(Math.max(1, processors / 2)));
+  }
+
+  Passwords(ExecutorService threads) {
+    this.threads = threads;
+  }
+
+  private static ExecutorService pool(int places) {
+    ThreadPoolExecutor threads = new ThreadPoolExecutor(places, places, 10, TimeUnit.SECONDS,
         new ArrayBlockingQueue<>(places * WAITING_PER_THREAD), NodeThreads.daemons("ottla-passwords"));
     threads.allowCoreThreadTimeOut(true);
+    return threads;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.broker.access.Authentication;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.Throttle;
@@ -48,10 +49,13 @@ public final class ClientEntrance implements Entrance {
   @Override
   public void enter(HttpServletRequest request, HttpServletResponse response, Way way)
       throws IOException, ServletException {
+    Authentication authentication;
     Caller caller;
     String quota = quota(request);
     try {
-      caller = logins.login(credentials(request), request.getRemoteAddr(), certificate(request));
+      authentication = logins.authenticate(credentials(request), request.getRemoteAddr(), certificate(request),
+          request.getServletConnection());
+      caller = authentication.caller();
       throttle.use(caller, Quotas.REQUESTS, 1);
       if (quota != null) {
         throttle.use(caller, quota, Math.max(0, request.getContentLengthLong()));
@@ -63,7 +67,7 @@ public final class ClientEntrance implements Entrance {
       refuse(request, response, e);
       return;
     }
-    Visit visit = new Visit(request, caller, quota);
+    Visit visit = new Visit(request, authentication, quota);
     request.setAttribute(VISIT, visit);
     request.setAttribute(CONTEXT, new RequestContext(caller, listeners.apply(request.getLocalPort())));
     try {
@@ -103,21 +107,19 @@ public final class ClientEntrance implements Entrance {
     private final HttpServletRequest request;
     private final Caller caller;
     private final @Nullable String quota;
-    private final @Nullable String credentials;
-    private final @Nullable X509Certificate certificate;
+    private final Authentication authentication;
     private long charged;
 
-    Visit(HttpServletRequest request, Caller caller, @Nullable String quota) {
+    Visit(HttpServletRequest request, Authentication authentication, @Nullable String quota) {
       this.request = request;
-      this.caller = caller;
+      this.caller = authentication.caller();
       this.quota = quota;
-      this.credentials = request.getHeader("Authorization");
-      this.certificate = certificate(request);
+      this.authentication = authentication;
       this.charged = Math.max(0, request.getContentLengthLong());
     }
 
     void stay() throws InterruptedException {
-      logins.login(credentials, caller.host(), certificate);
+      authentication.revalidate();
       Thread.sleep(charge());
     }
 

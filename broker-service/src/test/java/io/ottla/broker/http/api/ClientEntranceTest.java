@@ -8,6 +8,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import io.ottla.broker.access.Authentication;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.Throttle;
 import io.ottla.common.security.Caller;
@@ -26,7 +27,7 @@ class ClientEntranceTest {
   void aReaderThatLeavesBeforeTheEndIsChargedAllTheSame() {
     Caller alice = Caller.user("alice", "127.0.0.1");
     Logins logins = mock(Logins.class);
-    when(logins.login(any(), any(), any())).thenReturn(alice);
+    when(logins.authenticate(any(), any(), any(), any())).thenReturn(new Authentication(alice, true, () -> true));
     Throttle throttle = mock(Throttle.class);
     when(throttle.isOn()).thenReturn(true);
     HttpServletResponse broken = new HttpServletResponseWrapper(new MockHttpServletResponse()) {

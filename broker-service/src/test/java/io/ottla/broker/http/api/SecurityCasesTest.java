@@ -180,11 +180,15 @@ class SecurityCasesTest {
     });
     add(7, "guessing gets slower, only for who guesses", () -> {
       HttpClient guesser = server.client(InetAddress.ofLiteral("127.0.0.7"));
+      HttpClient neighbour = server.client(InetAddress.ofLiteral("127.0.0.7"));
+      HttpRequest correct = server.as("alice", "/topics").build();
+      ok(neighbour.send(correct, HttpResponse.BodyHandlers.ofString()));
       List<HttpResponse<String>> answers = new ArrayList<>();
       for (int guess = 0; guess < 6; guess++) {
         answers.add(guesser.send(HttpRequest.newBuilder(server.uri("/topics"))
             .header("Authorization", basic("alice", "guess number " + guess)).build(),
             HttpResponse.BodyHandlers.ofString()));
+        ok(neighbour.send(correct, HttpResponse.BodyHandlers.ofString())); // its connection is authenticated
       }
       HttpResponse<String> last = refused(answers.getLast(), 429, 42901);
       assertThat(last.headers().firstValueAsLong("Retry-After").orElse(0)).isPositive();
@@ -251,8 +255,10 @@ class SecurityCasesTest {
     });
     add(13, "keys that nobody knows are asked for seldom, and known ones go on without the issuer", () -> {
       ok(authorized("Bearer " + issuer.token(claims -> claims.jwtID("before"))));
+      issuer.server.resetRequests();
+      RSAKey other = TestIssuer.key("other");
       for (int i = 0; i < 20; i++) {
-        RSAKey unknown = TestIssuer.key("other-" + i % 2);
+        RSAKey unknown = new RSAKey.Builder(other).keyID("other-" + i).build();
         refused(authorized("Bearer " + TestIssuer.token(unknown,
             new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(unknown.getKeyID()).build(), claims -> claims)), 401,
             40101);

@@ -1,0 +1,111 @@
+package io.ottla.broker.access;
+
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.User;
+import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Password authentication with exponential back-off per user and client address. During back-off, a correct and a wrong password get the same
+ * response, except on a connection that had already authenticated with the correct password. Thread-safe.
+ */
+final class PasswordLogins implements AutoCloseable {
+  static final String WRONG = "The user name and password, or the API key and secret, are not valid.";
+  private static final int MAX_VERIFIED = 10_000;
+
+  private final Passwords passwords;
+  private final MonotonicClock clock;
+  private final FailedLogins failures = new FailedLogins();
+  private final Map<Check, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
+  /** The users whose passwords were verified, and are therefore answered from the cache. */
+  private final Map<String, User> verified = new ConcurrentHashMap<>();
+  /** The password that each connection last authenticated with. An entry is garbage-collected with its connection. */
+  private final Map<Object, Accepted> connections = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** Concurrent requests with the same credentials share one hash computation. */
+  private record Check(ByteBuffer fingerprint, @Nullable User user) {}
+
+  /** The address is included because a proxy sends the requests of many clients over one connection. */
+  private record Accepted(ByteBuffer fingerprint, String host) {}
+
+  PasswordLogins(Passwords passwords, MonotonicClock clock) {
+    this.passwords = passwords;
+    this.clock = clock;
+  }
+
+  /** Whether a password that is known to be correct may be accepted now. */
+  boolean admits(String name, ByteBuffer fingerprint, String host, Object connection) {
+    Accepted accepted = new Accepted(fingerprint, host);
+    if (accepted.equals(connections.get(connection))) {
+      return true;
+    }
+    if (failures.waitMs(name, host, clock.millis()) > 0) {
+      return false;
+    }
+    connections.put(connection, accepted);
+    return true;
+  }
+
+  /**
+   * Verifies a password. Blocks while the hash is computed.
+   *
+   * @param user null if there is no enabled user of this name
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED during back-off; BUSY if too many passwords are waiting to be verified
+   */
+  Login verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
+      Object connection) {
+    // Otherwise a client could test guesses on a connection that a proxy has authenticated for another client.
+    connections.remove(connection);
+    long waitMs = failures.waitMs(name, host, clock.millis());
+    if (waitMs > 0) {
+      throw new ThrottledException("Too many authentication attempts for this user have failed from this address.",
+          waitMs);
+    }
+    Check check = new Check(fingerprint, user);
+    CompletableFuture<Boolean> result = checks.computeIfAbsent(check, _ -> start(name, user, password, host));
+    try {
+      boolean correct = result.join();
+      if (user == null || !correct) {
+        throw new RejectedCredentials(WRONG, name, user == null ? "unknown or disabled user" : "wrong password");
+      }
+    } finally {
+      checks.remove(check, result);
+    }
+    if (verified.size() >= MAX_VERIFIED) {
+      verified.clear();
+    }
+    verified.put(name, user);
+    connections.put(connection, new Accepted(fingerprint, host));
+    return Login.of(user);
+  }
+
+  private CompletableFuture<Boolean> start(String name, @Nullable User user, String password, String host) {
+    try {
+      return passwords.matches(user, password).thenApply(correct -> {
+        if (correct) {
+          failures.succeeded(name, host);
+        } else {
+          failures.failed(name, host, clock.millis());
+        }
+        return correct;
+      });
+    } catch (OttlaException busy) {
+      // The cached password would have been accepted without queueing, so this response reveals a wrong guess.
+      if (user != null && user.equals(verified.get(name))) {
+        failures.failed(name, host, clock.millis());
+      }
+      throw busy;
+    }
+  }
+
+  @Override
+  public void close() {
+    passwords.close();
+  }
+}
