@@ -1,9 +1,12 @@
 package io.ottla.controller.boot;
 
 import io.ottla.controller.raft.QuorumReport;
+import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Role;
+import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.ControllerStatus;
 import io.ottla.controller.runtime.NodeState;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.health.Health;
@@ -12,6 +15,9 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 /**
  * Whether this controller is attached to the quorum: it leads and has applied its term's first entry, or it follows a leader heard of in
  * the last five seconds and has applied nearly all that is committed. Says nothing about the other controllers.
+ *
+ * <p>A controller that lost its disk is not ready until its old directory has been removed from the voters. Until then the quorum counts a
+ * voter that can never respond, so a disruption budget or a rolling restart must not stop another controller.
  */
 public final class QuorumHealthIndicator implements HealthIndicator {
   private static final long MAX_SILENCE_MS = 5_000;
@@ -58,7 +64,26 @@ public final class QuorumHealthIndicator implements HealthIndicator {
     health.withDetail("role", quorum.role().name()).withDetail("term", quorum.term())
         .withDetail("commitIndex", quorum.commitIndex()).withDetail("appliedIndex", now.appliedIndex());
     now.leaderAddress().ifPresent(leader -> health.withDetail("leader", leader.nodeId()));
+    Optional<ReplicaKey> lost = lostDirectory(quorum);
+    if (lost.isPresent()) {
+      return health.withDetail("detail", remedy(quorum, lost.get())).outOfService().build();
+    }
     return attached(now) ? health.up().build() : health.outOfService().build();
+  }
+
+  /** The voter that has this controller's node id and another directory, if there is one. */
+  private static Optional<ReplicaKey> lostDirectory(QuorumReport quorum) {
+    ReplicaKey self = quorum.self();
+    return quorum.voters().voters().stream().map(Voter::key)
+        .filter(voter -> voter.nodeId() == self.nodeId() && !voter.equals(self)).findFirst();
+  }
+
+  private static String remedy(QuorumReport quorum, ReplicaKey lost) {
+    int id = lost.nodeId();
+    String add = quorum.voters().contains(quorum.self()) ? "" : "`ottla quorum add-voter " + id + "`, then ";
+    return "Controller " + id + " is a voter with directory " + lost.directoryId() + ", but this process has directory "
+        + quorum.self().directoryId() + ". If the other directory is lost, run " + add + "`ottla quorum remove-voter "
+        + id + " --directory " + lost.directoryId() + "`.";
   }
 
   private static boolean attached(ControllerStatus now) {
