@@ -76,7 +76,9 @@ final class BrokerControl {
     String cluster = command.clusterId();
     if (cluster != null && !cluster.equals(settings.clusterId())) {
       return refusal(image, ErrorCode.INVALID_CLUSTER_ID,
-          "Broker " + command.brokerId() + " belongs to cluster " + cluster + ", not " + settings.clusterId() + ".");
+          "Broker " + command.brokerId() + " belongs to cluster " + cluster + ", not " + settings.clusterId()
+              + ". Connect it to the controllers of its own cluster or, if its data is no longer needed, start it with"
+              + " empty log.dirs (on Kubernetes, delete its PersistentVolumeClaim and then its pod).");
     }
     if (command.brokerId() < 0 || command.directoryIds().isEmpty() || command.endpoints().isEmpty()
         || new HashSet<>(command.directoryIds()).size() != command.directoryIds().size()) {

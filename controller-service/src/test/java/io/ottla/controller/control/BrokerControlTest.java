@@ -60,6 +60,14 @@ class BrokerControlTest {
         clockMs)).clocks();
   }
 
+  @Test
+  void aBrokerWithTheDataOfAnotherClusterIsToldWhatToDo() {
+    TestCluster cluster = TestCluster.withBrokers(1);
+    RegisterBrokerCommand good = cluster.registration(2);
+    assertThat(cluster.control.register(with(good, "other", good.directoryIds(), "sync"), cluster.nowMs).result())
+        .asString().contains("belongs to cluster other", "empty log.dirs", "PersistentVolumeClaim");
+  }
+
   /** M10. */
   @Test
   void strangersAndMisconfiguredBrokersAreRefused() {
