@@ -51,6 +51,7 @@ public class NodeApplication {
   /** Starts the node; it runs until the process is told to stop. */
   public final void run(String... arguments) {
     NodeThreads.guardProcess();
+    SigtermExit.installIfRequested();
     HostNames.expireSoon();
     try {
       TemporaryFiles.begin();
