@@ -3,6 +3,7 @@
 # All volumes are on one disk here: replicas protect from the loss of processes, not of that disk.
 x-node: &node
   image: ottla:${OTTLA_TAG:-dev}
+  pull_policy: never # controller-1 builds the image; no registry has it
   user: "10001:10001"
   read_only: true
   tmpfs: ["/tmp:rw,exec,nosuid,nodev,size=64m,mode=1777"] # exec: compression libraries are unpacked there

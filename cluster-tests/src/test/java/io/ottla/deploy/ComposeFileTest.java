@@ -56,6 +56,11 @@ class ComposeFileTest {
   }
 
   @Test
+  void noNodeAsksARegistryForTheLocallyBuiltImage() throws IOException {
+    assertThat(services()).extracting(service -> service.path("pull_policy").asText()).containsOnly("never");
+  }
+
+  @Test
   void controllersPublishNothingAndBrokersOnLoopbackOnly() throws IOException {
     for (JsonNode service : services()) {
       if (isController(service)) {
