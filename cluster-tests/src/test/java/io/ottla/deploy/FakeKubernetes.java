@@ -26,6 +26,8 @@ final class FakeKubernetes implements AutoCloseable {
   private final List<String> faults = new ArrayList<>();
   private final List<String> knownToImages = new ArrayList<>(List.of("restart-check", "status"));
   private String lagging = "";
+  private String strategy = "OnDelete";
+  private boolean listingFails;
   private int now = 100;
 
   private record Pod(String revision, int readyAt) {}
@@ -56,6 +58,23 @@ final class FakeKubernetes implements AutoCloseable {
   /** A pod that is ready and whose replicas never catch up. */
   synchronized void lags(String pod) {
     lagging = pod;
+  }
+
+  /** Removes all sets and pods, as in a namespace without Ottla. */
+  synchronized void empty() {
+    pods.clear();
+  }
+
+  /** Leaves one broker of this revision in a set that Kubernetes updates itself, as the dev overlay does. */
+  synchronized void singleNode(String revision) {
+    pods.clear();
+    pods.put("broker-101", new Pod(revision, 0));
+    strategy = "RollingUpdate";
+  }
+
+  /** Rejects every request that lists pods. */
+  synchronized void failListing() {
+    listingFails = true;
   }
 
   synchronized List<String> restarted() {
@@ -92,17 +111,20 @@ final class FakeKubernetes implements AutoCloseable {
           Map.of("groupVersion", "apps/v1", "version", "v1"))));
       case "/api/v1" -> resources("v1", "pods", "Pod");
       case "/apis/apps/v1" -> resources("apps/v1", "statefulsets", "StatefulSet");
-      case "/api/v1/namespaces/default/pods" -> Map.of("kind", "PodList", "apiVersion", "v1", "metadata",
-          Map.of("resourceVersion", "1"), "items",
-          pods.keySet().stream().filter(pod -> uri.contains("component%3D" + pod.replaceAll("-.*", ""))
-              || uri.contains("name%3D" + pod)).map(this::pod).toList());
+      case "/api/v1/namespaces/default/pods" -> listingFails ? 403
+          : Map.of("kind", "PodList", "apiVersion", "v1", "metadata",
+              Map.of("resourceVersion", "1"), "items",
+              pods.keySet().stream().filter(pod -> uri.contains("component%3D" + pod.replaceAll("-.*", ""))
+                  || uri.contains("name%3D" + pod)).map(this::pod).toList());
       default -> {
         if (path.startsWith("/ottla/")) {
           yield ottla(path.split("/")[2], name);
         }
-        if (path.contains("/statefulsets/")) {
+        long replicas = pods.keySet().stream().filter(pod -> pod.startsWith(name + "-")).count();
+        if (path.contains("/statefulsets/") && replicas > 0) {
           yield Map.of("kind", "StatefulSet", "apiVersion", "apps/v1", "metadata",
-              Map.of("name", name, "generation", 2), "spec", Map.of("replicas", 3), "status",
+              Map.of("name", name, "generation", 2), "spec",
+              Map.of("replicas", replicas, "updateStrategy", Map.of("type", strategy)), "status",
               Map.of("observedGeneration", 2, "updateRevision", "new"));
         }
         if (path.contains("/pods/") && pods.containsKey(name)) {

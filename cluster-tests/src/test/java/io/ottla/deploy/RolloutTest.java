@@ -83,6 +83,37 @@ class RolloutTest {
   }
 
   @Test
+  void aNamespaceWithoutOttlaIsReportedWithoutWaiting() throws Exception {
+    kubernetes.empty();
+    Run run = rollout(3);
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.said()).contains("no StatefulSet named broker", "--namespace").doesNotContain("waiting");
+  }
+
+  @Test
+  void aSingleNodeNeedsNoControllerSet() throws Exception {
+    kubernetes.singleNode("new");
+    assertThat(rollout(3)).isEqualTo(new Run(0, "all pods are up to date\n"));
+  }
+
+  @Test
+  void aPodThatKubernetesUpdatesIsAwaitedAndNotRestartedASecondTime() throws Exception {
+    kubernetes.singleNode("old");
+    Run run = rollout(1);
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.said()).contains("0 of 1 broker pods are ready and updated");
+    assertThat(kubernetes.restarted()).isEmpty();
+  }
+
+  @Test
+  void aFailedListingIsNotTakenForAnEmptyList() throws Exception {
+    kubernetes.failListing();
+    Run run = rollout(1);
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.said()).contains("gave up waiting: Kubernetes reports the state", "could not list the broker pods");
+  }
+
+  @Test
   void aPodThatIsAwayGoesFirst() throws Exception {
     kubernetes.neverReady("controller-2", "old");
     Run run = rollout(20);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,8 @@ class ScaleTest {
       shift 2
       case "$*" in
         "get statefulset "*) [ "$3" = broker ] && echo 4 101 || echo $(cat controllers) 1 ;;
-        "get pod "*) echo "wait $3" >> done; echo True ;;
+        "get pod "*PodScheduled*) echo "Pending 0/1 nodes are available: 1 Insufficient cpu." ;;
+        "get pod "*) [ -e unschedulable ] && exit; echo "wait $3" >> done; echo True ;;
         "scale statefulset "*) echo "$3 ${*: -1}" >> done ;;
         "exec "*"quorum status") cat voters ;;
         "exec "*) echo "$2: ${*:7}" >> done; ! [ -e refused ] ;;
@@ -50,7 +52,8 @@ class ScaleTest {
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true)
         .redirectOutput(place.resolve("said").toFile());
-    builder.environment().putAll(Map.of("PATH", place + ":/usr/bin:/bin", "ROLLOUT_POLL_SECONDS", "0"));
+    builder.environment()
+        .putAll(Map.of("PATH", place + ":/usr/bin:/bin", "ROLLOUT_POLL_SECONDS", "0", "ROLLOUT_PATIENCE_SECONDS", "3"));
     return builder.start().waitFor();
   }
 
@@ -71,6 +74,23 @@ class ScaleTest {
     quorum(controllers, voters);
     assertThat(scale(role, number, "-n", "logs")).as(Files.readString(place.resolve("said"))).isZero();
     assertThat(done()).isEqualTo(steps);
+  }
+
+  @Test
+  void aPodThatCannotBeScheduledEndsTheWaitWithTheSchedulersReason() throws Exception {
+    quorum(3, "123");
+    Files.createFile(place.resolve("unschedulable"));
+    assertThat(scale("controllers", "5", "-n", "logs")).isEqualTo(1);
+    assertThat(Files.readString(place.resolve("said"))).containsOnlyOnce("waiting for controller-4: Pending")
+        .contains("controller-4 did not become ready: Pending 0/1 nodes are available: 1 Insufficient cpu.");
+    assertThat(done()).isEqualTo("controller 5");
+  }
+
+  @Test
+  void aSetThatCannotBeReadChangesNothing() throws Exception {
+    assertThat(scale("brokers", "5", "-n", "typo")).isEqualTo(1);
+    assertThat(Files.readString(place.resolve("said"))).contains("could not read the StatefulSet broker");
+    assertThat(done()).isEmpty();
   }
 
   @ParameterizedTest
