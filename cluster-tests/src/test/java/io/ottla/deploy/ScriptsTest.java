@@ -1,0 +1,65 @@
+package io.ottla.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scripts of the image, and what the deployment scripts have in common. */
+class ScriptsTest {
+  private static final List<String> PORTABLE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
+      "-XX:-AOTStubCaching");
+  @TempDir
+  private Path directory = Path.of(".");
+
+  /** The command lines with which a script of the image starts Java. */
+  private List<String> javaCommands(String script, String roles) throws Exception {
+    Script.standIn(directory, "java", "echo \"$*\" >> commands");
+    // The scripts create and remove directories at the image's absolute paths.
+    Script.standIn(directory, "mkdir", "");
+    Script.standIn(directory, "rm", "");
+    Script run = Script.run(directory, Map.of("OTTLA_PROCESS_ROLES", roles, "OTTLA_LOG_DIRS", directory.toString(),
+        "TMPDIR", directory.toString()), "docker/bin/" + script);
+    assertThat(run.status()).as(run.output()).isZero();
+    return Files.readAllLines(directory.resolve("commands"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"train | '' | 3", "start | controller | 1", "start | broker | 1",
+      "start | controller,broker | 1", "ottla | '' | 1"})
+  void noJvmOfTheImageCachesMachineCodeForTheBuildersCpu(String script, String roles, int jvms) throws Exception {
+    assertThat(javaCommands(script, roles)).hasSize(jvms)
+        .allSatisfy(command -> assertThat(command).containsSubsequence(PORTABLE));
+  }
+
+  @Test
+  void aNodeOfTheImageExitsWithZeroAfterAGracefulShutdown() throws Exception {
+    assertThat(javaCommands("start", "broker").getFirst()).contains("-Dottla.sigterm.exit.zero=true");
+  }
+
+  /** Bash 3.2 treats an empty array as unset, and newer versions cannot imitate that, so this test reads the text. */
+  @ParameterizedTest
+  @ValueSource(strings = {"k8s/rollout", "k8s/scale", "k8s/e2e/run", "docker/rollout"})
+  void everyArrayExpansionIsGuardedForTheBashOfMacOs(String script) throws Exception {
+    String unguarded = Files.readString(Script.ROOT.resolve(script))
+        .replaceAll("\\$\\{(\\w+)\\[@]\\+\"\\$\\{\\1\\[@]}\"}", "");
+    assertThat(unguarded).doesNotContain("[@]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"k8s/rollout", "k8s/scale", "k8s/e2e/run"})
+  void helpIsPrintedWithoutContactingACluster(String script) throws Exception {
+    Script.standIn(directory, "kubectl", "touch contacted; exit 1");
+    Script run = Script.run(directory, Map.of(), script, "--help");
+    assertThat(run.status()).isZero();
+    assertThat(run.output()).startsWith("Usage: " + script);
+    assertThat(directory.resolve("contacted")).doesNotExist();
+  }
+}
