@@ -19,6 +19,7 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: broker}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9091", prometheus.io/path: /actuator/prometheus}
     spec:
       serviceAccountName: ottla-broker
       automountServiceAccountToken: false
@@ -64,7 +65,7 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 10
@@ -80,7 +81,8 @@ spec:
             preStop: {sleep: {seconds: 5}}
           resources:
             # No CPU limit: throttling looks like a stalled process.
-            requests: {cpu: 500m, memory: 1Gi}
+            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises it.
+            requests: {cpu: 200m, memory: 1Gi}
             limits: {memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false

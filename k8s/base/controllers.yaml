@@ -20,6 +20,7 @@ spec:
   template:
     metadata:
       labels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}
+      annotations: {prometheus.io/scrape: "true", prometheus.io/port: "9091", prometheus.io/path: /actuator/prometheus}
     spec:
       serviceAccountName: ottla-controller
       automountServiceAccountToken: false
@@ -61,7 +62,7 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 10
@@ -74,7 +75,8 @@ spec:
             failureThreshold: 2
           resources:
             # No CPU limit: throttling looks like a stalled process.
-            requests: {cpu: 250m, memory: 512Mi}
+            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises it.
+            requests: {cpu: 100m, memory: 512Mi}
             limits: {memory: 512Mi}
           securityContext:
             allowPrivilegeEscalation: false

@@ -12,7 +12,8 @@ resources:
   - services.yaml
   - disruption-budgets.yaml
   - network-policies.yaml
-# Static settings of every node. Its name carries a hash of its contents, so that a change restarts the pods.
+# Static settings of every node. Its name carries a hash of its contents, so that k8s/rollout restarts the pods after a change.
+# Pods that have not been restarted yet still need the old ConfigMap: do not prune it before the rollout has finished.
 configMapGenerator:
   - name: ottla-settings
     literals:

@@ -17,6 +17,10 @@ spec:
     - to:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
       ports: [{port: 9090}]
+    # `ottla restore` runs in a controller's container to restore users, and also sends requests to a broker.
+    - to:
+        - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: broker}}
+      ports: [{port: 8082}]
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
 ---
 apiVersion: networking.k8s.io/v1

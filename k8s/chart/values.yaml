@@ -6,26 +6,41 @@ image:
   # sha256:...; used instead of the tag
   digest: ""
   pullPolicy: IfNotPresent
+# Secrets for a private registry, e.g. [{name: my-registry}]
+imagePullSecrets: []
 
 # 3 or 5; 0 makes a single node that is controller and broker. When it grows to 5: `ottla quorum add-voter 4`, then 5.
 controllers:
   replicas: 3
-  cpu: 250m
+  cpu: 100m
   memory: 512Mi
   storage: 10Gi
 
 # Before there are fewer: `ottla brokers decommission`.
 brokers:
   replicas: 3
-  cpu: 500m
+  cpu: 200m
   memory: 1Gi
   storage: 50Gi
 
 # Empty: the cluster's default.
 storageClass: ""
 
-# Settings of all nodes as "Nodes" in docs/settings.md names them, e.g. http.max.poll.wait.ms: "30000"
+# Settings of all nodes as "Nodes" in docs/settings.md names them, e.g. http.max.poll.wait.ms: 30000
 settings: {}
+
+# The next four values apply to all pods. Each can also be set under `controllers` or `brokers`, which adds to the value here.
+# Environment variables in Kubernetes' format, e.g. [{name: JAVA_GC, value: G1}]. They replace variables of the chart with the same name.
+extraEnv: []
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+
+# Creates a PodMonitor for the Prometheus Operator. The pods always have prometheus.io annotations.
+podMonitor:
+  enabled: false
+  # Labels that the podMonitorSelector of your Prometheus requires.
+  labels: {}
 
 # Never two nodes of a role on a host.
 oneNodePerHost: false

@@ -10,26 +10,25 @@ app.kubernetes.io/managed-by: Helm
 {app.kubernetes.io/name: ottla, app.kubernetes.io/component: {{ . }}}
 {{- end }}
 
-{{/* The settings of all nodes. */}}
-{{- define "ottla.settings" -}}
-{{- $n := int .Values.controllers.replicas -}}
-OTTLA_LOG_DIRS: /var/lib/ottla/data
-{{- if eq $n 0 }}
-OTTLA_CONTROLLER_QUORUM_INITIAL_VOTERS: 101@broker-101.broker-internal:9090
+{{/*
+A string, boolean or number as text. Helm reads every number of a values file as a float, and would print 5242880 as 5.24288e+06.
+*/}}
+{{- define "ottla.text" -}}
+{{- if and (kindIs "float64" .) (eq (toString (floor .)) (toString .)) }}
+{{- if or (ge . 9007199254740992.0) (le . -9007199254740992.0) }}
+{{- fail (printf "Helm cannot read a number as large as %.0f exactly. Put it in quotes." .) }}
+{{- end }}
+{{- printf "%.0f" . }}
 {{- else }}
-OTTLA_CONTROLLER_QUORUM_INITIAL_VOTERS: 1@controller-1.controller-internal:9090,2@controller-2.controller-internal:9090,3@controller-3.controller-internal:9090
-{{- end }}
-{{- if gt $n 3 }}
-{{- $all := list }}
-{{- range $id := untilStep 1 (int (add $n 1)) 1 }}{{ $all = append $all (printf "controller-%d.controller-internal:9090" $id) }}{{ end }}
-OTTLA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: {{ join "," $all }}
-{{- end }}
-{{- range $name, $value := .Values.settings }}
-OTTLA_{{ $name | replace "." "_" | upper }}: {{ $value | toString | quote }}
+{{- toString . }}
 {{- end }}
 {{- end }}
 
-{{/* Changes with the settings, so that a change restarts the pods. */}}
-{{- define "ottla.settingsName" -}}
-ottla-settings-{{ include "ottla.settings" . | sha256sum | trunc 10 }}
+{{/* Merges a list of maps into one JSON object whose values are strings. Later maps take precedence. */}}
+{{- define "ottla.textMap" -}}
+{{- $merged := dict }}
+{{- range . }}
+{{- range $name, $value := . }}{{ $_ := set $merged $name (include "ottla.text" $value) }}{{ end }}
+{{- end }}
+{{- toJson $merged }}
 {{- end }}

@@ -1,4 +1,3 @@
-{{- $top := . }}
 {{- $values := .Values }}
 {{- $combined := eq (int .Values.controllers.replicas) 0 }}
 {{- if and $combined (ne (int .Values.brokers.replicas) 1) }}
@@ -67,6 +66,7 @@ spec:
     - from:
         - namespaceSelector: {}
           podSelector: {matchLabels: {ottla-client: "true"}}
+        - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}}
       ports: [{port: client}]
 {{- end }}
     - from:
@@ -81,6 +81,12 @@ spec:
     - to:
         - podSelector: {matchLabels: {app.kubernetes.io/name: ottla}}
       ports: [{port: 9090}]
+{{- if not $broker }}
+    # `ottla restore` runs in a controller's container to restore users, and also sends requests to a broker.
+    - to:
+        - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: broker}}
+      ports: [{port: 8082}]
+{{- end }}
     - ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]
 ---
 apiVersion: apps/v1
@@ -105,7 +111,21 @@ spec:
   template:
     metadata:
       labels: {{ include "ottla.selector" $role }}
+      {{- $scrape := dict "prometheus.io/scrape" "true" "prometheus.io/port" "9091" "prometheus.io/path" "/actuator/prometheus" }}
+      annotations: {{ include "ottla.textMap" (list $scrape $values.podAnnotations $nodes.podAnnotations) }}
     spec:
+      {{- with $values.imagePullSecrets }}
+      imagePullSecrets:
+        {{- range . }}
+        - {{ kindIs "string" . | ternary (dict "name" .) . | toJson }}
+        {{- end }}
+      {{- end }}
+      {{- if or $values.nodeSelector $nodes.nodeSelector }}
+      nodeSelector: {{ include "ottla.textMap" (list $values.nodeSelector $nodes.nodeSelector) }}
+      {{- end }}
+      {{- with concat ($values.tolerations | default list) ($nodes.tolerations | default list) }}
+      tolerations: {{ toJson . }}
+      {{- end }}
       serviceAccountName: ottla-{{ $role }}
       automountServiceAccountToken: false
       # Injected variables like BROKER_PORT=tcp://... would look like settings.
@@ -153,54 +173,9 @@ spec:
       {{- end }}
       containers:
         - name: {{ $role }}
-          image: {{ $values.image.repository }}{{ with $values.image.digest }}@{{ . }}{{ else }}:{{ $values.image.tag }}{{ end }}
+          image: {{ $values.image.repository }}{{ with $values.image.digest }}@{{ . }}{{ else }}:{{ include "ottla.text" $values.image.tag }}{{ end }}
           imagePullPolicy: {{ $values.image.pullPolicy }}
-          env:
-            - {name: OTTLA_PROCESS_ROLES, value: "{{ $combined | ternary "controller,broker" $role }}"}
-            - name: OTTLA_NODE_ID
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            {{- if $broker }}
-            - {name: OTTLA_ADVERTISED_LISTENERS, value: "INTERNAL://$(POD_NAME).broker-internal:9090,CLIENT://$(POD_NAME).broker-internal:8082"}
-            # The node's zone, where the cluster copies it to the pod; empty means no rack.
-            - name: OTTLA_BROKER_RACK
-              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            {{- else }}
-            - {name: OTTLA_ADVERTISED_LISTENERS, value: "INTERNAL://$(POD_NAME).controller-internal:9090"}
-            {{- end }}
-            {{- if $values.nodeSecrets }}
-            - {name: OTTLA_BROKER_SECRET_FILE, value: /run/secrets/ottla/broker.secret}
-            {{- if or $combined (not $broker) }}
-            - {name: OTTLA_CONTROLLER_SECRET_FILE, value: /run/secrets/ottla/controller.secret}
-            {{- end }}
-            {{- end }}
-            {{- if $values.nodeTls }}
-            - {name: OTTLA_SSL_BUNDLE_INTERNAL, value: nodes}
-            - {name: SPRING_SSL_BUNDLE_PEM_NODES_KEYSTORE_CERTIFICATE, value: /run/secrets/node-tls/tls.crt}
-            - {name: SPRING_SSL_BUNDLE_PEM_NODES_KEYSTORE_PRIVATEKEY, value: /run/secrets/node-tls/tls.key}
-            - {name: SPRING_SSL_BUNDLE_PEM_NODES_TRUSTSTORE_CERTIFICATE, value: /run/secrets/node-tls/ca.crt}
-            - {name: SPRING_SSL_BUNDLE_PEM_NODES_RELOADONUPDATE, value: "true"}
-            {{- end }}
-            {{- if and $broker $values.tls }}
-            - {name: OTTLA_SSL_BUNDLE_CLIENT, value: web}
-            - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_CERTIFICATE, value: /run/secrets/tls/tls.crt}
-            - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_PRIVATEKEY, value: /run/secrets/tls/tls.key}
-            - {name: SPRING_SSL_BUNDLE_PEM_WEB_RELOADONUPDATE, value: "true"}
-            # For `ottla` inside the pod, which k8s/rollout runs: nothing leaves the pod there.
-            - {name: OTTLA_LISTENERS, value: "CLIENT://0.0.0.0:8082,CONFLUENT://127.0.0.1:8083,INTERNAL://0.0.0.0:9090"}
-            - {name: OTTLA_LISTENER_SECURITY_PROTOCOL_MAP, value: "CONFLUENT:PLAINTEXT"}
-            - {name: OTTLA_SERVER, value: "http://127.0.0.1:8083"}
-            {{- end }}
-            {{- if and $broker $values.login }}
-            - {name: OTTLA_AUTHENTICATION_MECHANISMS, value: basic}
-            {{- end }}
-            {{- if $values.login }}
-            - {name: OTTLA_AUTHORIZER, value: acl}
-            - {name: OTTLA_SUPER_USERS, value: "User:admin"}
-            {{- end }}
-          envFrom:
-            - configMapRef: {name: {{ include "ottla.settingsName" $top }}}
+          env: {{- include "ottla.env" (dict "values" $values "role" $role "nodes" $nodes "combined" $combined) | nindent 12 }}
           ports:
             {{- if $broker }}
             - {name: client, containerPort: 8082}
@@ -211,7 +186,7 @@ spec:
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
-            failureThreshold: 120
+            failureThreshold: 300
           livenessProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 10

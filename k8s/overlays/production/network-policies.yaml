@@ -24,6 +24,7 @@ spec:
     - from:
         - namespaceSelector: {}
           podSelector: {matchLabels: {ottla-client: "true"}}
+        - podSelector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}}
       ports: [{port: client}]
     - from:
         - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

@@ -3,13 +3,13 @@ package io.ottla.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.ServicePort;
@@ -89,7 +89,7 @@ class KubernetesManifestTest {
   }
 
   private static Map<String, String> settings(Rendering rendering) {
-    return rendering.all(ConfigMap.class).getFirst().getData();
+    return rendering.variables("broker");
   }
 
   @Test
@@ -244,6 +244,72 @@ class KubernetesManifestTest {
     }
   }
 
+  /** Restoring users needs the controllers' secret and a broker's client port. */
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void theCommandLineInAControllersContainerReachesTheBrokers(Nodes nodes) {
+    if (!nodes.set().getMetadata().getName().equals("controller")) {
+      return;
+    }
+    Map<String, String> brokers = nodes.rendering().set("broker").getSpec().getSelector().getMatchLabels();
+    assertThat(policy(nodes.rendering(), "controller").getSpec().getEgress())
+        .anyMatch(rule -> rule.getPorts().stream().anyMatch(port -> port.getPort().getIntVal() == CLIENT)
+            && rule.getTo().stream().anyMatch(to -> to.getPodSelector().getMatchLabels().equals(brokers)));
+    assertThat(policy(nodes.rendering(), "broker").getSpec().getIngress())
+        .anyMatch(rule -> rule.getPorts().stream().anyMatch(port -> "client".equals(port.getPort().getStrVal()))
+            && (rule.getFrom().isEmpty() || rule.getFrom().stream()
+                .anyMatch(from -> from.getPodSelector().getMatchLabels().equals(nodes.labels()))));
+  }
+
+  private static NetworkPolicy policy(Rendering rendering, String name) {
+    return rendering.all(NetworkPolicy.class).stream().filter(policy -> policy.getMetadata().getName().equals(name))
+        .findFirst().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @MethodSource("renderings")
+  void outsideProductionAllPodsLeaveOneOfTwoCpusToKubernetes(Rendering rendering) {
+    double cpus = nodes(rendering).mapToDouble(nodes -> nodes.set().getSpec().getReplicas()
+        * nodes.container().getResources().getRequests().getOrDefault("cpu", new Quantity("0")).getNumericalAmount()
+            .doubleValue())
+        .sum();
+    assertThat(cpus <= 1).as("%s CPUs", cpus).isEqualTo(!isProduction(rendering));
+  }
+
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void annotationsLeadPrometheusToTheManagementPort(Nodes nodes) {
+    assertThat(nodes.set().getSpec().getTemplate().getMetadata().getAnnotations())
+        .containsEntry("prometheus.io/scrape", "true").containsEntry("prometheus.io/port", "" + MANAGEMENT)
+        .containsEntry("prometheus.io/path", "/actuator/prometheus");
+  }
+
+  /** Kubernetes rejects a change of these fields, so an installation of an earlier release could not be upgraded in place. */
+  @ParameterizedTest
+  @MethodSource("nodes")
+  void theImmutableFieldsOfASetAreThoseOfTheFirstRelease(Nodes nodes) throws IOException {
+    String role = nodes.set().getMetadata().getName();
+    boolean production = isProduction(nodes.rendering());
+    String storage = switch (role) {
+      case "controller" -> production ? "20Gi" : "10Gi";
+      default -> production ? "500Gi" : nodes.controllers() ? "5Gi" : "50Gi";
+    };
+    JsonNode released = StrictManifests.documents("""
+        serviceName: ROLE-internal
+        podManagementPolicy: Parallel
+        revisionHistoryLimit: 5
+        selector: {matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: ROLE}}
+        volumeClaimTemplates:
+          - metadata: {name: data, labels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: ROLE}}
+            spec: {accessModes: [ReadWriteOnce], volumeMode: Filesystem, resources: {requests: {storage: %s}}%s}
+        """.formatted(storage, production ? ", storageClassName: ottla" : "").replace("ROLE", role)).getFirst();
+    JsonNode spec = nodes.rendering().documents().stream()
+        .filter(
+            one -> one.path("kind").asText().equals("StatefulSet") && one.at("/metadata/name").asText().equals(role))
+        .findFirst().orElseThrow().path("spec");
+    released.properties().forEach(field -> assertThat(spec.path(field.getKey())).isEqualTo(field.getValue()));
+  }
+
   private static boolean isProduction(Rendering rendering) {
     return rendering.name().contains("production");
   }
@@ -295,6 +361,7 @@ class KubernetesManifestTest {
     TreeSet<String> variables = new TreeSet<>(settings(rendering).keySet());
     nodes(rendering).flatMap(nodes -> nodes.container().getEnv().stream()).map(EnvVar::getName)
         .filter(name -> name.startsWith("OTTLA_")).forEach(variables::add);
+    variables.removeIf(name -> !name.startsWith("OTTLA_"));
     variables.remove("OTTLA_SERVER"); // of the command line inside the container
     assertThat(knownVariables()).containsAll(variables);
   }

@@ -3,7 +3,10 @@ package io.ottla.deploy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.TemplateCommand;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What is applied to a Kubernetes cluster, made by the real tools: a kustomization by {@code kubectl}, or the chart by Helm's own library.
@@ -62,7 +66,7 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
     return all;
   }
 
-  private static Rendering of(String name, String yaml) {
+  static Rendering of(String name, String yaml) {
     try {
       return new Rendering(name, StrictManifests.documents(yaml).stream().filter(one -> !one.isNull()).toList(),
           StrictManifests.read(yaml));
@@ -71,22 +75,39 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
     }
   }
 
-  private static Rendering kustomize(String way) {
+  static Rendering kustomize(String way) {
+    Path folder = K8S.resolve(way);
+    return of("k8s/" + way, Files.exists(folder) ? build(folder) : overlay(LARGE));
+  }
+
+  /** The YAML that a kustomization gives. {@code PATH} in its text stands for the directory {@code k8s}. */
+  static String overlay(String kustomization) {
     try {
-      Path folder = K8S.resolve(way);
-      if (!Files.exists(folder)) {
-        folder = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "kustomize").toRealPath();
-        Files.writeString(folder.resolve("kustomization.yaml"), LARGE.replace("PATH", "" + folder.relativize(K8S)));
-      }
+      Path folder = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "kustomize").toRealPath();
+      Files.writeString(folder.resolve("kustomization.yaml"),
+          kustomization.replace("PATH", "" + folder.relativize(K8S)));
+      return build(folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String build(Path folder) {
+    try {
       Process kubectl = new ProcessBuilder(KUBECTL.toString(), "kustomize", folder.toString())
           .redirectError(ProcessBuilder.Redirect.INHERIT).start();
-      return of("k8s/" + way, new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+      return new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
-      throw new UncheckedIOException(way, e);
+      throw new UncheckedIOException(folder.toString(), e);
     }
   }
 
   static Rendering template(List<String> values) {
+    return of("k8s/chart " + String.join(" ", values), chart(values));
+  }
+
+  /** The YAML that the chart gives. Each of the values is a values file, or {@code name=value} as for {@code --set}. */
+  static String chart(List<String> values) {
     Path chart = K8S.resolve("chart");
     TemplateCommand command = new Helm(chart).template().withName("ottla").withKubeVersion(KUBERNETES);
     for (String value : values) {
@@ -97,7 +118,25 @@ record Rendering(String name, List<JsonNode> documents, List<HasMetadata> object
         command.set(value.substring(0, equals), value.substring(equals + 1));
       }
     }
-    return of("k8s/chart " + String.join(" ", values), command.call());
+    return command.call();
+  }
+
+  StatefulSet set(String role) {
+    return all(StatefulSet.class).stream().filter(set -> set.getMetadata().getName().equals(role)).findFirst()
+        .orElseThrow();
+  }
+
+  Container container(String role) {
+    return set(role).getSpec().getTemplate().getSpec().getContainers().getFirst();
+  }
+
+  /** The variables with a literal value that a node gets, from the ConfigMap and from its pod template. */
+  Map<String, String> variables(String role) {
+    Map<String, String> variables = new TreeMap<>();
+    all(ConfigMap.class).forEach(map -> variables.putAll(map.getData()));
+    container(role).getEnv().stream().filter(variable -> variable.getValue() != null)
+        .forEach(variable -> variables.put(variable.getName(), variable.getValue()));
+    return variables;
   }
 
   <T extends HasMetadata> List<T> all(Class<T> type) {

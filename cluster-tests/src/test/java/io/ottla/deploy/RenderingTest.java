@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.marcnuri.helm.Helm;
-import java.io.IOException;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,12 +36,12 @@ class RenderingTest {
 
   @ParameterizedTest
   @MethodSource("pairs")
-  void theChartMakesWhatTheOverlayMakes(Rendering.Pair pair) throws IOException {
+  void theChartMakesWhatTheOverlayMakes(Rendering.Pair pair) {
     assertThat(comparable(pair.chart())).isNotEmpty().isEqualTo(comparable(pair.kustomization()));
   }
 
-  /** Without what must differ: who manages it, the hash of the settings, the namespace, which Helm is told elsewhere; lists by name. */
-  private static Map<String, JsonNode> comparable(Rendering rendering) throws IOException {
+  /** Without what must differ: who manages it, where the settings are kept, the namespace, which Helm is told elsewhere; lists by name. */
+  private static Map<String, JsonNode> comparable(Rendering rendering) {
     Map<String, JsonNode> objects = new TreeMap<>();
     for (JsonNode document : rendering.documents()) {
       ObjectNode copy = document.deepCopy();
@@ -50,11 +50,15 @@ class RenderingTest {
       if (metadata.path("labels") instanceof ObjectNode labels) {
         labels.remove("app.kubernetes.io/managed-by");
       }
+      if (copy.at("/spec/template/spec/containers/0") instanceof ObjectNode container
+          && container.remove("envFrom") != null) {
+        rendering.all(ConfigMap.class).getFirst().getData()
+            .forEach((name, value) -> container.withArray("env").addObject().put("name", name).put("value", value));
+      }
       sort(copy);
-      if (!copy.path("kind").asText().equals("Namespace")) {
-        String text = copy.toString().replaceAll("ottla-settings-[0-9a-z]+", "ottla-settings");
-        JsonNode object = StrictManifests.documents(text).getFirst();
-        objects.put(object.path("kind").asText() + " " + object.path("metadata").path("name").asText(), object);
+      String kind = copy.path("kind").asText();
+      if (!List.of("Namespace", "ConfigMap").contains(kind)) {
+        objects.put(kind + " " + metadata.path("name").asText(), copy);
       }
     }
     return objects;

@@ -1,0 +1,91 @@
+package io.ottla.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Renders the Kubernetes examples of docs/operations.md, and compares its figures with the manifests. */
+@EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
+class KubernetesManualTest {
+  private static final long GIB = 1L << 30;
+
+  private static String manual() throws IOException {
+    return Files.readString(Rendering.K8S.resolveSibling("docs/operations.md"));
+  }
+
+  /** The first YAML block after a heading. */
+  private static String example(String heading) throws IOException {
+    return Pattern.compile("#### " + heading + "\n.*?```yaml\n(.*?)```", Pattern.DOTALL).matcher(manual()).results()
+        .findFirst().orElseThrow().group(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"base", "overlays/production"})
+  void theExampleOverlayAppliesItsComponentsImageSettingsAndVolumeSize(String base) throws IOException {
+    String overlay = example("Your own overlay").replace("../../base", "../../" + base).replace("../..", "PATH");
+    Rendering rendering = Rendering.of(base, Rendering.overlay(overlay + example("Growing a volume")));
+    assertThat(rendering.set("controller").getSpec().getReplicas()).isEqualTo(5);
+    assertThat(rendering.container("broker").getImage()).isEqualTo("registry.example.com/ottla:0.1.0");
+    assertThat(rendering.variables("broker")).containsKeys("OTTLA_HTTP_MAX_POLL_WAIT_MS",
+        "OTTLA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS");
+    assertThat(rendering.set("broker").getSpec().getTemplate().getSpec().getTopologySpreadConstraints()).singleElement()
+        .satisfies(spread -> assertThat(spread.getWhenUnsatisfiable()).isEqualTo("DoNotSchedule"));
+    assertThat(claims(rendering.set("broker"))).containsEntry("storage", new Quantity("100Gi"));
+  }
+
+  @Test
+  void theExampleValuesAreAccepted(@TempDir Path directory) throws IOException {
+    Path values = Files.writeString(directory.resolve("values.yaml"), example("Helm values"));
+    Rendering rendering = Rendering.template(List.of(values.toString()));
+    assertThat(rendering.container("broker").getImage()).isEqualTo("registry.example.com/ottla:20261226");
+    assertThat(rendering.variables("broker")).containsEntry("OTTLA_MESSAGE_MAX_BYTES", "5242880");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', `k8s`", "overlays/dev, dev", "overlays/production, production"})
+  void theManualStatesWhatThePodsRequest(String overlay, String row) throws IOException {
+    Rendering rendering = Rendering.kustomize(overlay);
+    Function<StatefulSet, Map<String, Quantity>> requests = set -> rendering.container(set.getMetadata().getName())
+        .getResources().getRequests();
+    assertThat(manual()).contains("| %s | %s | %s GiB | %s GiB |".formatted(row, total(rendering, requests, "cpu", 1),
+        total(rendering, requests, "memory", GIB), total(rendering, KubernetesManualTest::claims, "storage", GIB)));
+  }
+
+  /** The manual removes the volumes of a cluster by this label. */
+  @Test
+  void theSelectorThatRemovesAClusterMatchesEveryClaim() throws IOException {
+    assertThat(manual()).contains("kubectl delete pvc --selector app.kubernetes.io/name=ottla\n");
+    assertThat(Rendering.all().stream().flatMap(rendering -> rendering.all(StatefulSet.class).stream())
+        .flatMap(set -> set.getSpec().getVolumeClaimTemplates().stream()).map(PersistentVolumeClaim::getMetadata))
+        .isNotEmpty()
+        .allSatisfy(claim -> assertThat(claim.getLabels()).containsEntry("app.kubernetes.io/name", "ottla"));
+  }
+
+  private static Map<String, Quantity> claims(StatefulSet set) {
+    return set.getSpec().getVolumeClaimTemplates().getFirst().getSpec().getResources().getRequests();
+  }
+
+  private static String total(Rendering rendering, Function<StatefulSet, Map<String, Quantity>> requests,
+      String resource, long unit) {
+    return rendering.all(StatefulSet.class).stream()
+        .map(set -> Objects.requireNonNull(requests.apply(set).get(resource)).getNumericalAmount()
+            .multiply(BigDecimal.valueOf(set.getSpec().getReplicas())))
+        .reduce(BigDecimal.ZERO, BigDecimal::add).divide(BigDecimal.valueOf(unit)).stripTrailingZeros().toPlainString();
+  }
+}
