@@ -1,20 +1,5 @@
 package io.ottla.broker.boot;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.UUID;
-import java.util.stream.Stream;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.StartedDirectory;
 import io.ottla.broker.log.LogConfig;
@@ -27,13 +12,28 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.storage.FaultyLogDirectory;
 import io.ottla.broker.storage.ForeignDirectoryException;
+import io.ottla.broker.storage.IsolatedLogDirectory;
 import io.ottla.broker.storage.MachineIdentity;
 import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.config.Durability;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.disk.DiskTrouble;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.random.RandomSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the log directories at a start, recovers their logs, and says what each proves about them.
@@ -62,7 +62,7 @@ final class LogDirectories {
   private final Set<UUID> twins = new HashSet<>();
   private @Nullable Exception lastFailure;
 
-  private record Opened(Path path, LogDirectory directory) {}
+  private record Opened(Path path, LogDirectory directory, DirectoryIo io) {}
 
   private record Started(LogDir dir, LogStore.StartReport report, boolean distrusted, String machine) {}
 
@@ -119,8 +119,9 @@ final class LogDirectories {
   private void open(Path dir, List<Opened> opened) throws IOException {
     Path root = dir.resolve(LOGS);
     try {
-      opened.add(new Opened(dir, FaultyLogDirectory
-          .over(NioLogDirectory.open(root, clusterId, brokerId, random.nextUuid()), faults)));
+      LogDirectory files = NioLogDirectory.open(root, clusterId, brokerId, random.nextUuid());
+      DirectoryIo io = new DirectoryIo(dir.toString());
+      opened.add(new Opened(dir, new IsolatedLogDirectory(FaultyLogDirectory.over(files, faults), io), io));
     } catch (ForeignDirectoryException e) {
       throw e;
     } catch (IOException e) {
@@ -180,7 +181,7 @@ final class LogDirectories {
       LogStore.StartReport report = store
           .start(distrusted ? "the directory failed under an earlier process" : null);
       LogDir dir = new LogDir(one.path().toString(), one.directory().directoryId(), store, manifest,
-          report.recoveries().stream().map(RecoveryReport::id).toList());
+          report.recoveries().stream().map(RecoveryReport::id).toList(), one.io());
       started.add(new Started(dir, report, distrusted, machine(one.path(), manifest.registration())));
     } catch (LogFailedException e) {
       giveUp(one, e);

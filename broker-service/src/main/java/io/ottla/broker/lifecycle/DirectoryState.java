@@ -108,8 +108,8 @@ public final class DirectoryState {
     return Set.copyOf(manifest);
   }
 
-  /** Whether the manifest lists this replica. */
-  public synchronized boolean lists(TopicIdPartition id) {
+  /** Whether the manifest lists this replica. Takes no lock, which a write to a hung disk may hold; call it where the manifest is replaced. */
+  public boolean lists(TopicIdPartition id) {
     return manifest.contains(id);
   }
 

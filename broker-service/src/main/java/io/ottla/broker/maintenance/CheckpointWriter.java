@@ -12,7 +12,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, for which the
  * journal is emptied, high watermarks and the time; in {@code interval} mode it also forces the logs.
- * A directory without room keeps its old checkpoints. One named platform thread.
+ * A directory without room keeps its old checkpoints. Each log directory has a platform thread of its own, and so do the periodic tasks.
  */
 public final class CheckpointWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
@@ -36,8 +38,10 @@ public final class CheckpointWriter implements AutoCloseable {
   private final StorageFailureHandler failures;
   private final Runnable periodicTasks;
   private final Consumer<Throwable> fatal;
-  private final LoopThread thread = new LoopThread(work -> NodeThreads.loop("ottla-checkpoints", work), this::run);
-  private final Map<LogDir, Map<TopicIdPartition, Long>> written = new HashMap<>();
+  private final Map<LogDir, LoopThread> threads = new HashMap<>();
+  private final LoopThread periodic = new LoopThread(work -> NodeThreads.loop("ottla-periodic", work),
+      this::runPeriodic);
+  private final Map<LogDir, Map<TopicIdPartition, Long>> written = new ConcurrentHashMap<>();
 
   /**
    * @param time milliseconds since 1970, as far as they are believed
@@ -54,22 +58,32 @@ public final class CheckpointWriter implements AutoCloseable {
     this.failures = failures;
     this.periodicTasks = periodicTasks;
     this.fatal = fatal;
+    for (LogDir dir : dirs) {
+      threads.put(dir, new LoopThread(work -> NodeThreads.loop("ottla-checkpoints " + dir, work), () -> run(dir)));
+    }
   }
 
-  /** Starts the thread. */
+  /** Starts the threads. */
   public void start() {
-    thread.start();
+    threads.values().forEach(LoopThread::start);
+    periodic.start();
   }
 
-  private void run() {
+  private void run(LogDir dir) {
+    LoopThread thread = Objects.requireNonNull(threads.get(dir));
     while (thread.pause(periodMs)) {
       if (forces) {
-        replicas.get().forEach(LocalReplica::force);
+        replicas.get().stream().filter(replica -> replica.dir() == dir).forEach(LocalReplica::force);
       }
-      dirs.forEach(this::checkpoint);
+      checkpoint(dir);
+    }
+    checkpoint(dir);
+  }
+
+  private void runPeriodic() {
+    while (periodic.pause(periodMs)) {
       runPeriodicTasks();
     }
-    dirs.forEach(this::checkpoint);
   }
 
   private void runPeriodicTasks() {
@@ -127,6 +141,7 @@ public final class CheckpointWriter implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.close();
+    periodic.close();
+    threads.values().forEach(LoopThread::close);
   }
 }

@@ -1,11 +1,11 @@
 package io.ottla.broker.partition;
 
+import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-
 import org.jspecify.annotations.Nullable;
-
-import io.ottla.common.process.NodeThreads;
 
 /** A reader of several partitions that waits until one of them has more. */
 public final class DelayedNews extends DelayedAnswer<Boolean> {
@@ -26,10 +26,15 @@ public final class DelayedNews extends DelayedAnswer<Boolean> {
       return null;
     }
     DelayedNews news = new DelayedNews(purgatory);
-    ends.forEach((partition, end) -> partition.await(news, end));
+    List<Partition> waitingAt = new ArrayList<>(ends.size());
+    ends.forEach((partition, end) -> {
+      if (partition.await(news, end)) {
+        waitingAt.add(partition);
+      }
+    });
     news.expireAfter(maxWaitMs, news::tell);
     news.answer().thenRun(() -> NodeThreads.startVirtual("ottla-read",
-        () -> ends.keySet().forEach(partition -> partition.remove(news))));
+        () -> waitingAt.forEach(partition -> partition.remove(news))));
     return news.answer();
   }
 

@@ -13,9 +13,11 @@ import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicaInvariantException;
 import io.ottla.broker.replica.ReplicaRole;
 import io.ottla.broker.replica.Transition;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.process.NodeThreads;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -51,6 +53,7 @@ public final class LocalReplica {
   private volatile boolean hasLeader;
   /** Written under the lock, before it is asked whether this replica serves. */
   private volatile int newestLeaderEpoch = NO_EPOCH;
+  private volatile int deferredLeaderEpoch = NO_EPOCH;
   /** Whether metadata could not be applied for want of room. */
   private volatile boolean putOff;
   /** Whether metadata could not be applied for another reason, so that the role may be wrong. Under the lock. */
@@ -182,11 +185,11 @@ public final class LocalReplica {
     if (!leads || atRest) {
       return;
     }
-    asLeader(leader -> {
+    tryRun(() -> asLeader(leader -> {
       propose(leader);
       followerLag = leader.followerLag();
       atRest = leader.isAtRest();
-    });
+    }));
   }
 
   void propose(LeaderReplica leader) {
@@ -196,15 +199,15 @@ public final class LocalReplica {
 
   /** What the controllers said to a proposal. */
   public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
-    asLeader(leader -> {
+    runOrDefer(() -> asLeader(leader -> {
       leader.onProposalAnswer(proposal, answer);
       settle();
-    });
+    }));
   }
 
   /** This process stood still: followers that could say nothing meanwhile are not late. */
   public void onOwnStall() {
-    asLeader(leader -> leader.onOwnStall(context.clock().millis()));
+    tryRun(() -> asLeader(leader -> leader.onOwnStall(context.clock().millis())));
   }
 
   // ---- forces and other work on the log
@@ -435,7 +438,7 @@ public final class LocalReplica {
           "broker " + context.session().brokerId() + " has not heard yet who leads " + id + " now");
     }
     LeaderReplica leader = leader();
-    if (leader == null) {
+    if (leader == null || leader.leaderEpoch() < deferredLeaderEpoch) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " does not lead " + id);
     }
@@ -485,6 +488,43 @@ public final class LocalReplica {
     } finally {
       unlock();
     }
+  }
+
+  /**
+   * Runs the action under the lock, unless the lock's holder may be blocked by a stall of the log directory.
+   *
+   * @param stallMs how long a file operation must have been running to count as a stall
+   * @return the result of {@code stalled} if the action did not run
+   */
+  public <T extends @Nullable Object> T unlessStalled(long stallMs, Supplier<T> action, Supplier<T> stalled) {
+    if (!dir.io().lockUnlessStalled(lock, stallMs)) {
+      return stalled.get();
+    }
+    try {
+      return action.get();
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Runs the action under the lock for a thread that also serves other log directories. Returns false if a stall prevented that. */
+  public boolean tryRun(Runnable action) {
+    return unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
+      action.run();
+      return true;
+    }, () -> false);
+  }
+
+  /** Like {@link #tryRun}, but after a stall the action runs later on a thread of its own. */
+  public void runOrDefer(Runnable action) {
+    if (!tryRun(action)) {
+      NodeThreads.startVirtual("ottla-stalled", () -> locked(action));
+    }
+  }
+
+  /** Records that metadata could not be applied during a stall. Clients are not served under an older leader epoch. Takes no lock. */
+  public void metadataDeferred(int leaderEpoch) {
+    deferredLeaderEpoch = leaderEpoch;
   }
 
   /** Like {@link #locked}, but a log that fails takes this replica offline, and a broken invariant ends the process: then this is returned. */

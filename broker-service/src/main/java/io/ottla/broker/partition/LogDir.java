@@ -2,6 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.LogStore;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.id.TopicIdPartition;
 import java.io.File;
 import java.util.List;
@@ -20,6 +21,7 @@ public final class LogDir {
   private final DirectoryState manifest;
   private final List<TopicIdPartition> found;
   private final ForceLoop forces;
+  private final DirectoryIo io;
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicBoolean offsetsMoved = new AtomicBoolean(true);
   private volatile boolean online = true;
@@ -33,6 +35,13 @@ public final class LogDir {
    * @param found replicas that lay in it at start, damaged ones included
    */
   public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found) {
+    this(name, id, store, manifest, found, new DirectoryIo(name));
+  }
+
+  /** A directory whose store and manifest run their file operations through {@code io}. */
+  public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found,
+      DirectoryIo io) {
+    this.io = io;
     this.name = name;
     this.id = id;
     this.store = store;
@@ -69,6 +78,16 @@ public final class LogDir {
   /** Forces its logs. */
   public ForceLoop forces() {
     return forces;
+  }
+
+  /** The threads that run its file I/O. */
+  public DirectoryIo io() {
+    return io;
+  }
+
+  /** Whether a file operation here has been running for so long that new work should go elsewhere or be deferred. */
+  public boolean isHung() {
+    return io.isStalled(DirectoryIo.LONG_STALL_MS);
   }
 
   /** Whether it is in service. */

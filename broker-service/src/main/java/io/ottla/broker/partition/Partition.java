@@ -10,6 +10,7 @@ import io.ottla.broker.replica.FetchDecision;
 import io.ottla.broker.replica.FollowerFetch;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.ReplicaInvariantException;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -31,9 +32,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Partition {
   private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
+  /** Shorter than a follower's request timeout, so that its next request skips a directory that blocked the last one. */
+  private static final long STALLED_READ_MS = 1_000;
 
   private final TopicIdPartition id;
   private final PartitionLog log;
+  private final DirectoryIo io;
   private final LocalReplica replica;
   private final PartitionContext context;
 
@@ -41,6 +45,7 @@ public final class Partition {
   public Partition(LocalReplica replica, PartitionContext context) {
     this.id = replica.id();
     this.log = replica.log();
+    this.io = replica.dir().io();
     this.replica = replica;
     this.context = context;
   }
@@ -68,7 +73,7 @@ public final class Partition {
     }
     DelayedProduce produce = null;
     try {
-      produce = appending(() -> appendLocked(sent, batch, nowMs, acks));
+      produce = forClient(() -> appending(() -> appendLocked(sent, batch, nowMs, acks)));
     } catch (RecordsRefusedException e) {
       return CompletableFuture.completedFuture(new AppendOutcome.Failed(e.code(), e.getMessage(), e.records()));
     } catch (OttlaException e) {
@@ -90,7 +95,8 @@ public final class Partition {
   }
 
   private DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks) {
-    DelayedProduce produce = switch (replica.requireLeader().append(batch, acks, context.clock().forRecords())) {
+    LeaderReplica leader = replica.requireLeader();
+    DelayedProduce produce = switch (io.request(() -> leader.append(batch, acks, context.clock().forRecords()))) {
       case AppendDecision.Refused(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
@@ -106,6 +112,13 @@ public final class Partition {
     replica.waiters().add(produce);
     replica.settle();
     return produce;
+  }
+
+  /** Runs a client's request under the replica's lock. Requests are rejected while the disk is hung, so that they do not pile up. */
+  private <T> T forClient(Supplier<T> request) {
+    return replica.unlessStalled(DirectoryIo.LONG_STALL_MS, request, () -> {
+      throw io.stalled();
+    });
   }
 
   /** Carries out an append in its turn; when the log or the replica fails under it, its fate is unknown. */
@@ -138,7 +151,7 @@ public final class Partition {
   void expire(DelayedProduce produce) {
     produce.answer(
         new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "the acks took too long; the records may commit later"));
-    replica.locked(() -> replica.waiters().remove(produce));
+    replica.runOrDefer(() -> replica.waiters().remove(produce));
   }
 
   private static CompletableFuture<AppendOutcome> refused(ErrorCode code, String message) {
@@ -160,7 +173,9 @@ public final class Partition {
       HeldMemory memory) {
     try {
       CommittedLog committed = committed();
-      long offset = committed.startOffset(from);
+      long offset = from instanceof OffsetSpec.AtTime
+          ? io.request(() -> committed.startOffset(from))
+          : committed.startOffset(from);
       ReadOutcome.Ok found = find(committed, offset, maxBytes, maxWaitMs <= 0 ? 0 : Math.max(1, minBytes), memory);
       if (found != null) {
         return CompletableFuture.completedFuture(found);
@@ -184,7 +199,9 @@ public final class Partition {
   private ReadOutcome.@Nullable Ok find(CommittedLog committed, long offset, int maxBytes, int minBytes,
       HeldMemory memory) {
     long begunNanos = System.nanoTime();
-    ReadOutcome.Ok found = committed.read(offset, maxBytes, minBytes, memory);
+    ReadOutcome.Ok found = offset >= committed.highWatermark()
+        ? committed.read(offset, maxBytes, minBytes, memory)
+        : io.<ReadOutcome.@Nullable Ok>request(() -> committed.read(offset, maxBytes, minBytes, memory));
     if (found != null) {
       context.observer().read(replica.topic(), found.batches().remaining(), System.nanoTime() - begunNanos);
     }
@@ -192,7 +209,7 @@ public final class Partition {
   }
 
   private CommittedLog committed() {
-    return replica.locked(() -> {
+    return forClient(() -> {
       LeaderReplica leader = replica.requireLeader();
       return new CommittedLog(log, context.session(), log.logStartOffset(), replica.highWatermark(),
           log.logEndOffset(), leader.leaderEpoch(), leader.latestOffset().isPresent());
@@ -210,23 +227,28 @@ public final class Partition {
     });
   }
 
-  /** Tells a reader when there is more than up to {@code end}, or this replica does not lead; at once if that is so already. */
-  void await(DelayedNews news, long end) {
-    boolean waits = replica.locked(() -> {
+  /**
+   * Tells a reader when there is more than up to {@code end}, or this replica does not lead; at once if that is so already.
+   *
+   * @return whether the reader now waits here and must be removed later
+   */
+  boolean await(DelayedNews news, long end) {
+    boolean waits = replica.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
       boolean quiet = replica.leader() != null && replica.highWatermark() <= end;
       if (quiet) {
         replica.waiters().add(news);
       }
       return quiet;
-    });
+    }, () -> false);
     if (!waits) {
       news.tell();
     }
+    return waits;
   }
 
   /** A reader of several partitions waits here no longer. */
   void remove(DelayedNews news) {
-    replica.locked(() -> replica.waiters().remove(news));
+    replica.runOrDefer(() -> replica.waiters().remove(news));
   }
 
   /** Looks again for a waiting read. Runs on a thread that may read files. */
@@ -237,7 +259,7 @@ public final class Partition {
         ReadOutcome.Ok found = find(committed, read.offset(), read.maxBytes(),
             expired ? 0 : Math.max(1, read.minBytes()), read.memory());
         if (found != null) {
-          replica.locked(() -> replica.waiters().remove(read));
+          replica.runOrDefer(() -> replica.waiters().remove(read));
           read.answer(found);
         } else if (park(read, committed.highWatermark())) {
           return;
@@ -271,7 +293,7 @@ public final class Partition {
    * @throws OttlaException if this replica does not lead, the offset is not in the log, or the storage is full or fails
    */
   public long deleteRecords(long wanted) {
-    return replica.locked(() -> {
+    return forClient(() -> {
       long end = committed().end();
       long offset = wanted == ForwardReadRequest.LATEST ? end : wanted;
       if (offset < 0 || offset > end) {
@@ -295,6 +317,12 @@ public final class Partition {
 
   /** Notes what a follower says of itself, and tells what it must hear at once; null when its fetch waits here. */
   public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition asked, DelayedFetch fetch) {
+    return replica.<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
+        () -> fetchLocked(request, asked, fetch), () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
+  }
+
+  private @Nullable FetchedPartition fetchLocked(FetchRequest request, FetchRequest.Partition asked,
+      DelayedFetch fetch) {
     return replica.guarded(FetchedPartition.failed(asked, ErrorCode.STORAGE_ERROR), () -> {
       LeaderReplica leader = replica.leader();
       if (leader == null) {
@@ -333,17 +361,22 @@ public final class Partition {
 
   /** A follower's fetch waits here no longer. */
   public void remove(DelayedFetch fetch) {
-    replica.locked(() -> replica.waiters().remove(fetch));
+    replica.runOrDefer(() -> replica.waiters().remove(fetch));
   }
 
   /** What there is for a follower now, without records: those are read outside the lock. */
   public FetchedPartition collect(FetchRequest.Partition asked) {
-    return replica.locked(() -> {
+    return replica.unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       LeaderReplica leader = replica.leader();
       return leader == null || leader.leaderEpoch() != asked.currentLeaderEpoch()
           ? FetchedPartition.failed(asked, replica.notLeading(asked.currentLeaderEpoch()))
           : fetched(leader, null, null);
-    });
+    }, () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
+  }
+
+  /** Whether {@link #withRecords} would read the log. */
+  public boolean hasRecords(FetchedPartition part, long fromOffset) {
+    return part.error() == null && part.diverged() == null && log.logEndOffset() > fromOffset;
   }
 
   /**
@@ -352,8 +385,11 @@ public final class Partition {
    * @param mostBytes if there are more to send than that, none are read, and null is returned
    */
   public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int mostBytes) {
-    if (part.error() != null || part.diverged() != null || log.logEndOffset() <= fromOffset) {
+    if (!hasRecords(part, fromOffset)) {
       return part;
+    }
+    if (io.isReadStalled(STALLED_READ_MS)) {
+      return part.failed(ErrorCode.BUSY); // the response must not wait: it also carries partitions of other directories
     }
     try {
       LogSlice slice = log.read(fromOffset, maxBytes, Long.MAX_VALUE);

@@ -3,9 +3,11 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.replica.FollowerAnswer;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryUse;
@@ -13,6 +15,7 @@ import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -20,6 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +37,8 @@ final class FetchRounds {
   private static final Logger LOG = LoggerFactory.getLogger(FetchRounds.class);
   /** For a leader that does not know yet that it leads: it is about to read the same metadata. */
   private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 5;
+  /** How often the fetcher checks whether a stalled log directory has recovered. */
+  private static final long STALLED_RETRY_MS = 100;
 
   private final int leaderId;
   private final FetchServices services;
@@ -42,6 +48,11 @@ final class FetchRounds {
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
   private FetchRequest.Session session = new FetchRequest.Session(0, 0);
   private boolean sessionGoesOn;
+  private final DirectoryWrites writes = new DirectoryWrites();
+
+  /** One partition of a response, with the position that the request had named. */
+  private record Received(Followed followed, FollowerReplica.Position asked, FetchResponse.Partition part,
+      ByteBuffer records) {}
 
   FetchRounds(int leaderId, FetchServices services) {
     this.leaderId = leaderId;
@@ -86,6 +97,17 @@ final class FetchRounds {
     if (followed.dueMs > nowMs) {
       return false;
     }
+    Supplier<Boolean> retryLater = () -> {
+      followed.dueMs = nowMs + STALLED_RETRY_MS;
+      return false;
+    };
+    return writes.isWriting(followed.replica.dir())
+        ? retryLater.get()
+        : followed.replica.unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> askNow(followed, parts), retryLater);
+  }
+
+  private boolean askNow(Followed followed, List<FetchRequest.Partition> parts) {
+    TopicIdPartition id = followed.replica.id();
     FollowerReplica.Position at = followed.replica.positionFor(leaderId);
     if (at == null) {
       partitions.remove(id, followed);
@@ -123,8 +145,41 @@ final class FetchRounds {
 
   /** Appends what came in answer to the last request; the replicas that got records are to be given to {@link #force} before the next. */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
-    ByteBuffer batches = reply.batches();
+    return appendAll(receive(reply));
+  }
+
+  /**
+   * Appends and flushes a response on the threads of its log directories. Records for a directory that is still writing an earlier response
+   * are dropped, and fetched again later.
+   */
+  void writeByDirectory(LeaderFetchCalls.Reply reply) {
+    Map<LogDir, List<Received>> byDir = new LinkedHashMap<>();
+    for (Received one : receive(reply)) {
+      byDir.computeIfAbsent(one.followed().replica.dir(), _ -> new ArrayList<>()).add(one);
+    }
+    Map<LogDir, Runnable> tasks = new LinkedHashMap<>();
+    byDir.forEach((dir, received) -> {
+      if (!writes.isWriting(dir)) {
+        tasks.put(dir, () -> force(appendAll(received)));
+      }
+    });
+    writes.run(tasks);
+  }
+
+  private List<LocalReplica> appendAll(List<Received> received) {
     List<LocalReplica> appended = new ArrayList<>();
+    for (Received one : received) {
+      if (applyPart(one.followed(), one.asked(), one.part(), one.records()) == FollowerStep.APPENDED) {
+        appended.add(one.followed().replica);
+      }
+    }
+    return appended;
+  }
+
+  /** Splits a response into its partitions, and marks each of them to be named in a later request. */
+  private List<Received> receive(LeaderFetchCalls.Reply reply) {
+    ByteBuffer batches = reply.batches();
+    List<Received> received = new ArrayList<>();
     for (FetchResponse.Partition part : reply.header().partitions()) {
       if (part.recordsLength() < 0 || part.recordsLength() > batches.remaining()) {
         LOG.error("event=fetch_answer_malformed leader={} partition={}-{} length={} left={}", leaderId, part.topicId(),
@@ -139,13 +194,11 @@ final class FetchRounds {
       if (followed != null && asked != null) {
         followed.asked = null;
         toAsk.add(followed.replica.id());
-        if (applyPart(followed, asked, part, records) == FollowerStep.APPENDED) {
-          appended.add(followed.replica);
-        }
+        received.add(new Received(followed, asked, part, records));
       }
     }
     sessionGoesOn = reply.header().sessionGoesOn();
-    return appended;
+    return received;
   }
 
   /** Makes them durable, unless another has meanwhile, so that the next request can count them as that. */

@@ -147,13 +147,32 @@ final class FetchSession {
     return hosted.collect(fetch.asked());
   }
 
-  /** Many records are not read on a thread that others wait for. */
+  /**
+   * Reads the records and builds the response. A virtual thread reads nothing itself, and a thread that others wait for reads only a few
+   * records. In both cases all partitions share one hand-off.
+   */
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
       HeldMemory memory) {
-    List<FetchedPartition> parts = read(request, answers, memory,
-        Cork.isShared() ? Turns.MAX_BYTES : Integer.MAX_VALUE);
-    return parts == null ? onOwnThread(() -> reply(request, answers, goesOn, memory))
+    Partition first = firstWithRecords(answers);
+    if (first == null) {
+      return CompletableFuture.completedFuture(new FetchReply(answers.stream().map(Answer::part).toList(), goesOn));
+    }
+    List<FetchedPartition> parts = Thread.currentThread().isVirtual()
+        ? null
+        : read(request, answers, memory, Cork.isShared() ? Turns.MAX_BYTES : Integer.MAX_VALUE);
+    return parts == null
+        ? first.replica().dir().io().start(() -> reply(request, answers, goesOn, memory)).thenCompose(reply -> reply)
         : CompletableFuture.completedFuture(new FetchReply(parts, goesOn));
+  }
+
+  private @Nullable Partition firstWithRecords(List<Answer> answers) {
+    for (Answer answer : answers) {
+      Partition hosted = answer.part().error() == null ? hosted(answer.asked()) : null;
+      if (hosted != null && hosted.hasRecords(answer.part(), answer.asked().fetchOffset())) {
+        return hosted;
+      }
+    }
+    return null;
   }
 
   /** The answers with their records; null when these are more than so many bytes. */

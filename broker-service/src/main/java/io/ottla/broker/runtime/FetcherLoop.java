@@ -176,7 +176,8 @@ final class FetcherLoop implements AutoCloseable {
         return;
       }
       leaderBackoff.reset();
-      if (!isShort(reply) || !services.turns().offer(() -> step(rest, () -> appendInTurn(reply, rest)))) {
+      if (services.settings().severalDirectories() || !isShort(reply)
+          || !services.turns().offer(() -> step(rest, () -> appendInTurn(reply, rest)))) {
         rest.complete(() -> apply(reply));
       }
     }));
@@ -222,6 +223,10 @@ final class FetcherLoop implements AutoCloseable {
   private long apply(LeaderFetchCalls.Reply reply) {
     try (HeldMemory memory = services.memory().open(MemoryUse.REPLICATION)) {
       memory.holdAnyway(reply.batches().capacity());
+      if (services.settings().severalDirectories()) {
+        rounds.writeByDirectory(reply);
+        return 0;
+      }
       return force(rounds.append(reply));
     }
   }

@@ -179,7 +179,7 @@ final class HostedPartitions {
 
   /** Makes a new log, in the emptiest directory that takes it; null when there is room in none. */
   private @Nullable LocalReplica create(TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    List<LogDir> emptiestFirst = dirs.stream().filter(LogDir::isOnline)
+    List<LogDir> emptiestFirst = dirs.stream().filter(dir -> dir.isOnline() && !dir.isHung())
         .sorted(Comparator.comparing(LogDir::isFull).thenComparingInt(LogDir::replicas)).toList();
     for (LogDir dir : emptiestFirst) {
       try {
@@ -199,7 +199,7 @@ final class HostedPartitions {
   private void createTogether(List<TopicIdPartition> missing, MetadataImage image) {
     Map<LogDir, List<TopicIdPartition>> places = new LinkedHashMap<>();
     for (TopicIdPartition id : missing) {
-      dirs.stream().filter(dir -> dir.isOnline() && !dir.isFull())
+      dirs.stream().filter(dir -> dir.isOnline() && !dir.isFull() && !dir.isHung())
           .min(Comparator.comparingInt(dir -> dir.replicas() + places.getOrDefault(dir, List.of()).size()))
           .ifPresent(dir -> places.computeIfAbsent(dir, at -> new ArrayList<>()).add(id));
     }

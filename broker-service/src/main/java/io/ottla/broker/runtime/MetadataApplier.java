@@ -1,5 +1,22 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.broker.catalog.MetadataListener;
+import io.ottla.broker.lifecycle.BrokerSession;
+import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.maintenance.MisplacedReplicas;
+import io.ottla.broker.maintenance.OfflineReplicas;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.partition.LogDir;
+import io.ottla.broker.replica.PartitionView;
+import io.ottla.broker.replica.ReplicaInvariantException;
+import io.ottla.broker.replica.Transition;
+import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -11,26 +28,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.broker.catalog.MetadataListener;
-import io.ottla.broker.lifecycle.BrokerSession;
-import io.ottla.broker.log.LogFailedException;
-import io.ottla.broker.maintenance.MisplacedReplicas;
-import io.ottla.broker.maintenance.OfflineReplicas;
-import io.ottla.broker.partition.LogDir;
-import io.ottla.broker.partition.LocalReplica;
-import io.ottla.broker.replica.PartitionView;
-import io.ottla.broker.replica.ReplicaInvariantException;
-import io.ottla.broker.replica.Transition;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.TopicImage;
 
 /**
  * Carries out what the metadata says about this broker's replicas: opens, leads, follows and removes them. Metadata comes in on one thread.
@@ -53,6 +52,8 @@ public final class MetadataApplier implements MetadataListener {
   private final Set<TopicIdPartition> unplaced = new TreeSet<>();
   /** Replicas that have just become followers, and of whom. Under the lock of {@link #onDelta}. */
   private final Map<LocalReplica, Integer> newFollowers = new LinkedHashMap<>();
+  /** Replicas that are to be deleted when their log directory is no longer hung. Under the lock of {@link #onDelta}. */
+  private final Set<TopicIdPartition> undeleted = new TreeSet<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile boolean reconciled;
 
@@ -93,6 +94,7 @@ public final class MetadataApplier implements MetadataListener {
       return;
     }
     partitions.replicas().forEach(LocalReplica::forceIfOld);
+    delete(List.copyOf(undeleted));
     Set<TopicIdPartition> again = new TreeSet<>(unplaced);
     unplaced.clear();
     again.addAll(offline.all());
@@ -169,7 +171,7 @@ public final class MetadataApplier implements MetadataListener {
       LocalReplica hosted = partitions.replica(id);
       TopicImage topic = now.topic(id.topicId()).orElse(null);
       if (state.leader() == session.brokerId() && topic != null && hosted != null && hosted.serves()
-          && hosted.snapshot().leaderEpoch() < state.leaderEpoch() && !offline.contains(id)) {
+          && !isHung(hosted) && hosted.snapshot().leaderEpoch() < state.leaderEpoch() && !offline.contains(id)) {
         PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
         begins.add(() -> beginToLead(hosted, view));
       }
@@ -236,9 +238,30 @@ public final class MetadataApplier implements MetadataListener {
         }
       }
     }
-    if (!gone.isEmpty()) {
-      partitions.delete(gone);
+    delete(gone);
+  }
+
+  /** Deletes replicas. A replica in a hung log directory only stops serving, and is deleted later. */
+  private void delete(Collection<TopicIdPartition> ids) {
+    List<TopicIdPartition> now = new ArrayList<>();
+    for (TopicIdPartition id : ids) {
+      LocalReplica hosted = partitions.replica(id);
+      if (hosted != null && isHung(hosted)) {
+        hosted.goOffline();
+        undeleted.add(id);
+      } else {
+        undeleted.remove(id);
+        now.add(id);
+      }
     }
+    if (!now.isEmpty()) {
+      partitions.delete(now);
+    }
+  }
+
+  /** Whether a change of this replica could block all metadata of the broker behind a hung disk. */
+  private static boolean isHung(LocalReplica hosted) {
+    return hosted.dir().isHung() || hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> false, () -> true);
   }
 
   /** A reassignment took these replicas away; only now, with the change applied, do their logs go. */
@@ -250,13 +273,17 @@ public final class MetadataApplier implements MetadataListener {
       problems.forget(id);
       unplaced.remove(id);
     });
-    if (!left.isEmpty()) {
-      partitions.delete(left.keySet());
-    }
+    delete(left.keySet());
   }
 
   /** What fails at one replica is tried again, and keeps nothing from the others. */
   private void tryToApply(TopicIdPartition id, PartitionState state, MetadataImage now) {
+    LocalReplica hosted = partitions.replica(id);
+    if (hosted != null && (undeleted.contains(id) || (hosted.dir().isOnline() && isHung(hosted)))) {
+      hosted.metadataDeferred(state.leaderEpoch());
+      unplaced.add(id);
+      return;
+    }
     String topic = now.topic(id.topicId()).map(TopicImage::name).orElse("");
     boolean opened = partitions.get(id) != null || offline.contains(id);
     if (opened && !problems.tried(id, topic, () -> apply(id, state, now))) {

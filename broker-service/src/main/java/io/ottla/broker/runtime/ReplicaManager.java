@@ -7,6 +7,7 @@ import io.ottla.broker.lifecycle.DirectoryUse;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
+import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.maintenance.CheckpointWriter;
 import io.ottla.broker.maintenance.LogCleaner;
 import io.ottla.broker.maintenance.LogRetention;
@@ -30,6 +31,7 @@ import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.common.config.NodeConfig.BrokerSettings;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -56,6 +58,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them stand. Any thread. */
@@ -71,7 +74,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final HostedPartitions partitions;
   private final FetchHandler fetchHandler;
   private final CheckpointWriter checkpoints;
-  private final LogRetention retention;
+  private final List<LogRetention> retention;
   private final LogCleaner cleaner;
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
@@ -119,14 +122,14 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
         metadata::retryUndone,
         parts.fatal());
-    this.retention = new LogRetention(this::hosted, parts.clock());
-    this.cleaner = new LogCleaner(this::hosted, parts.clock());
+    this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir::equals), parts.clock())).toList();
+    this.cleaner = new LogCleaner(() -> hostedIn(dir -> !dir.isHung()), parts.clock());
   }
 
   private Workers threads(Parts parts, boolean sync) {
     BrokerSettings settings = parts.settings();
     FetchSettings fetching = new FetchSettings(settings.fetchWaitMs(), settings.fetchMaxBytes(),
-        settings.fetchResponseMaxBytes(), sync);
+        settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1);
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.turns()), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica), isrLoop::send,
@@ -151,13 +154,17 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     dirs.forEach(dir -> dir.forces().start());
     isrLoop.start();
     checkpoints.start();
-    retention.start();
+    retention.forEach(LogRetention::start);
     cleaner.start();
   }
 
   /** The replicas in service. Any thread. */
   Collection<LocalReplica> hosted() {
     return partitions.replicas();
+  }
+
+  private List<LocalReplica> hostedIn(Predicate<LogDir> wanted) {
+    return hosted().stream().filter(replica -> wanted.test(replica.dir())).toList();
   }
 
   /** What to call when there is something new for the next heartbeat to tell. */
@@ -274,7 +281,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public ReplicaStatusResponse status(boolean withDigests) {
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
-      LocalReplica.Snapshot at = hosted.snapshot();
+      LocalReplica.Snapshot at = hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
+          () -> stalledSnapshot(hosted.log()));
       String digest = withDigests && hosted.serves()
           ? Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()))
           : "";
@@ -285,6 +293,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return new ReplicaStatusResponse(session.brokerId(), session.brokerEpoch(), metadata.image().index(),
         session.fenced(),
         replicas);
+  }
+
+  /** The role and the high watermark cannot be read without the lock; the log start is a lower bound of the latter. */
+  private static LocalReplica.Snapshot stalledSnapshot(PartitionLog log) {
+    long start = log.logStartOffset();
+    return new LocalReplica.Snapshot("OFFLINE", -1, start, start, log.durableOffset(), log.logEndOffset());
   }
 
   /** Numbers of replicas for health and metrics; those offline are not among the others. */
@@ -350,7 +364,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public void close() {
     fetchers.close();
     isrLoop.close();
-    retention.close();
+    retention.forEach(LogRetention::close);
     cleaner.close();
     partitions.replicas().forEach(LocalReplica::close);
     dirs.forEach(dir -> dir.forces().close());

@@ -7,18 +7,21 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /** A journal's file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, they stay in memory until it is forced, read, cut or closed. */
 final class FaultyJournalFile implements JournalFile {
   private final JournalFile disk;
   private final NodeFaults faults;
+  private final UUID directory;
   private final List<Write> unforced = new ArrayList<>();
 
   private record Write(ByteBuffer bytes, long position) {}
 
-  FaultyJournalFile(JournalFile disk, NodeFaults faults) {
+  FaultyJournalFile(JournalFile disk, NodeFaults faults, UUID directory) {
     this.disk = disk;
     this.faults = faults;
+    this.directory = directory;
   }
 
   @Override
@@ -28,7 +31,12 @@ final class FaultyJournalFile implements JournalFile {
   }
 
   @Override
-  public synchronized void write(ByteBuffer source, long position) throws IOException {
+  public void write(ByteBuffer source, long position) throws IOException {
+    faults.beforeWrite(directory);
+    writeNow(source, position);
+  }
+
+  private synchronized void writeNow(ByteBuffer source, long position) throws IOException {
     if (faults.storage().full()) {
       throw new StorageFullException("no room to write the journal",
           new IOException("No space left on device (fault)"));

@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory on a disk that does wrong when a test says so: forces are late or fail, there is no room, and what segment files were not
+ * A data directory on a disk that does wrong when a test says so: writes hang, forces are late or fail, there is no room, and what segment files were not
  * forced to keep is lost with the process. Checkpoints are forced when they are written, so there is nothing of theirs to lose; names of files
  * change at once. Safe for concurrent use.
  */
@@ -40,18 +40,21 @@ public final class FaultyLogDirectory implements LogDirectory {
   public Scan scan() throws IOException {
     Scan scan = disk.scan();
     return new Scan(scan.partitions().stream().<PartitionDirectory>map(
-        one -> new FaultyPartitionDirectory(one, faults)).toList(), scan.setAside());
+        one -> new FaultyPartitionDirectory(one, faults, directoryId())).toList(), scan.setAside());
   }
 
   @Override
   public List<PartitionDirectory> create(List<NewPartition> partitions) throws IOException {
+    faults.beforeWrite(directoryId());
     faults.beforeForce();
-    return disk.create(partitions).stream().<PartitionDirectory>map(one -> new FaultyPartitionDirectory(one, faults))
+    return disk.create(partitions).stream()
+        .<PartitionDirectory>map(one -> new FaultyPartitionDirectory(one, faults, directoryId()))
         .toList();
   }
 
   @Override
   public void delete(Collection<TopicIdPartition> ids) throws IOException {
+    faults.beforeWrite(directoryId());
     disk.delete(ids);
   }
 
@@ -67,7 +70,7 @@ public final class FaultyLogDirectory implements LogDirectory {
 
   @Override
   public JournalFile openJournal(String name) throws IOException {
-    return new FaultyJournalFile(disk.openJournal(name), faults);
+    return new FaultyJournalFile(disk.openJournal(name), faults, directoryId());
   }
 
   @Override
@@ -77,6 +80,7 @@ public final class FaultyLogDirectory implements LogDirectory {
 
   @Override
   public void writeCheckpoint(String name, byte[] content) throws IOException {
+    faults.beforeWrite(directoryId());
     faults.beforeForce();
     disk.writeCheckpoint(name, content);
   }

@@ -6,16 +6,19 @@ import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.common.fault.NodeFaults;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One replica's directory in a {@link FaultyLogDirectory}. */
 final class FaultyPartitionDirectory implements PartitionDirectory {
   private final PartitionDirectory disk;
   private final NodeFaults faults;
+  private final UUID directory;
 
-  FaultyPartitionDirectory(PartitionDirectory disk, NodeFaults faults) {
+  FaultyPartitionDirectory(PartitionDirectory disk, NodeFaults faults, UUID directory) {
     this.disk = disk;
     this.faults = faults;
+    this.directory = directory;
   }
 
   @Override
@@ -30,7 +33,7 @@ final class FaultyPartitionDirectory implements PartitionDirectory {
 
   @Override
   public SegmentFile open(String name) throws IOException {
-    return new FaultySegmentFile(disk.open(name), faults);
+    return new FaultySegmentFile(disk.open(name), faults, directory);
   }
 
   @Override
@@ -51,6 +54,7 @@ final class FaultyPartitionDirectory implements PartitionDirectory {
 
   @Override
   public void writeCheckpoint(String name, byte[] content) throws IOException {
+    faults.beforeWrite(directory);
     faults.beforeForce();
     disk.writeCheckpoint(name, content);
   }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
+import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -18,15 +19,17 @@ import java.util.concurrent.ThreadLocalRandom;
 final class FaultySegmentFile implements SegmentFile {
   private final SegmentFile disk;
   private final NodeFaults faults;
+  private final UUID directory;
   /** Bytes of the file that are in force; what it holds beyond them was cut. Guarded by this, as the others. */
   private long kept;
   private byte[] tail = new byte[0];
   private int tailLength;
   private boolean closed;
 
-  FaultySegmentFile(SegmentFile disk, NodeFaults faults) throws IOException {
+  FaultySegmentFile(SegmentFile disk, NodeFaults faults, UUID directory) throws IOException {
     this.disk = disk;
     this.faults = faults;
+    this.directory = directory;
     this.kept = disk.size();
   }
 
@@ -41,7 +44,12 @@ final class FaultySegmentFile implements SegmentFile {
   }
 
   @Override
-  public synchronized void append(ByteBuffer source) throws IOException {
+  public void append(ByteBuffer source) throws IOException {
+    faults.beforeWrite(directory);
+    write(source);
+  }
+
+  private synchronized void write(ByteBuffer source) throws IOException {
     requireOpen();
     if (faults.storage().full()) {
       throw new StorageFullException("no room to write " + name(), new IOException("No space left on device (fault)"));

@@ -1,6 +1,7 @@
 package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.NewPartition;
+import io.ottla.common.process.NodeThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +26,8 @@ import java.util.stream.Stream;
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;
+  /** Platform threads, because file I/O would block the carriers of virtual threads. */
+  private static final Executor THREADS = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-io-create"));
 
   private final Map<Path, NewPartition> wanted;
   private final Map<Content, Path> originals = new HashMap<>();
@@ -105,12 +110,12 @@ final class NewDirectories {
     }
   }
 
-  /** Does this step with all; on return no thread is at it any more. Virtual threads: starting others takes longer than the step. */
+  /** Does this step with all; on return no thread is at it any more. */
   private void each(Step step) throws IOException {
     Queue<Map.Entry<Path, NewPartition>> left = new ConcurrentLinkedQueue<>(wanted.entrySet());
     try {
       CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> run(step, left),
-          Thread::startVirtualThread)).limit(Math.min(wanted.size(), MAX_THREADS)).toArray(CompletableFuture[]::new))
+          THREADS)).limit(Math.min(wanted.size(), MAX_THREADS)).toArray(CompletableFuture[]::new))
           .join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof UncheckedIOException failed) {

@@ -14,9 +14,11 @@ import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
+import io.ottla.broker.storage.IsolatedLogDirectory;
 import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
+import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -47,6 +49,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A broker with real logs and threads, registered under a given epoch; no controller answers it, nor any other broker unless a test has them. */
 final class TestHost implements AutoCloseable {
@@ -57,6 +60,8 @@ final class TestHost implements AutoCloseable {
 
   final LogStore store;
   final List<LogDir> dirs = new ArrayList<>();
+  /** Advances the clock that measures stalls of the first log directory. */
+  final AtomicLong firstDirectoryAheadMs = new AtomicLong();
   final RestartClass restartClass;
   final BrokerSession session;
   final ReplicaManager manager;
@@ -90,15 +95,25 @@ final class TestHost implements AutoCloseable {
     this(config(root, ID, "sync"), brokerEpoch, NOBODY, Turns.NONE, directories);
   }
 
+  /** A broker with these log directories that can fetch from other brokers. */
+  TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders, List<? extends LogDirectory> directories)
+      throws InterruptedException {
+    this(config(root, id, "sync"), brokerEpoch, leaders, Turns.NONE, directories);
+  }
+
   private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, Turns turns,
       List<? extends LogDirectory> directories) throws InterruptedException {
     List<StartedDirectory> evidence = new ArrayList<>();
-    for (LogDirectory directory : directories) {
+    for (LogDirectory files : directories) {
+      AtomicLong aheadMs = dirs.isEmpty() ? firstDirectoryAheadMs : new AtomicLong();
+      MonotonicClock system = MonotonicClock.system();
+      DirectoryIo io = new DirectoryIo("dir" + dirs.size(), () -> system.millis() + aheadMs.get());
+      LogDirectory directory = new IsolatedLogDirectory(files, io);
       LogStore logs = new LogStore(directory, LOGS);
       LogStore.StartReport report = logs.start();
       DirectoryState manifest = new DirectoryState(directory);
       List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
-      dirs.add(new LogDir("dir" + dirs.size(), directory.directoryId(), logs, manifest, found));
+      dirs.add(new LogDir("dir" + dirs.size(), directory.directoryId(), logs, manifest, found, io));
       evidence.add(new StartedDirectory(directory.directoryId(), manifest, "", report.cleanShutdownEpoch().orElse(-1),
           manifest.isComplete(found) && !report.isDamaged(), !manifest.isNew()));
     }

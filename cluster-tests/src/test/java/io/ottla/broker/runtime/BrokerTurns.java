@@ -79,7 +79,7 @@ public final class BrokerTurns {
     this.clock = parts.clock();
     NodeConfig.BrokerSettings settings = parts.config().broker();
     FetchSettings fetching = new FetchSettings(0, settings.fetchMaxBytes(), settings.fetchResponseMaxBytes(),
-        parts.followersForce());
+        parts.followersForce(), false);
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
       throw new IllegalStateException("fetches are carried by whoever takes the turns");
     }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), Turns.NONE), loop -> {});

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +18,10 @@ public final class NodeFaults {
   public static final NodeFaults OFF = new NodeFaults(false);
   private static final Logger LOG = LoggerFactory.getLogger(NodeFaults.class);
 
+  private static final long HUNG_CHECK_MS = 20;
+
   private final boolean enabled;
+  private final AtomicInteger blockedWrites = new AtomicInteger();
   private volatile StorageFaults storage = StorageFaults.NONE;
   private volatile Map<String, CallFaults> calls = Map.of();
   private volatile ClockFault clock = ClockFault.NONE;
@@ -109,6 +114,35 @@ public final class NodeFaults {
     if (storage.failForces()) {
       throw new IOException("the device does not answer (fault)");
     }
+  }
+
+  /**
+   * Blocks a write while its log directory is hung. As in the kernel, a virtual thread keeps its carrier and interrupts have no effect. The
+   * wait runs inside a stack walk because the walk's native frame pins the virtual thread.
+   */
+  public void beforeWrite(UUID directory) {
+    if (directory.equals(storage.hungDirectory())) {
+      StackWalker.getInstance().walk(_ -> awaitRecovery(directory));
+    }
+  }
+
+  private boolean awaitRecovery(UUID directory) {
+    boolean interrupted = false;
+    blockedWrites.incrementAndGet();
+    while (directory.equals(storage.hungDirectory())) {
+      interrupted |= Thread.interrupted();
+      pause(HUNG_CHECK_MS);
+    }
+    blockedWrites.decrementAndGet();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return true;
+  }
+
+  /** The number of threads that are blocked in {@link #beforeWrite}. */
+  public int blockedWrites() {
+    return blockedWrites.get();
   }
 
   private static void pause(long milliseconds) {

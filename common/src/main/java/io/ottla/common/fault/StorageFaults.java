@@ -1,5 +1,8 @@
 package io.ottla.common.fault;
 
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What a node's disk does wrong.
  *
@@ -9,12 +12,19 @@ package io.ottla.common.fault;
  * @param forceDelayMs how much longer each force takes, milliseconds
  * @param failForces whether forces fail
  * @param full whether there is no room for more
+ * @param hungDirectory the id of a broker's log directory in which writes block until this fault is cleared, as on a frozen file system
  */
 public record StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
-    boolean full) {
+    boolean full, @Nullable UUID hungDirectory) {
   /** A disk as it should be. */
   public static final StorageFaults NONE = new StorageFaults(false, 0, 0, false, false);
   private static final long MOST_DELAY_MS = 60_000;
+
+  /** Faults without a hung directory. */
+  public StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
+      boolean full) {
+    this(dropUnforced, writeBackPercent, forceDelayMs, failForces, full, null);
+  }
 
   /** Checks the numbers. */
   public StorageFaults {

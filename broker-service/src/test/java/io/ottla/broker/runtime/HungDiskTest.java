@@ -1,0 +1,217 @@
+package io.ottla.broker.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.storage.FaultyLogDirectory;
+import io.ottla.common.disk.DirectoryIo;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.fault.StorageFaults;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.wire.FetchRequest;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class HungDiskTest {
+  private static final UUID HUNG = new UUID(2, 1);
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  /** More than there are carriers of virtual threads. */
+  private static final int WRITERS = Runtime.getRuntime().availableProcessors() + 1;
+
+  @TempDir
+  private Path root;
+  private final MetadataLog log = MetadataLog.withBrokers(2);
+  private final NodeFaults faults = NodeFaults.of(true);
+  private final MemoryDisk first = new MemoryDisk(HUNG);
+  private final MemoryDisk second = new MemoryDisk(new UUID(2, 101));
+  private final List<TestHost> hosts = new CopyOnWriteArrayList<>();
+  private MetadataImage image = MetadataImage.EMPTY;
+  private UUID topic = new UUID(0, 0);
+
+  @BeforeEach
+  void start() throws Exception {
+    log.add(new ConfigRecord(ConfigResource.CLUSTER, TopicConfigs.MIN_INSYNC_REPLICAS, "1"));
+    hosts.add(new TestHost(root, 1, 1, this::fetch, List.of(FaultyLogDirectory.over(first, faults), second)));
+    hosts.add(new TestHost(root, 2, log.image().broker(2).orElseThrow().brokerEpoch(), this::fetch,
+        List.of(new MemoryDisk(new UUID(2, 2)))));
+  }
+
+  @AfterEach
+  void stop() {
+    faults.storage(StorageFaults.NONE);
+    hosts.forEach(TestHost::close);
+    hosts.forEach(host -> assertThat(host.failures).isEmpty());
+  }
+
+  private CompletableFuture<LeaderFetchCalls.Reply> fetch(Endpoint from, FetchRequest request, Duration timeout) {
+    return onVirtualThread(() -> broker(from.port() - 9_000).fetch(request, HeldMemory.unlimited()))
+        .thenApply(reply -> {
+          ByteArrayOutputStream payload = new ByteArrayOutputStream();
+          reply.records()
+              .forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
+          return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));
+        });
+  }
+
+  private static <T> CompletableFuture<T> onVirtualThread(Supplier<CompletableFuture<T>> request) {
+    return CompletableFuture.supplyAsync(request, Thread::startVirtualThread).thenCompose(response -> response);
+  }
+
+  private ReplicaManager broker(int id) {
+    return hosts.get(id - 1).manager;
+  }
+
+  private void createTopic(int leader, Integer... replicas) {
+    topic = log.create("t", 2 * WRITERS, replicas);
+    for (int partition = 0; partition < 2 * WRITERS; partition++) {
+      log.change(topic, partition, List.of(replicas), leader);
+    }
+    applyMetadata();
+  }
+
+  private void applyMetadata() {
+    MetadataDelta delta = MetadataDelta.between(image, log.image());
+    hosts.forEach(host -> host.manager.metadata().onDelta(delta));
+    image = delta.image();
+  }
+
+  private List<TopicIdPartition> in(MemoryDisk disk) {
+    return IntStream.range(0, 2 * WRITERS).mapToObj(number -> new TopicIdPartition(topic, number)).filter(disk::holds)
+        .toList();
+  }
+
+  private CompletableFuture<AppendOutcome> append(int broker, TopicIdPartition partition) {
+    BatchBuilder batch = new BatchBuilder(1_000);
+    batch.add(System.currentTimeMillis(), null, new byte[100], List.of());
+    return onVirtualThread(() -> broker(broker).append(partition, batch.build(), -1, 30_000));
+  }
+
+  private ReadOutcome read(TopicIdPartition partition) {
+    return onVirtualThread(() -> broker(1).read(partition, OffsetSpec.earliest(), 1_000, 1, 0, HeldMemory.unlimited()))
+        .join();
+  }
+
+  /** Hangs the first directory and produces to each of its partitions. Returns when so many writes are blocked, each in a replica's lock. */
+  private List<CompletableFuture<AppendOutcome>> hang(int leader, int blocked) {
+    faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
+    List<CompletableFuture<AppendOutcome>> writes = in(first).stream().map(one -> append(leader, one)).toList();
+    await().atMost(PATIENCE).until(() -> faults.blockedWrites() >= blocked
+        && hosts.getFirst().dirs.getFirst().io().isStalled(DirectoryIo.SHORT_STALL_MS));
+    return writes;
+  }
+
+  private void letTheStallGrowLong() {
+    hosts.getFirst().firstDirectoryAheadMs.addAndGet(DirectoryIo.LONG_STALL_MS);
+  }
+
+  private void assertAcknowledgedAfterRecovery(List<CompletableFuture<AppendOutcome>> writes) {
+    assertThat(writes).isNotEmpty().noneMatch(CompletableFuture::isDone);
+    faults.storage(StorageFaults.NONE);
+    writes.forEach(write -> assertThat(write.join()).isInstanceOf(AppendOutcome.Ok.class));
+  }
+
+  @Test
+  void blockedWritersLeaveTheCarriersToOtherRequests() {
+    createTopic(1, 1);
+    List<CompletableFuture<AppendOutcome>> writes = hang(1, Math.min(WRITERS, 32));
+
+    TopicIdPartition healthy = in(second).getFirst();
+    assertThat(append(1, healthy).join()).isInstanceOf(AppendOutcome.Ok.class);
+    assertThat(read(healthy)).isInstanceOfSatisfying(ReadOutcome.Ok.class,
+        found -> assertThat(found.batches().remaining()).isPositive());
+    assertThat(onVirtualThread(() -> CompletableFuture.completedFuture(broker(1).counts())).join().leaders())
+        .isEqualTo(2 * WRITERS);
+    assertAcknowledgedAfterRecovery(writes);
+  }
+
+  @Test
+  void aLeaderWithAHungDirectoryStillReplicatesItsOtherDirectory() {
+    createTopic(1, 1, 2);
+    List<CompletableFuture<AppendOutcome>> writes = hang(1, Math.min(WRITERS, 32));
+    // A new leader epoch on the follower's side makes it name the blocked partitions in its next request.
+    MetadataImage before = image;
+    in(first).forEach(one -> log.change(topic, one.partition(), List.of(1, 2), 1));
+    broker(2).metadata().onDelta(MetadataDelta.between(before, log.image()));
+
+    for (int round = 0; round < 3; round++) {
+      assertThat(append(1, in(second).getFirst()).join()).isInstanceOf(AppendOutcome.Ok.class);
+    }
+    assertThat(writes).noneMatch(CompletableFuture::isDone);
+  }
+
+  @Test
+  void aFollowerWithAHungDirectoryStillReplicatesToItsOtherDirectory() {
+    createTopic(2, 2, 1);
+    List<CompletableFuture<AppendOutcome>> writes = hang(2, 1);
+
+    for (int round = 0; round < 3; round++) {
+      assertThat(append(2, in(second).getFirst()).join()).isInstanceOf(AppendOutcome.Ok.class);
+    }
+    assertAcknowledgedAfterRecovery(writes);
+  }
+
+  @Test
+  void requestsToABlockedPartitionAreRejectedInsteadOfPilingUp() {
+    createTopic(1, 1);
+    hang(1, Math.min(WRITERS, 32));
+    letTheStallGrowLong();
+
+    TopicIdPartition blocked = in(first).getFirst();
+    assertThat(append(1, blocked).join()).isInstanceOfSatisfying(AppendOutcome.Failed.class, failed -> {
+      assertThat(failed.code()).isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
+      assertThat(failed.message()).contains("dir0");
+    });
+    assertThat(broker(1).status(false).replicas()).hasSize(2 * WRITERS);
+  }
+
+  @Test
+  void metadataIsAppliedDuringTheHangAndReachesTheHungDirectoryAfterwards() {
+    createTopic(1, 1);
+    List<TopicIdPartition> blocked = in(first);
+    hang(1, Math.min(WRITERS, 32));
+    letTheStallGrowLong();
+
+    log.change(topic, blocked.getFirst().partition(), List.of(1), 1);
+    UUID created = log.create("new", 2, 1);
+    applyMetadata();
+    log.delete("t");
+    applyMetadata();
+
+    for (int number = 0; number < 2; number++) {
+      assertThat(second.holds(new TopicIdPartition(created, number))).isTrue();
+    }
+    assertThat(in(second)).isEmpty();
+    assertThat(in(first)).isEqualTo(blocked);
+    faults.storage(StorageFaults.NONE);
+    await().atMost(PATIENCE).until(() -> in(first).isEmpty());
+  }
+}

@@ -1,0 +1,224 @@
+package io.ottla.common.disk;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.time.MonotonicClock;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bulkhead for the file I/O of one log directory. A virtual thread that blocks in a file system call also blocks its carrier, and all
+ * requests share a few carriers. A virtual thread therefore hands its I/O to a platform thread of the directory and waits for the result. A
+ * platform thread runs its I/O itself.
+ *
+ * <p>The directory is <i>stalled</i> while one of its operations has been running for longer than the caller is willing to wait. A stall is
+ * not a failure: it ends when the operation returns. Idle threads exit, so there is nothing to close. Thread-safe.
+ */
+public final class DirectoryIo {
+  /** How long a thread that serves several log directories waits for one of them. */
+  public static final long SHORT_STALL_MS = 250;
+  /** How long client requests and metadata changes wait. A healthy disk can take seconds to flush a full segment. */
+  public static final long LONG_STALL_MS = 5_000;
+  /** The maximum number of concurrent hand-offs from virtual threads. */
+  static final int MAX_HAND_OFFS = 32;
+  private static final long CHECK_MS = 20;
+
+  private final String name;
+  private final MonotonicClock clock;
+  private final ExecutorService threads;
+  private final Semaphore permits = new Semaphore(MAX_HAND_OFFS);
+  private final Set<Running> running = ConcurrentHashMap.newKeySet();
+
+  /** One call of the file system. */
+  @FunctionalInterface
+  public interface Operation<T extends @Nullable Object> {
+    /** Runs the call on the current thread. */
+    T run() throws IOException;
+  }
+
+  /** One call of the file system that has no result. */
+  @FunctionalInterface
+  public interface Action {
+    /** Runs the call on the current thread. */
+    void run() throws IOException;
+  }
+
+  private final class Running {
+    private final long sinceMs = clock.millis();
+    private final boolean read;
+
+    Running(boolean read) {
+      this.read = read;
+    }
+  }
+
+  private interface TimedAcquire {
+    boolean within(long time, TimeUnit unit) throws InterruptedException;
+  }
+
+  /** @param name the path of the directory, for thread names and error messages */
+  public DirectoryIo(String name) {
+    this(name, MonotonicClock.system());
+  }
+
+  /** Measures stalls with the given clock. */
+  public DirectoryIo(String name, MonotonicClock clock) {
+    this.clock = clock;
+    this.name = name;
+    this.threads = Executors.newCachedThreadPool(NodeThreads.daemons("ottla-io " + name));
+  }
+
+  // ---- single operations
+
+  /** Runs an operation on a platform thread and waits for it, however long it takes. */
+  public <T extends @Nullable Object> T call(Operation<T> operation) throws IOException {
+    return execute(operation, false);
+  }
+
+  /** Like {@link #call}, for an operation without a result. */
+  public void run(Action action) throws IOException {
+    call(() -> {
+      action.run();
+      return true;
+    });
+  }
+
+  /** Like {@link #call}, for an operation that only reads. */
+  public <T extends @Nullable Object> T read(Operation<T> operation) throws IOException {
+    return execute(operation, true);
+  }
+
+  private <T extends @Nullable Object> T execute(Operation<T> operation, boolean read) throws IOException {
+    if (Thread.currentThread().isVirtual()) {
+      permits.acquireUninterruptibly();
+      return handOff(() -> execute(operation, read));
+    }
+    Running current = new Running(read);
+    running.add(current);
+    try {
+      return operation.run();
+    } finally {
+      running.remove(current);
+    }
+  }
+
+  // ---- tasks of several operations
+
+  /**
+   * Runs all file operations of a client request with a single hand-off. The task must not wait for a lock that a virtual thread can hold
+   * during I/O, because that thread may be waiting for the task's permit.
+   *
+   * @throws OttlaException {@link #stalled()} if the directory is stalled and all its threads are busy; the task has not run
+   */
+  public <T extends @Nullable Object> T request(Supplier<T> task) {
+    if (!Thread.currentThread().isVirtual()) {
+      return task.get();
+    }
+    if (!permits.tryAcquire() && !acquire(permits::tryAcquire, LONG_STALL_MS)) {
+      throw stalled();
+    }
+    try {
+      return handOff(task::get);
+    } catch (IOException e) {
+      throw new IllegalStateException("a supplier threw a checked exception", e);
+    }
+  }
+
+  /** Starts a task on a platform thread without waiting for a permit. The caller limits how many such tasks it has in flight. */
+  public <T> CompletableFuture<T> start(Supplier<T> task) {
+    return CompletableFuture.supplyAsync(task, threads);
+  }
+
+  /** Waits for the result, ignoring interrupts as a blocked system call would, and releases the caller's permit. */
+  private <T extends @Nullable Object> T handOff(Operation<T> operation) throws IOException {
+    CompletableFuture<Operation<T>> outcome = new CompletableFuture<>();
+    try {
+      threads.execute(() -> outcome.complete(outcomeOf(operation)));
+      return outcome.join().run();
+    } finally {
+      permits.release();
+    }
+  }
+
+  /** Runs the operation, and returns one that yields the same result or throws the same exception. */
+  private static <T extends @Nullable Object> Operation<T> outcomeOf(Operation<T> operation) {
+    try {
+      T result = operation.run();
+      return () -> result;
+    } catch (IOException | RuntimeException | Error e) {
+      return () -> {
+        throw e;
+      };
+    }
+  }
+
+  // ---- stalls
+
+  /** Whether an operation has been running for at least {@code stallMs}. */
+  public boolean isStalled(long stallMs) {
+    return isStalled(stallMs, false);
+  }
+
+  /** Whether a read has been running for at least {@code stallMs}. A disk whose writes or flushes are slow can often still be read. */
+  public boolean isReadStalled(long stallMs) {
+    return isStalled(stallMs, true);
+  }
+
+  private boolean isStalled(long stallMs, boolean readsOnly) {
+    if (running.isEmpty()) {
+      return false;
+    }
+    long nowMs = clock.millis();
+    for (Running one : running) {
+      if ((one.read || !readsOnly) && nowMs - one.sinceMs >= stallMs) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Acquires a lock whose holder may be blocked in this directory. Returns false, without the lock, once the directory is stalled. */
+  public boolean lockUnlessStalled(Lock lock, long stallMs) {
+    return lock.tryLock() || acquire(lock::tryLock, stallMs);
+  }
+
+  private boolean acquire(TimedAcquire acquire, long stallMs) {
+    boolean interrupted = false;
+    try {
+      // The first wait is short: it only has to outlast a holder that does no I/O.
+      for (long waitMs = 1;; waitMs = CHECK_MS) {
+        try {
+          if (acquire.within(waitMs, TimeUnit.MILLISECONDS)) {
+            return true;
+          }
+        } catch (InterruptedException e) {
+          interrupted = true;
+        }
+        if (isStalled(stallMs)) {
+          return false;
+        }
+      }
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** The retriable error for a request that was rejected because of a stall. */
+  public OttlaException stalled() {
+    return new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's log directory " + name
+        + " has not completed a file operation within " + LONG_STALL_MS
+        + " ms. Retry the request, and check the disk.");
+  }
+}
