@@ -6,9 +6,11 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.metrics.BrokerMetrics;
 import io.ottla.broker.metrics.ErrorCounters;
+import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
@@ -64,6 +66,7 @@ final class OwnMetrics {
     new PartitionMetrics(registry, logDirs);
     new MemoryMetrics(registry, MemoryBudget.unlimited());
     new ErrorCounters(registry);
+    new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
     SortedMap<String, Metric> all = new TreeMap<>();
     for (Meter meter : registry.getMeters()) {

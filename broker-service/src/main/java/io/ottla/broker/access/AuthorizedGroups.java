@@ -11,6 +11,7 @@ import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.common.security.Acl;
 import io.ottla.common.security.Caller;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -19,6 +20,7 @@ import io.ottla.common.security.ResourceType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets clients use the groups that they may. A consumer belongs to the principal that made it, which its settings say; for others it does not exist. One
@@ -42,6 +44,7 @@ final class AuthorizedGroups implements GroupGateway {
     require(call);
     return context.forwarding(() -> switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
+      case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser()));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
@@ -86,7 +89,7 @@ final class AuthorizedGroups implements GroupGateway {
       case GroupCall.Subscribe(var _, var _, Subscription.Partitions(var chosen)) ->
         chosen.stream().map(TopicPartition::topic);
       case GroupCall.Commit(var _, var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
-      case GroupCall.CommitForGroup(var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
+      case GroupCall.CommitForGroup(var _, var offsets, var _) -> offsets.stream().map(one -> one.partition().topic());
       case GroupCall.DeleteOffsets delete -> Stream.of(delete.topic());
       default -> Stream.empty(); // a pattern matches only what its consumer may read
     };
@@ -98,6 +101,13 @@ final class AuthorizedGroups implements GroupGateway {
     }
     return new GroupCall.CreateMember(create.group(), create.member(),
         MemberOwner.set(create.settings(), context.caller()));
+  }
+
+  /** Returns the user whose half of the memory for offsets applies. An administrator has none, because a restore writes the groups of all users. */
+  private @Nullable String limitedUser() {
+    boolean administrator = access.isLimited()
+        && access.allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+    return access.knowsCallers() && !administrator ? context.caller().principal() : null;
   }
 
   private MemberDescription own(MemberDescription member) {

@@ -4,8 +4,8 @@ import io.ottla.broker.access.ConsumerRights;
 import io.ottla.broker.access.ForwardedRights;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
-import io.ottla.broker.coordinator.GroupCalls;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.http.internal.AppliedEndpoint;
 import io.ottla.broker.http.internal.ReplicaEndpoints;
@@ -93,6 +93,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private volatile int logsRecovered;
   private volatile List<LogDir> logDirs = List.of();
   private volatile @Nullable ReplicaManager replicas;
+  private final GroupMemory groupMemory = GroupMemory.forHeap(Runtime.getRuntime().maxMemory());
   private volatile @Nullable GroupCoordinatorService groups;
   private volatile @Nullable BrokerClock brokerClock;
   private volatile @Nullable HeartbeatLoop heartbeats;
@@ -179,7 +180,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
           () -> new Now(time.millis(), time.forRecords(), time.now().earliestMs()),
-          new ConsumerRights(rights));
+          new ConsumerRights(rights), groupMemory);
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
@@ -271,8 +272,13 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   }
 
   /** The coordinators of consumer groups here; null before the broker is up. */
-  public @Nullable GroupCalls groups() {
+  public @Nullable GroupCoordinatorService groups() {
     return groups;
+  }
+
+  /** The memory budget of these coordinators. */
+  public GroupMemory groupMemory() {
+    return groupMemory;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.coordinator.GroupCoordinatorService;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.AppliedEverywhere;
 import io.ottla.broker.gateway.ClusterGroupGateway;
@@ -14,6 +15,7 @@ import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
+import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
 import io.ottla.broker.metrics.MemoryMetrics;
 import io.ottla.broker.metrics.PartitionMetrics;
@@ -30,6 +32,7 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
+import java.util.Optional;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.SmartLifecycle;
@@ -118,7 +121,16 @@ public class BrokerWiring {
 
   @Bean(initMethod = "start")
   GroupMetrics groupMetrics(MeterRegistry registry, BrokerView view, BrokerNode node, ClusterRecordGateway records) {
-    return new GroupMetrics(registry, view, node::groups, records);
+    return new GroupMetrics(registry, view,
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::forMonitoring).orElse(null), records);
+  }
+
+  @Bean
+  GroupMemoryMetrics groupMemoryMetrics(MeterRegistry registry, BrokerNode node) {
+    GroupMemoryMetrics metrics = new GroupMemoryMetrics(node.groupMemory(),
+        () -> Optional.ofNullable(node.groups()).map(GroupCoordinatorService::unloadedPartitions).orElse(0));
+    metrics.bindTo(registry);
+    return metrics;
   }
 
   private static boolean clientWaits() {

@@ -28,10 +28,11 @@ import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CommittedOffset;
 import io.ottla.broker.group.Delivery;
 import io.ottla.broker.group.GroupCoordinator;
+import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupError;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupRecord;
 import io.ottla.broker.group.GroupSettings;
-import io.ottla.broker.group.MalformedGroupRecordException;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
@@ -49,12 +50,15 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +75,7 @@ final class CoordinatorShard {
   private static final long CONFIRMATION_MS = 500;
   /** Word that has not come by then does not come. */
   private static final long FORGOTTEN_MS = 60_000;
+  private static final long FAILURE_LOG_INTERVAL_MS = 10_000;
 
   private final Leadership leadership;
   private final Supplier<Now> time;
@@ -83,6 +88,7 @@ final class CoordinatorShard {
   private final Map<String, List<PendingCall>> waiting = new HashMap<>();
   private List<Runnable> answers = new ArrayList<>();
   private boolean loaded;
+  private long nextFailureLogMs = Long.MIN_VALUE;
 
   private record MemberName(String group, String member) {}
 
@@ -92,11 +98,17 @@ final class CoordinatorShard {
    * @param rebalances counts how often a member came, went, or got other partitions
    */
   CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances) {
+    this(leadership, settings, time, rebalances, GroupMemory.unlimited().open());
+  }
+
+  /** @param memory is charged with the state of the groups; the caller closes it */
+  CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances,
+      GroupMemory.Account memory) {
     this.rebalances = rebalances;
     this.leadership = leadership;
     this.time = time;
     this.groups = new GroupCoordinator(leadership.start(),
-        new OffsetsLog(leadership, () -> time.get().epochMs()), settings);
+        new OffsetsLog(leadership, () -> time.get().epochMs()), settings, memory);
   }
 
   // ---- life
@@ -107,22 +119,39 @@ final class CoordinatorShard {
 
   /** Reads what its predecessors wrote. To be called once; takes as long as it takes. */
   void load() {
+    load(() -> true);
+  }
+
+  /**
+   * As the other form, but gives up as soon as the state does not fit into memory.
+   *
+   * @return false if it gave up for that reason
+   */
+  boolean load(BooleanSupplier fits) {
     long beganMs = time.get().monotonicMs();
     int[] records = {0};
     try {
       leadership.replay(record -> {
+        if (!fits.getAsBoolean()) {
+          throw new CancellationException();
+        }
         groups.replay(groupRecord(record));
         records[0]++;
       });
-    } catch (MalformedGroupRecordException e) {
-      // Another version of this program may read it: these groups have no coordinator until one leads the partition.
-      LOG.error("event=groups_not_loaded partition={} epoch={} reason=\"{}\"", leadership, epoch(), e.getMessage());
-      return;
+    } catch (CancellationException e) {
+      return false;
     } catch (OttlaException e) {
       LOG.warn("event=groups_not_loaded partition={} epoch={} reason=\"{}\"", leadership, epoch(), e.getMessage());
       close();
-      return;
+      return true;
+    } catch (RuntimeException e) {
+      // Another version of this program may read it: these groups have no coordinator until one leads the partition.
+      LOG.error("event=groups_not_loaded partition={} epoch={} reason=\"{}\"", leadership, epoch(), e.getMessage(), e);
+      return true;
     }
+    groups.unreadableGroups().forEach(group -> LOG.error(
+        "event=group_unreadable partition={} group={} remedy=\"upgrade this broker, or delete the group\"", leadership,
+        quoted(group)));
     lock.lock();
     try {
       groups.open();
@@ -132,6 +161,28 @@ final class CoordinatorShard {
     }
     LOG.info("event=groups_loaded partition={} epoch={} records={} ms={}", leadership, epoch(), records[0],
         time.get().monotonicMs() - beganMs);
+    return true;
+  }
+
+  /** Escapes a name as a JSON string, so that it cannot forge a log line. */
+  private static String quoted(String name) {
+    return GroupCallJson.write(name).toString();
+  }
+
+  /** Closes the shard so that its memory can be freed, and returns its last list of groups; null, and no change, if it is not serving. */
+  @Nullable
+  Answer<List<GroupDescription.Summary>> closeForUnloading() {
+    lock.lock();
+    try {
+      if (!loaded || !groups.isServing()) {
+        return null;
+      }
+      Answer<List<GroupDescription.Summary>> list = groups.groups(time.get());
+      groups.close();
+      return list;
+    } finally {
+      unlock();
+    }
   }
 
   private static GroupRecord groupRecord(Record record) {
@@ -188,9 +239,20 @@ final class CoordinatorShard {
     long longAgoMs = time.get().monotonicMs() - FORGOTTEN_MS;
     unconfirmed.values().removeIf(sinceMs -> sinceMs < longAgoMs);
     try {
-      groups.tick(time.get());
+      groups.tick(time.get()).forEach(this::logFailure);
     } catch (OttlaException e) {
       LOG.debug("event=groups_tick_put_off partition={} reason=\"{}\"", leadership, e.getMessage());
+    } catch (RuntimeException e) {
+      logFailure("", e);
+    }
+  }
+
+  /** A failure usually repeats with every tick or poll, so at most one is logged in each interval. */
+  private void logFailure(String group, RuntimeException failure) {
+    long nowMs = time.get().monotonicMs();
+    if (nowMs >= nextFailureLogMs) {
+      nextFailureLogMs = nowMs + FAILURE_LOG_INTERVAL_MS;
+      LOG.error("event=group_failed partition={} group={}", leadership, quoted(group), failure);
     }
   }
 
@@ -247,6 +309,10 @@ final class CoordinatorShard {
       }
     } catch (OttlaException e) {
       answers.add(() -> pending.fail(e));
+    } catch (RuntimeException e) {
+      logFailure(pending.call().group(), e);
+      answers.add(() -> pending.fail(new OttlaException(ErrorCode.INTERNAL,
+          "The group's coordinator failed to process the request. Its log has the cause.")));
     }
   }
 
@@ -311,7 +377,7 @@ final class CoordinatorShard {
       }
       case Commit of -> groups.offsets().commit(of.group(), of.member(), OptionalLong.empty(), of.offsets(), now);
       case CommitDelivered of -> groups.offsets().commitDelivered(of.group(), of.member(), OptionalLong.empty(), now);
-      case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), now);
+      case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), of.user(), now);
       case Committed of -> committed(groups.offsets().committed(of.group(), of.withStarts()));
       case DeleteOffsets of -> groups.offsets().deleteInTopic(of.group(), of.topic());
       case ListGroups _ -> groups.groups(now);

@@ -15,6 +15,7 @@ import io.ottla.broker.group.TopicPartition;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.List;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a broker asks of a group's coordinator. The same record goes all the way, as JSON where the coordinator is another broker, so names stay as
@@ -124,8 +125,22 @@ public sealed interface GroupCall<A> {
   /** Commits all that was delivered to a member. */
   record CommitDelivered(String group, String member) implements OfMember<Boolean> {}
 
-  /** Commits without a member. */
-  record CommitForGroup(String group, List<OffsetCommit> offsets) implements GroupCall<Boolean> {}
+  /**
+   * Commits without a member.
+   *
+   * @param user the authenticated user whose half of the memory limit applies, if any
+   */
+  record CommitForGroup(String group, List<OffsetCommit> offsets, @Nullable String user) implements GroupCall<Boolean> {
+    /** A commit that counts for no user. */
+    public CommitForGroup(String group, List<OffsetCommit> offsets) {
+      this(group, offsets, null);
+    }
+
+    /** Returns this commit for a user. */
+    public CommitForGroup by(@Nullable String principal) {
+      return new CommitForGroup(group, offsets, principal);
+    }
+  }
 
   /**
    * Returns a group's offsets.

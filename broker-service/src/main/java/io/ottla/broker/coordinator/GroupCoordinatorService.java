@@ -2,6 +2,7 @@ package io.ottla.broker.coordinator;
 
 import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.group.GroupCoordinator;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.partition.Leadership;
@@ -13,13 +14,17 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,10 +38,19 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   /** How exactly calls that wait at a coordinator are answered in time. */
   private static final long LOOK_MS = 250;
   private static final long MINUTE_MS = 60_000;
+  /** Each load holds a page of the log in memory. */
+  private static final int CONCURRENT_LOADS = 8;
+  /** A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from loading. */
+  private static final long LOAD_PERMIT_SECONDS = 30;
+  private static final long NEVER_USED = Long.MIN_VALUE;
 
   private final Function<TopicIdPartition, @Nullable Leadership> leaderships;
   private final Supplier<Now> time;
-  private final Map<Integer, CoordinatorShard> shards = new ConcurrentHashMap<>();
+  private final GroupMemory memory;
+  private final PartitionSwapper swapper;
+  private final Executor loader;
+  private final Semaphore loads = new Semaphore(CONCURRENT_LOADS);
+  private final Map<Integer, OffsetsPartition> partitions = new ConcurrentHashMap<>();
   private final Semaphore news = new Semaphore(0);
   private final LongAdder rebalances = new LongAdder();
   private final Thread thread = NodeThreads.loop("ottla-groups", this::run);
@@ -48,9 +62,18 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
    * Starts no thread yet.
    *
    * @param leaderships this broker's leadership of a partition, if it has one
+   * @param memory the budget for the state of all groups that this broker coordinates
    */
   public GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadRights rights) {
+      ReadRights rights, GroupMemory memory) {
+    this(leaderships, time, rights, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load));
+  }
+
+  GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
+      ReadRights rights, GroupMemory memory, Executor loader) {
+    this.memory = memory;
+    this.swapper = new PartitionSwapper(memory);
+    this.loader = loader;
     this.known = KnownTopics.none(rights);
     this.leaderships = leaderships;
     this.time = time;
@@ -85,35 +108,87 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   /** Begins and ends coordinators as leaderships do, and lets all know what is new. */
   void look() {
     KnownTopics now = known;
-    now.image().offsetsTopic().ifPresent(topic -> {
-      for (int partition = 0; partition < topic.partitions().size(); partition++) {
-        look(topic, partition, now.image());
-      }
-    });
+    Optional<TopicImage> topic = now.image().offsetsTopic();
+    topic.ifPresent(offsets -> followLeaderships(offsets, now.image()));
     long nowMs = time.get().monotonicMs();
     boolean tick = nowMs - tickedMs >= TICK_MS;
     tickedMs = tick ? nowMs : tickedMs;
-    shards.values().forEach(shard -> shard.update(now, tick));
+    partitions.values().forEach(partition -> partition.update(now, tick));
+    topic.ifPresent(offsets -> swapper.swap(partitions)
+        .ifPresent(number -> load(new TopicIdPartition(offsets.id(), number), now.image(), () -> true)));
   }
 
-  private void look(TopicImage topic, int partition, MetadataImage image) {
-    TopicIdPartition id = new TopicIdPartition(topic.id(), partition);
-    Leadership leadership = leaderships.apply(id);
-    CoordinatorShard shard = shards.get(partition);
-    if (shard != null && (leadership == null || leadership.epoch() != shard.epoch() || shard.isClosed())) {
-      shards.remove(partition);
-      shard.close();
-      shard = null;
-      leadership = leaderships.apply(id); // now that the old one writes nothing more
+  private void followLeaderships(TopicImage topic, MetadataImage image) {
+    List<TopicIdPartition> toLoad = new ArrayList<>();
+    int led = 0;
+    for (int number = 0; number < topic.partitions().size(); number++) {
+      TopicIdPartition id = new TopicIdPartition(topic.id(), number);
+      Leadership leadership = leaderships.apply(id);
+      OffsetsPartition partition = partitions.get(number);
+      if (partition != null
+          && (leadership == null || leadership.epoch() != partition.epoch() || partition.hasFailed())) {
+        partitions.remove(number);
+        partition.close();
+      }
+      if (leadership != null) {
+        led++;
+        if (!partitions.containsKey(number)) {
+          toLoad.add(id);
+        }
+      }
     }
-    if (shard == null && leadership != null) {
-      CoordinatorShard begun = new CoordinatorShard(leadership, settings(image), time, rebalances);
-      shards.put(partition, begun);
-      NodeThreads.startVirtual("ottla-groups-load", () -> {
-        begun.load();
-        news.release();
-      });
+    memory.lead(led, topic.partitions().size());
+    toLoad.forEach(id -> load(id, image, () -> memory.canKeepLoaded(0)));
+  }
+
+  /** Starts to load a partition that has no coordinator in memory. */
+  private void load(TopicIdPartition id, MetadataImage image, BooleanSupplier fits) {
+    Leadership leadership = leaderships.apply(id); // asked again, now that the old coordinator writes nothing more
+    if (leadership == null) {
+      return;
     }
+    OffsetsPartition before = partitions.get(id.partition());
+    GroupMemory.Account account = memory.open();
+    OffsetsPartition next = new OffsetsPartition(leadership,
+        new CoordinatorShard(leadership, settings(image), time, rebalances, account), account,
+        before != null && before.isRequested() ? time.get().monotonicMs() : NEVER_USED);
+    partitions.put(id.partition(), next);
+    loader.execute(() -> {
+      boolean permitted = acquireLoadPermit();
+      try {
+        next.load(fits);
+      } finally {
+        loads.release(permitted ? 1 : 0);
+      }
+      if (before != null) {
+        before.close(); // only now, so that its bytes count toward the limits during the load
+      }
+      news.release();
+    });
+  }
+
+  private boolean acquireLoadPermit() {
+    try {
+      return loads.tryAcquire(LOAD_PERMIT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  /** Returns how many partitions of the offsets topic are not in memory because their groups do not fit. */
+  public int unloadedPartitions() {
+    return (int) partitions.values().stream().filter(OffsetsPartition::isUnloaded).count();
+  }
+
+  /** Returns a view for monitoring, whose calls do not cause a partition to be loaded or to stay in memory. */
+  public GroupCalls forMonitoring() {
+    return new GroupCalls() {
+      @Override
+      public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
+        return route(call, false);
+      }
+    };
   }
 
   /** How often a member of a group here came, went, or got other partitions. */
@@ -135,14 +210,19 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each call is answered with the type that it declares
   public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
+    return route(call, true);
+  }
+
+  @SuppressWarnings("unchecked") // each call is answered with the type that it declares
+  private <A> CompletableFuture<A> route(GroupCall<A> call, boolean fromClient) {
     KnownTopics now = known;
     if (call instanceof GroupCall.ListGroups list) {
       return (CompletableFuture<A>) list(list, now);
     }
     return (CompletableFuture<A>) now.image().offsetsTopic()
-        .map(topic -> call(call, GroupCoordinator.partitionOf(call.group(), topic.partitions().size()), now))
+        .map(topic -> call(call, GroupCoordinator.partitionOf(call.group(), topic.partitions().size()), now,
+            fromClient))
         .orElseGet(GroupCoordinatorService::notHere);
   }
 
@@ -153,7 +233,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
 
   @SuppressWarnings("unchecked") // what the call declares
   private CompletableFuture<List<Object>> list(GroupCall.ListGroups call, KnownTopics now) {
-    List<CompletableFuture<Object>> parts = call.partitions().stream().map(one -> call(call, one, now)).toList();
+    List<CompletableFuture<Object>> parts = call.partitions().stream().map(one -> call(call, one, now, false)).toList();
     CompletableFuture<List<Object>> all = new CompletableFuture<>();
     CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).whenComplete((_, failure) -> {
       if (failure == null) {
@@ -165,13 +245,17 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     return all;
   }
 
-  private CompletableFuture<Object> call(GroupCall<?> call, int partition, KnownTopics now) {
-    CoordinatorShard shard = shards.get(partition);
-    if (shard == null) {
+  private CompletableFuture<Object> call(GroupCall<?> call, int number, KnownTopics now, boolean fromClient) {
+    OffsetsPartition partition = partitions.get(number);
+    if (partition == null) {
       return notHere();
     }
+    if (fromClient) {
+      partition.touch(time.get().monotonicMs());
+      news.release(partition.isUnloaded() ? 1 : 0);
+    }
     try {
-      return shard.call(call, now);
+      return partition.call(call, now);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return CompletableFuture
@@ -185,6 +269,6 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     closed = true;
     news.release();
     NodeThreads.join(thread);
-    shards.values().forEach(CoordinatorShard::close);
+    partitions.values().forEach(OffsetsPartition::close);
   }
 }

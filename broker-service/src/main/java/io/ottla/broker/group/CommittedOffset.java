@@ -11,9 +11,4 @@ package io.ottla.broker.group;
  * @param metadataIndex an image that has the topic
  */
 public record CommittedOffset(Position position, String metadata, long committedAtMs, boolean isStart,
-    long metadataIndex) {
-  /** About what it takes in memory with its key. */
-  long weight() {
-    return 250 + 2L * metadata.length();
-  }
-}
+    long metadataIndex) {}

@@ -32,9 +32,13 @@ class CoordinatorContext {
   private boolean closed;
 
   CoordinatorContext(long logEndOffset, GroupLog log, GroupSettings settings) {
+    this(logEndOffset, log, settings, GroupMemory.unlimited().open());
+  }
+
+  CoordinatorContext(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
     this.log = log;
     this.settings = settings;
-    this.store = new GroupStore(logEndOffset, log, settings.maxBytes());
+    this.store = new GroupStore(logEndOffset, log, settings, memory);
     this.loadTo = logEndOffset;
   }
 
@@ -149,11 +153,26 @@ class CoordinatorContext {
     return new Answer<>(result, store.endOffset(), store.endOffset() > before);
   }
 
-  /** Appends and applies. Only when it is certain that nothing was appended does the coordinator live on after a failure. */
+  /** Writes a change of one group that a client has requested, within the limits. */
   void write(List<? extends GroupEntry> entries) {
+    write(entries, null);
+  }
+
+  /** @param user the authenticated user that the group's offsets count for if they grow */
+  void write(List<? extends GroupEntry> entries, @Nullable String user) {
+    guard(() -> store.write(entries, user));
+  }
+
+  /** Writes the coordinator's own changes, to which no limit applies. */
+  void writeOwn(List<? extends GroupEntry> entries) {
+    guard(() -> store.writeOwn(entries));
+  }
+
+  /** Closes the coordinator after a failed write, unless it is certain that nothing was appended. */
+  private void guard(Runnable write) {
     boolean certain = false;
     try {
-      store.write(entries);
+      write.run();
       certain = true;
     } catch (RefusedException e) {
       certain = true;

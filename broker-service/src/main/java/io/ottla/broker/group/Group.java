@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** One group. What is stored of it changes through {@link #apply} alone. */
@@ -18,13 +19,12 @@ final class Group {
   private final String id;
   private final SortedMap<String, Member> members = new TreeMap<>();
   private final SortedMap<TopicIdPartition, CommittedOffset> offsets = new TreeMap<>();
-  private final Map<TopicIdPartition, String> owners = new HashMap<>();
+  private Map<TopicIdPartition, String> owners = new HashMap<>();
+  private final TargetAssignment target = new TargetAssignment();
   private @Nullable Long emptiedAtMs;
-
-  /** The newest sharing, what it was made for, and whether that still holds. */
-  private SortedMap<String, SortedSet<TopicIdPartition>> target = new TreeMap<>();
-  private SortedMap<String, List<Topic>> targetSubscriptions = new TreeMap<>();
-  private @Nullable Topics targetTopics;
+  private long offsetBytes;
+  private long memberBytes;
+  private @Nullable String user;
 
   Group(String id) {
     this.id = id;
@@ -40,6 +40,32 @@ final class Group {
 
   SortedMap<TopicIdPartition, CommittedOffset> offsets() {
     return offsets;
+  }
+
+  @Nullable
+  MemberState memberState(String memberId) {
+    Member member = members.get(memberId);
+    return member == null ? null : member.state();
+  }
+
+  /** Returns the estimated heap cost of the group without its members. */
+  long offsetBytes() {
+    return offsets.isEmpty() && emptiedAtMs == null ? 0 : HeapCost.ofGroup(id) + offsetBytes;
+  }
+
+  /** Returns the estimated heap cost of the members. */
+  long memberBytes() {
+    return memberBytes;
+  }
+
+  /** Returns the user that last added to the offsets at this coordinator, for whom they count. It is not stored. */
+  @Nullable
+  String user() {
+    return user;
+  }
+
+  void chargeTo(@Nullable String next) {
+    user = next;
   }
 
   /** When the last member went; null if there never was one. Of no meaning while there are members. */
@@ -75,11 +101,8 @@ final class Group {
       case GroupEntry.Emptied(String _, @Nullable Long atMs) -> emptiedAtMs = atMs;
       case GroupEntry.OfMember(String _, String member, @Nullable MemberState state) -> apply(member, state);
       case GroupEntry.OfOffset(String _, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
-        if (offset == null) {
-          offsets.remove(partition);
-        } else {
-          offsets.put(partition, offset);
-        }
+        CommittedOffset before = offset == null ? offsets.remove(partition) : offsets.put(partition, offset);
+        offsetBytes += HeapCost.ofOffset(offset) - HeapCost.ofOffset(before);
       }
     }
   }
@@ -87,6 +110,7 @@ final class Group {
   private void apply(String memberId, @Nullable MemberState next) {
     Member member = members.get(memberId);
     MemberState before = member == null ? null : member.state();
+    memberBytes += HeapCost.ofMember(id, memberId, next) - HeapCost.ofMember(id, memberId, before);
     if (before != null) {
       before.owned().forEach(partition -> owners.remove(partition, memberId));
     }
@@ -101,7 +125,11 @@ final class Group {
       next.owned().forEach(partition -> owners.put(partition, memberId));
     }
     if (!shareAlike(before, next)) {
-      targetTopics = null;
+      target.subscriptionsChanged();
+    }
+    target.trim(owners.size());
+    if (owners.isEmpty()) {
+      owners = new HashMap<>(); // a hash table never shrinks
     }
   }
 
@@ -123,28 +151,22 @@ final class Group {
     if (!state.isActive()) {
       return Collections.emptySortedSet();
     }
-    Member member = members.get(memberId);
-    boolean isProposal = !shareAlike(member == null ? null : member.state(), state);
-    if (isProposal || !topics.equals(targetTopics)) {
-      SortedMap<String, List<Topic>> subscriptions = subscriptions(topics, memberId, state);
-      if (!subscriptions.equals(targetSubscriptions)) {
-        target = UniformAssignor.assign(subscriptions, owners);
-        targetSubscriptions = subscriptions;
-      }
-      targetTopics = isProposal ? null : topics;
-    }
-    return target.getOrDefault(memberId, Collections.emptySortedSet());
+    boolean isProposal = !shareAlike(memberState(memberId), state);
+    return target.of(memberId, topics, isProposal, () -> subscriptions(topics, memberId, state), owners);
   }
 
   /** The topics that each active member wants, one of them perhaps being in another state than it is. */
   private SortedMap<String, List<Topic>> subscriptions(Topics topics, String changedId, MemberState changed) {
     SortedMap<String, List<Topic>> subscriptions = new TreeMap<>();
+    Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it
+    BiConsumer<String, MemberState> add = (memberId, state) -> subscriptions.put(memberId,
+        subscribed(state, topics).stream().map(topic -> shared.computeIfAbsent(topic, same -> same)).toList());
     members.forEach((memberId, member) -> {
-      if (member.state().isActive()) {
-        subscriptions.put(memberId, subscribed(member.state(), topics));
+      if (member.state().isActive() && !memberId.equals(changedId)) {
+        add.accept(memberId, member.state());
       }
     });
-    subscriptions.put(changedId, subscribed(changed, topics));
+    add.accept(changedId, changed);
     return subscriptions;
   }
 

@@ -2,15 +2,21 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.GroupDescription.State;
+import io.ottla.broker.group.GroupDescription.Summary;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Murmur2;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * Coordinates the groups that hash to one partition of the offsets topic, at its leader, for one leader epoch. Not thread-safe.
@@ -40,6 +46,11 @@ public final class GroupCoordinator {
    */
   public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings) {
     this(new CoordinatorContext(logEndOffset, log, settings));
+  }
+
+  /** As the other form, and charges the state to a broker's memory budget. */
+  public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
+    this(new CoordinatorContext(logEndOffset, log, settings, memory));
   }
 
   GroupCoordinator(CoordinatorContext context) {
@@ -76,10 +87,15 @@ public final class GroupCoordinator {
   /**
    * Takes the next record below the log end at the election, also above the high watermark.
    *
-   * @throws MalformedGroupRecordException when this version cannot read it; then the coordinator cannot open
+   * @throws MalformedGroupRecordException if its key cannot be read; then the coordinator cannot open
    */
   public void replay(GroupRecord record) {
     context.store().apply(record);
+  }
+
+  /** Returns the groups that reject all calls but their deletion, because a stored record cannot be read. */
+  public Set<String> unreadableGroups() {
+    return Set.copyOf(context.store().unreadable().keySet());
   }
 
   /** All those records have been replayed. */
@@ -130,32 +146,69 @@ public final class GroupCoordinator {
     return taken;
   }
 
-  /** Ends sessions, removes silent members and old offsets; to be called about once a second. Throws as {@link GroupLog#append}. */
-  public void tick(Now now) {
+  /**
+   * Fences and removes silent members, and removes expired offsets. To be called about once a second. Throws as {@link GroupLog#append}.
+   *
+   * @return the unexpected failure of each group that had one; the other groups are not affected
+   */
+  public Map<String, RuntimeException> tick(Now now) {
+    Map<String, RuntimeException> failures = new TreeMap<>();
     if (!isServing()) {
-      return;
+      return failures;
     }
-    List<Runnable> ends = new ArrayList<>();
-    for (Group group : context.store().groups().values()) {
-      group.members().forEach((id, member) -> {
-        long silentMs = member.silentMs(now.monotonicMs());
-        if (silentMs > context.settings().memberTimeoutMs()) {
-          ends.add(() -> ownership.change(group, id, null, List.of(), now));
-        } else if (silentMs > context.settings().sessionTimeoutMs() && member.state().isActive()) {
-          ends.add(() -> ownership.change(group, id, member.state().fencedAt(context.nextEpoch()), List.of(), now));
+    for (Group group : readableGroups().filter(group -> !group.members().isEmpty()).toList()) {
+      try {
+        expireMembers(group, now);
+      } catch (OttlaException e) {
+        throw e; // the log fails for all groups alike
+      } catch (RuntimeException e) {
+        failures.put(group.id(), e);
+        if (isClosed()) {
+          return failures;
         }
-      });
+      }
     }
+    context.writeOwn(expiration.due(() -> readableGroups().iterator(), context.topics(), now));
+    return failures;
+  }
+
+  private Stream<Group> readableGroups() {
+    GroupStore store = context.store();
+    return store.groups().values().stream().filter(group -> !store.unreadable().containsKey(group.id()));
+  }
+
+  private void expireMembers(Group group, Now now) {
+    List<Runnable> ends = new ArrayList<>();
+    group.members().forEach((id, member) -> {
+      long silentMs = member.silentMs(now.monotonicMs());
+      if (silentMs > context.settings().memberTimeoutMs()) {
+        ends.add(() -> ownership.expire(group, id, null, now));
+      } else if (silentMs > context.settings().sessionTimeoutMs() && member.state().isActive()) {
+        ends.add(() -> ownership.expire(group, id, member.state().fencedAt(context.nextEpoch()), now));
+      }
+    });
     ends.forEach(Runnable::run);
-    context.write(expiration.due(context.store().groups().values(), context.topics(), now));
   }
 
   // ---- groups
 
   /** All groups here, by name. */
   public Answer<List<GroupDescription.Summary>> groups(Now now) {
-    return context.answer(
-        () -> context.store().groups().values().stream().map(group -> describe(group, now).summary()).toList());
+    return context.answer(() -> Stream
+        .concat(readableGroups().map(this::summary),
+            context.store().unreadable().keySet().stream().map(id -> new Summary(id, State.EMPTY, true)))
+        .sorted(Comparator.comparing(Summary::group)).toList());
+  }
+
+  private Summary summary(Group group) {
+    State state;
+    try {
+      state = state(group);
+    } catch (RuntimeException e) {
+      state = State.RECONCILING; // the group's own calls report the failure
+    }
+    return new Summary(group.id(), state,
+        group.members().values().stream().noneMatch(member -> member.state().subscription().isShared()));
   }
 
   /** A group with its members. */
@@ -166,19 +219,28 @@ public final class GroupCoordinator {
   private GroupDescription describe(Group group, Now now) {
     List<MemberDescription> described = new ArrayList<>();
     group.members().forEach((id, member) -> described.add(members.describe(id, member, now)));
+    return new GroupDescription(group.id(), state(group), described);
+  }
+
+  private State state(Group group) {
+    if (!group.isActive()) {
+      return State.EMPTY;
+    }
     boolean stable = group.members().entrySet().stream().filter(member -> member.getValue().state().isActive())
         .allMatch(member -> ownership.hasAll(group, member.getKey(), member.getValue().state()));
-    State whileActive = stable ? State.STABLE : State.RECONCILING;
-    return new GroupDescription(group.id(), group.isActive() ? whileActive : State.EMPTY, described);
+    return stable ? State.STABLE : State.RECONCILING;
   }
 
   /** Deletes a group with its offsets, if no member reads. */
   public Answer<Boolean> deleteGroup(String groupId) {
     return context.answer(() -> {
-      Group group = context.group(groupId);
-      List<GroupEntry> entries = new ArrayList<>();
+      List<GroupEntry> entries = new ArrayList<>(context.store().unreadable().getOrDefault(groupId, Set.of()));
+      boolean readable = entries.isEmpty();
+      Group group = readable
+          ? context.group(groupId)
+          : context.store().groups().getOrDefault(groupId, new Group(groupId));
       group.members().forEach((id, member) -> {
-        if (!member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
+        if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
           throw new RefusedException(GroupError.GROUP_NOT_EMPTY, "The group has members that read.");
         }
         entries.add(new OfMember(groupId, id, null));

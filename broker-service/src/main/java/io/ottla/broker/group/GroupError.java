@@ -38,10 +38,12 @@ public enum GroupError {
   INVALID_PATTERN,
   /** An empty or a very long name. */
   INVALID_NAME,
+  /** A stored record of the group cannot be read. */
+  UNREADABLE_GROUP,
   /** More than one member or one offset may take. */
   TOO_LARGE,
   /** The group has as many members as it may have. */
   TOO_MANY_MEMBERS,
-  /** The coordinator holds as much as it may; groups have to be deleted, or to expire. */
+  /** The change does not fit the memory limit of the broker, the user or the group. */
   COORDINATOR_FULL
 }

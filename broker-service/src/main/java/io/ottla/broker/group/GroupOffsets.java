@@ -9,6 +9,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** Commits, and what is committed. Part of a {@link GroupCoordinator}; its rules of use hold here. */
 public final class GroupOffsets {
@@ -61,6 +62,11 @@ public final class GroupOffsets {
 
   /** Commits without a member, or resets: only while no members share the group's partitions. */
   public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, Now now) {
+    return commitForGroup(groupId, offsets, null, now);
+  }
+
+  /** @param user the authenticated user whose half of the memory limit applies, if any */
+  public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
     return context.answer(() -> {
       CoordinatorContext.requireName(groupId);
       Group known = context.store().group(groupId);
@@ -70,7 +76,7 @@ public final class GroupOffsets {
       for (OffsetCommit offset : offsets) {
         commits.add(commitOf(group, context.resolve(offset.partition()), offset, now));
       }
-      context.write(commits);
+      context.write(commits, user);
       return true;
     });
   }
@@ -86,8 +92,13 @@ public final class GroupOffsets {
               + "' in topic '" + topic + "': consumer '" + memberId + "' reads that topic. Unsubscribe it first.");
         }
       });
-      context.write(group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
-          .map(partition -> new OfOffset(groupId, partition, null)).toList());
+      List<GroupEntry> removals = new ArrayList<>();
+      group.offsets().keySet().stream().filter(partition -> partition.topicId().equals(topicId))
+          .forEach(partition -> removals.add(new OfOffset(groupId, partition, null)));
+      if (removals.size() == group.offsets().size() && group.emptiedAtMs() != null) {
+        removals.add(new GroupEntry.Emptied(groupId, null));
+      }
+      context.write(removals);
       return true;
     });
   }

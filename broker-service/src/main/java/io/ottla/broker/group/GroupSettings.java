@@ -7,10 +7,10 @@ package io.ottla.broker.group;
  * @param memberTimeoutMs after so much silence a member is removed
  * @param offsetsRetentionMs how long the offsets of a group without members are kept
  * @param maxMembers of one group
- * @param maxBytes that one coordinator may hold in memory, about
+ * @param maxBytes memory for the offsets of one group, and as much again for its members; {@link GroupMemory} limits all groups together
  */
 public record GroupSettings(long sessionTimeoutMs, long memberTimeoutMs, long offsetsRetentionMs, int maxMembers,
     long maxBytes) {
-  /** Kafka's timeouts, and room for some ten thousand offsets in each of the partitions. */
+  /** Kafka's timeouts, and memory for about 75,000 offsets and 30,000 assigned partitions in a group. */
   public static final GroupSettings DEFAULT = new GroupSettings(45_000, 300_000, 7 * 24 * 3_600_000L, 1_000, 16 << 20);
 }

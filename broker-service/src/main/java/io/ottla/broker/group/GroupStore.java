@@ -1,31 +1,30 @@
 package io.ottla.broker.group;
 
-import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
-import io.ottla.broker.group.GroupEntry.OfOffset;
-import io.ottla.common.id.TopicIdPartition;
-import java.util.ArrayList;
+import io.ottla.broker.group.GroupMemory.Kind;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** All groups of a coordinator, as the records of its partition make them. New records and those of predecessors take the same way in. */
 final class GroupStore {
-  /** A record must fit into a batch under any sensible {@code max.message.bytes}. */
-  private static final int MAX_RECORD_BYTES = 500_000;
-
   private final GroupLog log;
-  private final long maxBytes;
+  private final GroupMemory.Account memory;
+  private final GroupLimits limits;
   private final SortedMap<String, Group> groups = new TreeMap<>();
-  private long bytes;
+  /** For each group, the tombstones of the keys whose latest value cannot be read. */
+  private final SortedMap<String, Set<GroupEntry>> unreadable = new TreeMap<>();
   private long endOffset;
   private long metadataIndex;
 
-  GroupStore(long logEndOffset, GroupLog log, long maxBytes) {
+  GroupStore(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
     this.endOffset = logEndOffset;
     this.log = log;
-    this.maxBytes = maxBytes;
+    this.memory = memory;
+    this.limits = new GroupLimits(settings, memory);
   }
 
   /** End of the records that the state is made of. */
@@ -42,69 +41,109 @@ final class GroupStore {
     return groups;
   }
 
+  /** Returns the groups that have a record which cannot be read, each with the tombstones that remove those records. */
+  SortedMap<String, Set<GroupEntry>> unreadable() {
+    return unreadable;
+  }
+
+  /** @throws RefusedException if a record of the group cannot be read, because its consumers could then skip records */
   @Nullable
   Group group(String id) {
+    if (unreadable.containsKey(id)) {
+      throw new RefusedException(GroupError.UNREADABLE_GROUP, "The coordinator cannot read the stored state of group '"
+          + id + "'. If a newer version wrote it, upgrade the brokers; otherwise delete the group.");
+    }
     return groups.get(id);
   }
 
+  /**
+   * Applies a record. A value that cannot be read blocks its own group until a later record replaces it.
+   *
+   * @throws MalformedGroupRecordException if the key cannot be read, so that the group is unknown
+   */
   void apply(GroupRecord record) {
-    GroupEntry entry = GroupRecordFormat.read(record);
-    bytes += growth(entry);
+    GroupEntry entry;
+    try {
+      entry = GroupRecordFormat.read(record);
+    } catch (RuntimeException e) {
+      GroupEntry tombstone = tombstone(record);
+      unreadable.computeIfAbsent(tombstone.group(), _ -> new HashSet<>()).add(tombstone);
+      apply(tombstone);
+      return;
+    }
+    Set<GroupEntry> blocked = unreadable.get(entry.group());
+    if (blocked != null && blocked.remove(tombstone(record)) && blocked.isEmpty()) {
+      unreadable.remove(entry.group());
+    }
+    apply(entry);
+  }
+
+  private static GroupEntry tombstone(GroupRecord record) {
+    return GroupRecordFormat.read(new GroupRecord(record.key(), null));
+  }
+
+  private void apply(GroupEntry entry) {
     metadataIndex = Math.max(metadataIndex, entry.metadataIndex());
     Group group = groups.computeIfAbsent(entry.group(), Group::new);
+    long offsetBytes = group.offsetBytes();
+    if (entry instanceof OfMember(String _, String member, @Nullable MemberState next)) {
+      charge(group, member, next, 1);
+      charge(group, member, group.memberState(member), -1);
+    }
     group.apply(entry);
+    memory.add(Kind.OFFSETS, group.user(), group.offsetBytes() - offsetBytes);
     if (group.hasNothing()) {
       groups.remove(group.id());
     }
   }
 
+  private void charge(Group group, String member, @Nullable MemberState state, int sign) {
+    if (state != null) {
+      memory.add(Kind.CONSUMERS, state.user(), sign * HeapCost.ofMember(group.id(), member, state));
+    }
+  }
+
   /**
-   * Appends and applies.
+   * Appends and applies a change of one group that a client has requested.
    *
-   * @throws RefusedException when they are too much; nothing has been appended
+   * @param user the authenticated user that the group's offsets count for if they grow
+   * @throws RefusedException if the change exceeds a limit; nothing has been appended
    * @throws io.ottla.common.error.OttlaException as {@link GroupLog#append}
    */
-  void write(List<? extends GroupEntry> entries) {
+  void write(List<? extends GroupEntry> entries, @Nullable String user) {
     if (entries.isEmpty()) {
       return;
     }
-    List<GroupRecord> records = new ArrayList<>(entries.size());
-    long growth = 0;
-    for (GroupEntry entry : entries) {
-      GroupRecord record = GroupRecordFormat.write(entry);
-      if (record.size() > MAX_RECORD_BYTES) {
-        throw new RefusedException(GroupError.TOO_LARGE, "This is more than a member may subscribe to or own.");
+    String id = entries.getFirst().group();
+    List<GroupRecord> records = encode(entries);
+    GroupLimits.Reservation reservation = limits.admit(groups.getOrDefault(id, new Group(id)), entries, records, user);
+    try {
+      append(records);
+      Group group = groups.get(id);
+      if (group != null && reservation.addsOffsets()) {
+        memory.add(Kind.OFFSETS, user, group.offsetBytes());
+        memory.add(Kind.OFFSETS, group.user(), -group.offsetBytes());
+        group.chargeTo(user);
       }
-      records.add(record);
-      growth += growth(entry);
+    } finally {
+      reservation.release();
     }
-    if (growth > 0 && bytes + growth > maxBytes) {
-      throw new RefusedException(GroupError.COORDINATOR_FULL,
-          "The coordinator of this group holds as much as it may; delete groups that are not needed.");
+  }
+
+  /** Appends and applies the coordinator's own changes, to which no limit applies. Throws as {@link GroupLog#append}. */
+  void writeOwn(List<? extends GroupEntry> entries) {
+    if (!entries.isEmpty()) {
+      append(encode(entries));
     }
+  }
+
+  private static List<GroupRecord> encode(List<? extends GroupEntry> entries) {
+    return entries.stream().map(GroupRecordFormat::write).toList();
+  }
+
+  private void append(List<GroupRecord> records) {
     long end = log.append(records);
     records.forEach(this::apply);
     endOffset = end;
-  }
-
-  /** How much more memory an entry takes than what it replaces. */
-  private long growth(GroupEntry entry) {
-    Group group = groups.get(entry.group());
-    return switch (entry) {
-      case Emptied(String id, @Nullable Long atMs) -> weight(id, atMs == null ? 0 : 300)
-          - weight(id, group == null || group.emptiedAtMs() == null ? 0 : 300);
-      case OfMember(String id, String memberId, @Nullable MemberState state) -> {
-        Member before = group == null ? null : group.members().get(memberId);
-        yield weight(id, state == null ? 0 : state.weight()) - weight(id, before == null ? 0 : before.state().weight());
-      }
-      case OfOffset(String id, TopicIdPartition partition, @Nullable CommittedOffset offset) -> {
-        CommittedOffset before = group == null ? null : group.offsets().get(partition);
-        yield weight(id, offset == null ? 0 : offset.weight()) - weight(id, before == null ? 0 : before.weight());
-      }
-    };
-  }
-
-  private static long weight(String group, long own) {
-    return own == 0 ? 0 : own + 2L * group.length();
   }
 }

@@ -6,6 +6,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is stored of a member, so that a new coordinator can go on with it.
@@ -58,8 +59,9 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
     return new MemberState(epoch, metadataIndex, fenced, settings, subscription, owned, next);
   }
 
-  /** About what it takes in memory with its key. */
-  long weight() {
-    return 1_000 + settings.weight() + subscription.weight() + 400L * owned.size() + 200L * seeks.size();
+  /** Returns the principal that created the member, or null if authentication is disabled. */
+  @Nullable
+  String user() {
+    return settings.properties().get("principal");
   }
 }

@@ -4,7 +4,6 @@ import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,7 @@ final class OffsetExpiration {
   }
 
   /** Removals that are due, some at a time. Looks through all offsets when topics have changed, and else now and then. */
-  List<GroupEntry> due(Collection<Group> groups, Topics topics, Now now) {
+  List<GroupEntry> due(Iterable<Group> groups, Topics topics, Now now) {
     List<GroupEntry> due = new ArrayList<>();
     if (topics.equals(lastTopics) && now.monotonicMs() < nextMs) {
       return due;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Which member owns which partitions, and how a partition gets from one to another. */
@@ -44,6 +45,17 @@ final class Ownership {
 
   /** Writes a member's new state, null for its end, and offsets that are committed with it. */
   void change(Group group, String memberId, @Nullable MemberState next, List<OfOffset> commits, Now now) {
+    String user = member(group, memberId).state().user();
+    change(group, memberId, next, commits, now, entries -> context.write(entries, user));
+  }
+
+  /** Fences a silent member, or removes it if {@code next} is null. No limit can prevent this. */
+  void expire(Group group, String memberId, @Nullable MemberState next, Now now) {
+    change(group, memberId, next, List.of(), now, context::writeOwn);
+  }
+
+  private void change(Group group, String memberId, @Nullable MemberState next, List<OfOffset> commits, Now now,
+      Consumer<List<GroupEntry>> write) {
     MemberState before = member(group, memberId).state();
     List<GroupEntry> entries = new ArrayList<>(commits);
     if (!before.equals(next)) {
@@ -52,7 +64,7 @@ final class Ownership {
         entries.add(new Emptied(group.id(), now.epochMs()));
       }
     }
-    context.write(entries);
+    write.accept(entries);
     if (next == null || !next.owned().equals(before.owned()) || !Group.shareAlike(before, next)) {
       context.changedGroups().add(group.id());
     }

@@ -22,9 +22,18 @@ final class FakeLeadership implements Leadership {
   boolean certain = true;
 
   FakeLeadership(int epoch, List<Record> log) {
+    this(epoch, new ArrayList<>(log), log.size());
+  }
+
+  private FakeLeadership(int epoch, List<Record> sharedLog, long start) {
     this.epoch = epoch;
-    this.log = new ArrayList<>(log);
-    this.start = log.size();
+    this.log = sharedLog;
+    this.start = start;
+  }
+
+  /** The same leadership on the same log, starting at the current end. */
+  FakeLeadership atEnd() {
+    return new FakeLeadership(epoch, log, log.size());
   }
 
   /** Another broker leads from now on. */

@@ -9,6 +9,7 @@ import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.ClusterGroupGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
@@ -38,7 +39,7 @@ class GroupCoordinatorServiceTest {
   private final MetadataImage image = image();
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
   private final GroupCoordinatorService service = new GroupCoordinatorService(_ -> leadership, () -> new Now(1, 1),
-      (_, _, _) -> true);
+      (_, _, _) -> true, GroupMemory.unlimited());
   private final GroupGateway gateway = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
       new NoAdministration(), MonotonicClock.system(), () -> true);
 

@@ -86,23 +86,6 @@ class GroupCoordinatorTest extends GroupFixture {
   }
 
   @Test
-  void aCoordinatorHoldsSoMuch() {
-    int groups = 0;
-    while (!(coordinator.offsets().commitForGroup("g" + groups, List.of(new OffsetCommit(orders(0), at(1), "")), now())
-        .result() instanceof Answer.Refused<Boolean>(GroupError error, String _)
-        && error == GroupError.COORDINATOR_FULL)) {
-      groups++;
-    }
-    assertThat(groups).isBetween(1_000, 10_000);
-    accepted(coordinator.offsets().commitForGroup("g0", List.of(new OffsetCommit(orders(0), at(2), "")), now()));
-    accepted(coordinator.deleteGroup("g1"));
-    accepted(coordinator.offsets().commitForGroup("h1", List.of(new OffsetCommit(orders(0), at(1), "")), now()));
-    failOver();
-    assertThat(refused(coordinator.offsets().commitForGroup("more", List.of(new OffsetCommit(orders(0), at(1), "")),
-        now()))).isEqualTo(GroupError.COORDINATOR_FULL);
-  }
-
-  @Test
   void whatAClientSendsIsBounded() {
     join("a", "orders");
     assertThat(refused(coordinator.offsets().commit(GROUP, "a", OptionalLong.empty(),

@@ -27,6 +27,8 @@ class GroupFixture {
   long metadataIndex = 10;
   long nowMs = 1_000;
   private long polls;
+  GroupMemory memory = GroupMemory.unlimited();
+  private GroupMemory.Account account = memory.open();
   GroupCoordinator coordinator = start();
 
   GroupFixture() {
@@ -39,7 +41,9 @@ class GroupFixture {
   }
 
   private GroupCoordinator start() {
-    return new GroupCoordinator(log.records.size(), log, SETTINGS);
+    account.close();
+    account = memory.open();
+    return new GroupCoordinator(log.records.size(), log, SETTINGS, account);
   }
 
   /** Another broker becomes the coordinator. */

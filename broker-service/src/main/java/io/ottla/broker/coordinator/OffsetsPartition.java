@@ -1,0 +1,133 @@
+package io.ottla.broker.coordinator;
+
+import io.ottla.broker.group.Answer;
+import io.ottla.broker.group.GroupMemory;
+import io.ottla.broker.partition.Leadership;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A partition of the offsets topic that this broker leads, for one load of its groups. The groups are in memory unless {@link PartitionSwapper} has
+ * unloaded them. Thread-safe.
+ */
+final class OffsetsPartition {
+  private final Leadership leadership;
+  private final GroupMemory.Account memory;
+  private volatile @Nullable CoordinatorShard shard;
+  /** The groups as they were when they were unloaded; null if the partition was never loaded completely. */
+  private volatile @Nullable Answer<?> lastList;
+  private volatile boolean loading = true;
+  private volatile boolean closed;
+  private volatile boolean requested;
+  private volatile long usedMs;
+
+  /** @param usedMs when a client last sent a request for one of the groups */
+  OffsetsPartition(Leadership leadership, CoordinatorShard shard, GroupMemory.Account memory, long usedMs) {
+    this.leadership = leadership;
+    this.shard = shard;
+    this.memory = memory;
+    this.usedMs = usedMs;
+  }
+
+  int epoch() {
+    return leadership.epoch();
+  }
+
+  /** Loads the groups, or leaves the partition unloaded as soon as they do not fit. Blocks. */
+  void load(BooleanSupplier fits) {
+    CoordinatorShard groups = shard;
+    if (groups != null && !groups.load(() -> !closed && fits.getAsBoolean())) {
+      shard = null;
+      memory.unload();
+    }
+    loading = false;
+  }
+
+  /** Drops the groups from memory. To their consumers this looks like a change of the coordinator. */
+  void unload() {
+    CoordinatorShard groups = shard;
+    Answer<?> list = groups == null ? null : groups.closeForUnloading();
+    if (groups != null && list != null) {
+      lastList = list;
+      requested = false;
+      shard = null;
+      groups.close();
+      memory.unload();
+    }
+  }
+
+  boolean isLoading() {
+    return loading;
+  }
+
+  boolean isUnloaded() {
+    return shard == null;
+  }
+
+  /** Whether a client has sent a request while the partition was unloaded. */
+  boolean isRequested() {
+    return requested;
+  }
+
+  /** Whether the size and the groups of an unloaded partition are known. */
+  boolean isMeasured() {
+    return lastList != null;
+  }
+
+  long bytes() {
+    return memory.bytes();
+  }
+
+  long usedMs() {
+    return usedMs;
+  }
+
+  /** Whether the coordinator has failed and must be loaded again. */
+  boolean hasFailed() {
+    CoordinatorShard groups = shard;
+    return groups != null && groups.isClosed();
+  }
+
+  void update(KnownTopics known, boolean tick) {
+    CoordinatorShard groups = shard;
+    if (groups != null) {
+      groups.update(known, tick);
+    }
+  }
+
+  /** Records a client's request: the partition is loaded soon if it is not in memory, and is unloaded last. */
+  void touch(long nowMs) {
+    usedMs = nowMs;
+    if (shard == null) {
+      requested = true;
+    }
+  }
+
+  CompletableFuture<Object> call(GroupCall<?> call, KnownTopics known) throws InterruptedException {
+    CoordinatorShard groups = shard;
+    if (groups != null) {
+      return groups.call(call, known);
+    }
+    PendingCall pending = new PendingCall(call, 0);
+    Answer<?> list = lastList;
+    if (call instanceof GroupCall.ListGroups && list != null) {
+      pending.give(list, leadership);
+    } else {
+      pending.fail(new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+          "The group's coordinator is loading. It has more group state than fits into its memory. Retry the request."));
+    }
+    return pending.answer();
+  }
+
+  void close() {
+    closed = true;
+    CoordinatorShard groups = shard;
+    if (groups != null) {
+      groups.close();
+    }
+    memory.close();
+  }
+}

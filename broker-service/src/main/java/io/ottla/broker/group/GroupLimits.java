@@ -1,0 +1,115 @@
+package io.ottla.broker.group;
+
+import io.ottla.broker.group.GroupEntry.OfMember;
+import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.common.id.TopicIdPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Admission control for the changes that clients request. The coordinator's own writes, such as fencing a member, do not pass through here. */
+final class GroupLimits {
+  /** Older coordinators cannot write more than 500,000 bytes, and must be able to fence the member with a longer epoch. */
+  private static final int MAX_SUBSCRIBED_BYTES = 499_000;
+  /** Leaves headroom for a member's assignment, and fits a batch of the offsets topic. */
+  private static final int MAX_RECORD_BYTES = 1_000_000;
+
+  private final GroupSettings settings;
+  private final GroupMemory.Account memory;
+
+  GroupLimits(GroupSettings settings, GroupMemory.Account memory) {
+    this.settings = settings;
+    this.memory = memory;
+  }
+
+  /** Memory that is held from the check until the change is applied, so that concurrent changes in other partitions cannot take it too. */
+  final class Reservation {
+    private final List<Runnable> releases = new ArrayList<>();
+    private boolean addsOffsets;
+
+    private void take(Kind kind, @Nullable String user, long bytes, long adopted, @Nullable String from) {
+      if (bytes > 0) {
+        memory.reserve(kind, user, bytes, adopted, from);
+        releases.add(() -> memory.add(kind, user, -bytes));
+      }
+    }
+
+    /** Whether the group's offsets take more memory after the change. */
+    boolean addsOffsets() {
+      return addsOffsets;
+    }
+
+    void release() {
+      releases.forEach(Runnable::run);
+    }
+  }
+
+  /**
+   * Checks a change of one group and reserves the memory that it adds.
+   *
+   * @param records the encoded entries, in the same order
+   * @param user the authenticated user that the group's offsets count for if they grow
+   * @throws RefusedException if the change exceeds a limit
+   */
+  Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {
+    Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
+    long memberGrowth = 0;
+    String memberUser = null;
+    for (int i = 0; i < entries.size(); i++) {
+      if (entries.get(i) instanceof OfOffset entry) {
+        offsets.put(entry.partition(),
+            HeapCost.ofOffset(entry.offset()) - HeapCost.ofOffset(group.offsets().get(entry.partition())));
+      } else if (entries.get(i) instanceof OfMember(String _, String member, MemberState next) && next != null) {
+        MemberState before = group.memberState(member);
+        checkMember(group, before, next, records.get(i).size());
+        memberGrowth += HeapCost.ofMember(group.id(), member, next) - HeapCost.ofMember(group.id(), member, before);
+        memberUser = next.user();
+      }
+    }
+    long offsetGrowth = offsets.values().stream().mapToLong(Long::longValue).sum();
+    if (offsetGrowth > 0 && group.offsetBytes() == 0) {
+      offsetGrowth += HeapCost.ofGroup(group.id());
+    }
+    checkGroupSize(group, offsetGrowth, memberGrowth);
+    Reservation reservation = new Reservation();
+    try {
+      reservation.take(Kind.OFFSETS, user, offsetGrowth, group.offsetBytes(), group.user());
+      reservation.take(Kind.CONSUMERS, memberUser, memberGrowth, 0, null);
+    } catch (RefusedException e) {
+      reservation.release();
+      throw e;
+    }
+    reservation.addsOffsets = offsetGrowth > 0;
+    return reservation;
+  }
+
+  private void checkMember(Group group, @Nullable MemberState before, MemberState next, int recordBytes) {
+    boolean subscribes = before == null || !before.subscription().equals(next.subscription());
+    int max = subscribes ? MAX_SUBSCRIBED_BYTES : MAX_RECORD_BYTES;
+    if (recordBytes > max) {
+      throw new RefusedException(GroupError.TOO_LARGE, "The consumer's subscription and assignment take " + recordBytes
+          + " bytes, and the limit is " + max + ". Subscribe to fewer topics, or use more consumers.");
+    }
+    String user = next.user();
+    int half = (settings.maxMembers() + 1) / 2;
+    if (before == null && user != null
+        && group.members().values().stream().filter(member -> user.equals(member.state().user())).count() >= half) {
+      throw new RefusedException(GroupError.TOO_MANY_MEMBERS, user + " already has " + half + " consumers in group '"
+          + group.id() + "', which is the limit for one user. Delete consumers that are not needed.");
+    }
+  }
+
+  private void checkGroupSize(Group group, long offsetGrowth, long memberGrowth) {
+    long offsets = offsetGrowth > 0 ? group.offsetBytes() + offsetGrowth : 0;
+    long members = memberGrowth > 0 ? group.memberBytes() + memberGrowth : 0;
+    if (Math.max(offsets, members) > settings.maxBytes()) {
+      throw new RefusedException(GroupError.COORDINATOR_FULL,
+          "The " + (offsets > members ? "offsets" : "consumers") + " of group '" + group.id() + "' would take "
+              + Math.max(offsets, members) + " bytes of memory, and the limit for one group is " + settings.maxBytes()
+              + ". Delete those that are not needed, or use several groups.");
+    }
+  }
+}

@@ -1,0 +1,162 @@
+package io.ottla.broker.group;
+
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A memory budget for the state of all groups that one broker coordinates. Thread-safe.
+ *
+ * <p>The limit is for a broker that leads every partition of the offsets topic. A broker that leads only some of the partitions gets that fraction
+ * of the limit, so it can take over the groups of all other brokers. Only growth is rejected: stored state is always loaded, and can always shrink.
+ */
+public final class GroupMemory {
+  /** Offsets and consumers have separate limits, so that existing groups can still consume when no more offsets fit. */
+  public enum Kind {
+    /** Commits and start positions, with their metadata. */
+    OFFSETS,
+    /** Consumers, with their subscriptions and assignments. */
+    CONSUMERS
+  }
+
+  private static final int HEAP_FRACTION = 12;
+  /** The user of state that has none: authentication is disabled, or the offsets were loaded from the log, which does not store users. */
+  private static final String NO_USER = "";
+
+  private final long fullLimit;
+  private final Map<Kind, Long> used = new EnumMap<>(Kind.class);
+  private final Map<Charge, Long> usedByUser = new HashMap<>();
+  private long limit;
+  private long resident;
+
+  private record Charge(Kind kind, String user) {}
+
+  /** @param fullLimit bytes of each kind for a broker that leads all partitions of the offsets topic */
+  public GroupMemory(long fullLimit) {
+    this.fullLimit = fullLimit;
+    this.limit = fullLimit;
+  }
+
+  /** Returns the budget of a broker with this maximum heap size. */
+  public static GroupMemory forHeap(long heapBytes) {
+    return new GroupMemory(heapBytes / HEAP_FRACTION);
+  }
+
+  /** Returns a budget that rejects nothing. */
+  public static GroupMemory unlimited() {
+    return new GroupMemory(Long.MAX_VALUE / 4);
+  }
+
+  /** Sets how many partitions of the offsets topic this broker leads. */
+  public synchronized void lead(int partitions, int of) {
+    limit = fullLimit / of * partitions;
+  }
+
+  /** Returns the current limit of each kind, in bytes. */
+  public synchronized long limit() {
+    return limit;
+  }
+
+  /** Returns the estimated size of the state, including partitions that are not in memory at the moment. */
+  public synchronized long used(Kind kind) {
+    return used.getOrDefault(kind, 0L);
+  }
+
+  /** Whether the state in memory, with this many more bytes, stays within one and a half times the full limits: a quarter of the heap. */
+  public synchronized boolean canKeepLoaded(long moreBytes) {
+    return resident + moreBytes <= 3 * fullLimit;
+  }
+
+  /** Opens the account of one partition of the offsets topic. */
+  public Account open() {
+    return new Account();
+  }
+
+  /** The part of the budget that one partition of the offsets topic uses. */
+  public final class Account {
+    private final Map<Charge, Long> charges = new HashMap<>();
+    private long bytes;
+    private boolean loaded = true;
+    private boolean closed;
+
+    private Account() {
+    }
+
+    /** Returns the estimated size of the partition's state. */
+    public long bytes() {
+      synchronized (GroupMemory.this) {
+        return bytes;
+      }
+    }
+
+    /** Charges bytes without a check, or releases them if negative. */
+    void add(Kind kind, @Nullable String user, long more) {
+      synchronized (GroupMemory.this) {
+        if (!closed && more != 0) {
+          Charge charge = new Charge(kind, user == null ? NO_USER : user);
+          charges.merge(charge, more, GroupMemory::sumOrNull);
+          usedByUser.merge(charge, more, GroupMemory::sumOrNull);
+          used.merge(kind, more, Long::sum);
+          bytes += more;
+          resident += loaded ? more : 0;
+        }
+      }
+    }
+
+    /**
+     * Charges bytes if they fit the limit and the user's half of it.
+     *
+     * @param adopted bytes that become this user's with the change
+     * @param from the user that those bytes count for until then
+     * @throws RefusedException if they do not fit
+     */
+    void reserve(Kind kind, @Nullable String user, long more, long adopted, @Nullable String from) {
+      synchronized (GroupMemory.this) {
+        String remedy = kind == Kind.OFFSETS
+            ? "Delete groups or offsets that are not needed, commit shorter metadata, or give the brokers a larger heap."
+            : "Delete consumers that are not needed, subscribe to fewer topics, or give the brokers a larger heap.";
+        String what = kind == Kind.OFFSETS ? "offsets" : "consumers";
+        if (used(kind) + more > limit) {
+          throw new RefusedException(GroupError.COORDINATOR_FULL,
+              "The group's coordinator has no memory left for " + what
+                  + ": the request needs " + more + " bytes, and " + used(kind) + " of " + limit + " are in use. "
+                  + remedy);
+        }
+        if (user != null) {
+          // State without a user may be this user's own from before a failover, so it does not raise the user's half.
+          long withoutUser = usedByUser.getOrDefault(new Charge(kind, NO_USER), 0L) - (from == null ? adopted : 0);
+          long half = (limit - withoutUser) / 2;
+          long own = usedByUser.getOrDefault(new Charge(kind, user), 0L) + (user.equals(from) ? 0 : adopted);
+          if (own + more > half) {
+            throw new RefusedException(GroupError.COORDINATOR_FULL,
+                "One user may take at most half of a coordinator's memory for " + what + ": the request needs " + more
+                    + " bytes, and " + user + " uses " + own + " of " + half + ". " + remedy);
+          }
+        }
+        add(kind, user, more);
+      }
+    }
+
+    /** Records that the state has left memory. It still counts toward the limits. */
+    public void unload() {
+      synchronized (GroupMemory.this) {
+        resident -= loaded ? bytes : 0;
+        loaded = false;
+      }
+    }
+
+    /** Releases everything. Later charges are ignored. */
+    public void close() {
+      synchronized (GroupMemory.this) {
+        Map.copyOf(charges).forEach((charge, charged) -> add(charge.kind(), charge.user(), -charged));
+        closed = true;
+      }
+    }
+  }
+
+  private static @Nullable Long sumOrNull(Long one, Long other) {
+    long sum = one + other;
+    return sum == 0 ? null : sum;
+  }
+}

@@ -1,0 +1,44 @@
+package io.ottla.broker.group;
+
+import org.jspecify.annotations.Nullable;
+
+/** Estimates the heap that group state retains, in bytes. The numbers include object headers, map entries and derived state. */
+final class HeapCost {
+  private static final int GROUP = 600;
+  private static final int OFFSET = 170;
+  private static final int MEMBER = 1_000;
+  /** The member's set, the group's map of owners, its cached target assignment, the position and the last delivery. */
+  private static final int OWNED_PARTITION = 500;
+  private static final int SEEK = 200;
+  private static final long STRING = 48;
+
+  private HeapCost() {
+  }
+
+  /** A group without members and offsets. */
+  static long ofGroup(String id) {
+    return GROUP + ofText(id);
+  }
+
+  static long ofOffset(@Nullable CommittedOffset offset) {
+    return offset == null ? 0 : OFFSET + ofText(offset.metadata());
+  }
+
+  /** Includes the group, which may exist only for this member. */
+  static long ofMember(String group, String member, @Nullable MemberState state) {
+    return state == null
+        ? 0
+        : ofGroup(group) + MEMBER + 2 * ofText(member) + state.settings().weight() + state.subscription().weight()
+            + (long) OWNED_PARTITION * state.owned().size() + (long) SEEK * state.seeks().size();
+  }
+
+  /** The JVM stores a string with one byte a character if all characters are in Latin-1. */
+  private static long ofText(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (text.charAt(i) > 0xFF) {
+        return STRING + 2L * text.length();
+      }
+    }
+    return STRING + text.length();
+  }
+}
