@@ -150,7 +150,8 @@ public final class DirectoryState {
   /** Notes the time now and then, so that the next start need not take its clock's word for it. */
   public synchronized void noteTime(long ms) {
     if (Math.abs(ms - notedTime) >= TIME_NOTED_MS) {
-      write(TIME_FILE, List.of(Long.toString(ms)));
+      write(TIME_FILE, () -> directory.writeOptionalCheckpoint(TIME_FILE,
+          ChecksummedText.encode(List.of(Long.toString(ms)))));
       notedTime = ms;
     }
   }
@@ -183,8 +184,16 @@ public final class DirectoryState {
   }
 
   private void write(String name, List<String> lines) {
+    write(name, () -> directory.writeCheckpoint(name, ChecksummedText.encode(lines)));
+  }
+
+  private interface Write {
+    void run() throws IOException;
+  }
+
+  private static void write(String name, Write write) {
     try {
-      directory.writeCheckpoint(name, ChecksummedText.encode(lines));
+      write.run();
     } catch (StorageFullException e) {
       throw new OttlaException(ErrorCode.STORAGE_FULL, "no room to write " + name + ": " + e.getMessage());
     } catch (IOException e) {

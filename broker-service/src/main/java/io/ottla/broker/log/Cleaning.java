@@ -72,7 +72,7 @@ public final class Cleaning {
     log.segments().checkUsable();
     Compaction compaction = log.config().compaction();
     int active = log.segments().view().segments().length - 1;
-    if (compaction != null && overdue(log, compaction, highWatermark, nowMs) == active) {
+    if (compaction != null && active >= 0 && overdue(log, compaction, highWatermark, nowMs) == active) {
       log.segments().roll();
     }
   }

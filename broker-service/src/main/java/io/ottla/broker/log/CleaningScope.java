@@ -35,6 +35,9 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
   static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs)
       throws IOException {
     int last = view.segments().length - 1;
+    if (last < 0) {
+      return -1; // the log is being reset
+    }
     int i = 0;
     while (i < last && view.endOf(i) <= firstDirtyOffset) {
       i++;

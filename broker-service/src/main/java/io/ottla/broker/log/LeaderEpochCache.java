@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.CheckpointDirectory;
+import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which leader epoch starts where in one log; entries ascend strictly in epoch and in offset. Every change is durable when the method
- * returns, so an epoch without records is never forgotten. Changes on the log's appending thread only; queries from any thread.
+ * returns, with one exception: on a full disk, a change at the log end stays in memory, and the log calls {@link #save} before its next append. A
+ * crash before that call loses nothing that describes a record. Changes on the log's appending thread only; queries from any thread.
  */
 final class LeaderEpochCache {
   static final String FILE = "leader-epoch-checkpoint";
@@ -17,6 +19,8 @@ final class LeaderEpochCache {
 
   private final CheckpointDirectory directory;
   private volatile List<EpochEntry> entries;
+  /** Whether the checkpoint lacks a change that found no disk space. */
+  private boolean unsaved;
 
   LeaderEpochCache(CheckpointDirectory directory, List<EpochEntry> entries) {
     this.directory = directory;
@@ -81,7 +85,7 @@ final class LeaderEpochCache {
     if (epoch < latestEpoch()) {
       throw new IllegalStateException("epoch " + epoch + " starts after " + entries.getLast());
     }
-    replace(with(entries, epoch, logEndOffset));
+    replaceOrDefer(with(entries, epoch, logEndOffset));
   }
 
   /**
@@ -104,7 +108,7 @@ final class LeaderEpochCache {
 
   /** Drops every epoch that starts at or beyond {@code logEndOffset}, with records or without. */
   void truncateFromEnd(long logEndOffset) throws IOException {
-    replace(entries.stream().filter(entry -> entry.startOffset() < logEndOffset).toList());
+    replaceOrDefer(entries.stream().filter(entry -> entry.startOffset() < logEndOffset).toList());
   }
 
   /** Drops what lies wholly below the log start; the epoch in force there starts there now. */
@@ -120,16 +124,31 @@ final class LeaderEpochCache {
   }
 
   void clear() throws IOException {
-    replace(List.of());
+    replaceOrDefer(List.of());
+  }
+
+  private void replaceOrDefer(List<EpochEntry> next) throws IOException {
+    try {
+      replace(next);
+    } catch (StorageFullException e) {
+      entries = List.copyOf(next);
+      unsaved = true;
+    }
+  }
+
+  /** Writes the changes that were deferred on a full disk, if there are any. */
+  void save() throws IOException {
+    replace(entries);
   }
 
   /** Makes these the entries, durably; nothing is written if they are the same. */
   void replace(List<EpochEntry> next) throws IOException {
-    if (next.equals(entries)) {
+    if (!unsaved && next.equals(entries)) {
       return;
     }
     write(directory, next);
     entries = List.copyOf(next);
+    unsaved = false;
   }
 
   static void write(CheckpointDirectory directory, List<EpochEntry> entries) throws IOException {

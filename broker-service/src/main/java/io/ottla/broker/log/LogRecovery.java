@@ -36,6 +36,7 @@ final class LogRecovery {
   private final LogConfig config;
   private final RecoveryPoint recoveryPoint;
   private final Journal journal;
+  private final FreeSpaceMargin margin;
   private final List<Segment> segments = new ArrayList<>();
   private final boolean deep;
   private long knownDurable;
@@ -54,7 +55,8 @@ final class LogRecovery {
   private TailScan.@Nullable Unproven unproven;
 
   private LogRecovery(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      Journal journal, OnDamage onDamage) {
+      Journal journal, FreeSpaceMargin margin, OnDamage onDamage) {
+    this.margin = margin;
     this.journal = journal;
     this.directory = directory;
     this.config = config;
@@ -69,8 +71,8 @@ final class LogRecovery {
    * @param knownDurable the recovery point's offset: below it everything was forced
    */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      Journal journal, OnDamage onDamage, Remains remains) throws IOException {
-    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, onDamage);
+      Journal journal, FreeSpaceMargin margin, OnDamage onDamage, Remains remains) throws IOException {
+    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onDamage);
     try {
       return recovery.run(onDamage, remains);
     } catch (IOException e) {
@@ -102,7 +104,7 @@ final class LogRecovery {
     removeLeftovers();
     if (unproven != null && remains == Remains.COPY && copy(unproven)) {
       closeSegments();
-      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, OnDamage.LEAVE, Remains.FORCE);
+      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnDamage.LEAVE, Remains.FORCE);
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
     return new Outcome(cutAndForce(bytesTruncated), report);
@@ -303,7 +305,8 @@ final class LogRecovery {
     directory.force();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        ProducerTracker.recover(directory, view, epochs), recoveryPoint, CleanerPoint.load(directory, endOffset));
+        ProducerTracker.recover(directory, view, epochs), recoveryPoint, CleanerPoint.load(directory, endOffset),
+        margin);
   }
 
   /** The checkpoint below the part that was scanned, the scan from there on, and an epoch without records at the end. */

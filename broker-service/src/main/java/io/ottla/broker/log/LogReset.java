@@ -1,7 +1,6 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
-import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.util.List;
@@ -34,10 +33,8 @@ final class LogReset {
     return lines == null ? null : new LogStart(Long.parseLong(lines.getFirst()), lines.getLast().equals(RESETTING));
   }
 
-  /** Durable on return. From here on the old records are gone. */
-  static void intend(PartitionDirectory directory, RecoveryPoint recoveryPoint, long newStartOffset)
-      throws IOException {
-    recoveryPoint.lower(newStartOffset);
+  /** Durable on return. From here on the old records are gone, so the caller lowers the recovery point first. */
+  static void intend(PartitionDirectory directory, long newStartOffset) throws IOException {
     write(directory, newStartOffset, RESETTING);
   }
 

@@ -39,6 +39,7 @@ public final class LogStore implements AutoCloseable {
   private final Remains remains;
   private final RecoveryPoints recoveryPoints;
   private final Journal journal;
+  private final FreeSpaceMargin margin;
   private final OffsetCheckpoint highWatermarks;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> damaged = new ConcurrentSkipListMap<>();
@@ -54,6 +55,7 @@ public final class LogStore implements AutoCloseable {
     this.defaults = defaults;
     this.remains = remains;
     this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES);
+    this.margin = new FreeSpaceMargin(directory);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
     try {
       this.recoveryPoints = new RecoveryPoints(directory);
@@ -128,7 +130,7 @@ public final class LogStore implements AutoCloseable {
   private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnDamage onDamage) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        journal, onDamage, remains);
+        journal, margin, onDamage, remains);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       damaged.put(id, partition);
@@ -178,11 +180,14 @@ public final class LogStore implements AutoCloseable {
     List<PartitionDirectory> directories = List.of();
     List<PartitionLog> created = new ArrayList<>();
     try {
+      if (!wanted.isEmpty()) {
+        margin.admitNewLogs(wanted.size());
+      }
       recoveryPoints.forget(ids);
       directories = directory.create(wanted.stream().map(NewLog::content).toList());
       for (int i = 0; i < wanted.size(); i++) {
         created.add(wanted.get(i).open(directories.get(i), defaults,
-            recoveryPoints.of(wanted.get(i).metadata().id()), journal));
+            recoveryPoints.of(wanted.get(i).metadata().id()), journal, margin));
       }
       created.forEach(log -> logs.put(log.id(), log));
       return created;
@@ -315,6 +320,21 @@ public final class LogStore implements AutoCloseable {
     return journal.force(appended);
   }
 
+  /**
+   * Checks that the disk has space for appends.
+   *
+   * @throws OttlaException STORAGE_FULL while free space is below the margin
+   */
+  public void requireSpaceForAppends() {
+    try {
+      margin.requireSpace();
+    } catch (StorageFullException e) {
+      throw new OttlaException(ErrorCode.STORAGE_FULL, String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw new LogFailedException("cannot query the free disk space", e);
+    }
+  }
+
   /** The high watermarks of the last checkpoint, possibly old or empty. */
   public Map<TopicIdPartition, Long> loadHighWatermarks() {
     try {
@@ -331,7 +351,7 @@ public final class LogStore implements AutoCloseable {
    */
   public void checkpointHighWatermarks(Map<TopicIdPartition, Long> offsets) {
     try {
-      highWatermarks.store(offsets);
+      highWatermarks.storeIfSpace(offsets);
     } catch (StorageFullException e) {
       throw noRoom("for the high watermarks", e);
     } catch (IOException e) {

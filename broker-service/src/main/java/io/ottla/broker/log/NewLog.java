@@ -29,11 +29,12 @@ public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
   }
 
   /** Opens it in a directory that was made with that content. */
-  PartitionLog open(PartitionDirectory directory, LogConfig config, RecoveryPoint recoveryPoint, Journal journal)
-      throws IOException {
+  PartitionLog open(PartitionDirectory directory, LogConfig config, RecoveryPoint recoveryPoint, Journal journal,
+      FreeSpaceMargin margin) throws IOException {
     LogView view = new LogView(new Segment[] {Segment.first(directory)}, 0, 0, 0, 0);
     LeaderEpochCache epochs = new LeaderEpochCache(directory, epochs());
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        new ProducerTracker(directory, epochs, ProducerStates.EMPTY), recoveryPoint, new CleanerPoint(directory, 0));
+        new ProducerTracker(directory, epochs, ProducerStates.EMPTY), recoveryPoint, new CleanerPoint(directory, 0),
+        margin);
   }
 }

@@ -33,11 +33,21 @@ final class OffsetCheckpoint {
     return offsets;
   }
 
+  /** Stores offsets that must replace the old ones, using reserved space if necessary. */
   void store(Map<TopicIdPartition, Long> offsets) throws IOException {
+    directory.writeCheckpoint(file, encode(offsets));
+  }
+
+  /** Stores offsets that only speed up the next start. */
+  void storeIfSpace(Map<TopicIdPartition, Long> offsets) throws IOException {
+    directory.writeOptionalCheckpoint(file, encode(offsets));
+  }
+
+  private byte[] encode(Map<TopicIdPartition, Long> offsets) {
     List<String> lines = new ArrayList<>(offsets.size());
     for (Map.Entry<TopicIdPartition, Long> entry : offsets.entrySet()) {
       lines.add(entry.getKey().topicId() + " " + entry.getKey().partition() + " " + entry.getValue());
     }
-    directory.writeCheckpoint(file, ChecksummedText.encode(kind, lines));
+    return ChecksummedText.encode(kind, lines);
   }
 }

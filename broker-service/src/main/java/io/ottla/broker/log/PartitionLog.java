@@ -1,6 +1,5 @@
 package io.ottla.broker.log;
 
-import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.id.TopicIdPartition;
@@ -40,10 +39,16 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private final ProducerTracker producers;
   private final RecoveryPoint recoveryPoint;
   private final CleanerPoint cleaned;
+  private final FreeSpaceMargin margin;
+  /** Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was just lowered. */
+  private volatile long recoveryPointLimit = Long.MAX_VALUE;
+  /** Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes the reset. */
+  private boolean resetPending;
 
   /** Takes over recovered segments, all of them forced. */
   PartitionLog(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
-      CleanerPoint cleaned) {
+      CleanerPoint cleaned, FreeSpaceMargin margin) {
+    this.margin = margin;
     this.segments = segments;
     this.epochs = epochs;
     this.producers = producers;
@@ -64,6 +69,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   /** What it consists of. */
   LogSegments segments() {
     return segments;
+  }
+
+  /** The offset that a checkpoint may store as this log's recovery point. */
+  long recoveryPoint() {
+    long limit = recoveryPointLimit; // read first: the limit is lifted only after the segments' value is lowered
+    return Math.min(limit, segments.recoveryPoint());
   }
 
   /** How far the log is cleaned. */
@@ -157,10 +168,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   /** Writes checked and stamped batches, rolling as needed, and publishes them at once. */
   private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs) {
-    LogView before = segments.view();
     if (!batches.hasRemaining()) {
-      return new AppendResult(before.logEndOffset(), before.logEndOffset(), 0, 0);
+      return new AppendResult(logEndOffset(), logEndOffset(), 0, 0);
     }
+    prepareAppend(batches.remaining());
+    LogView before = segments.view();
     Writing writing = segments.write();
     try {
       int count = writing.writeAll(batches);
@@ -174,6 +186,19 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       throw segments.full(e);
     } catch (IOException e) {
       throw segments.failed("cannot append", e);
+    }
+  }
+
+  /** Checks the free-space margin, then writes the checkpoints that a full disk has deferred. */
+  private void prepareAppend(int bytes) {
+    try {
+      margin.admitAppend(segments.directory().metadata().topicName(), bytes);
+      finishReset();
+      epochs.save();
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot write the checkpoints that an append needs", e);
     }
   }
 
@@ -277,8 +302,6 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     segments.checkUsable();
     try {
       epochs.assignLeaderEpoch(epoch, logEndOffset());
-    } catch (StorageFullException e) {
-      throw segments.full(e);
     } catch (IOException e) {
       throw segments.failed("cannot note the start of epoch " + epoch, e);
     }
@@ -323,28 +346,67 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       return;
     }
     int position = (int) walk.position();
-    segments.publishShorter(before.truncated(i, position, newEnd));
+    try {
+      lowerCheckpoints(newEnd);
+      segments.publishShorter(before.truncated(i, position, newEnd));
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } finally {
+      recoveryPointLimit = Long.MAX_VALUE;
+    }
+    segments.cutFiles(before.segments(), i, position, newEnd);
+  }
+
+  /** The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log unchanged. */
+  private void lowerCheckpoints(long newEnd) throws IOException {
+    recoveryPointLimit = newEnd;
     recoveryPoint.lower(newEnd);
     cleaned.lower(newEnd);
-    segments.cutFiles(before.segments(), i, position, newEnd);
   }
 
   @Override
   public void resetTo(long newStartOffset) {
     segments.checkUsable();
-    PartitionDirectory directory = segments.directory();
     // Before the intent: a start that finishes the reset may make a segment of the same name.
     force();
     segments.leaveJournal();
     try {
-      LogReset.intend(directory, recoveryPoint, newStartOffset);
-      cleaned.lower(newStartOffset);
-      segments.restart(newStartOffset);
-      epochs.clear();
-      producers.reset();
-      LogReset.done(directory, newStartOffset);
+      lowerCheckpoints(newStartOffset);
+      LogReset.intend(segments.directory(), newStartOffset);
+      restart(newStartOffset);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
     } catch (IOException e) {
       throw segments.failed("cannot restart at " + newStartOffset, e);
+    } finally {
+      recoveryPointLimit = Long.MAX_VALUE;
+    }
+  }
+
+  /** Empties the log. The reset is already durable, so a full disk only defers the remaining steps. */
+  private void restart(long newStartOffset) throws IOException {
+    resetPending = true;
+    producers.reset();
+    try {
+      try {
+        segments.restart(newStartOffset);
+      } finally {
+        epochs.clear();
+      }
+      finishReset();
+    } catch (StorageFullException e) {
+      LOG.debug("log={} finishes its reset before the next append: {}", id(), e.getMessage());
+    }
+  }
+
+  private void finishReset() throws IOException {
+    if (resetPending) {
+      if (segments.view().segments().length == 0) {
+        segments.restart(logStartOffset());
+      }
+      epochs.save();
+      LogReset.done(segments.directory(), logStartOffset());
+      resetPending = false;
     }
   }
 
@@ -372,6 +434,29 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     dropEpochsBelow(offset);
     return offset;
+  }
+
+  /** Whether the log start has reached the log end while the active segment still holds the deleted records. */
+  public boolean hasOnlyDeletedRecords() {
+    LogView view = segments.view();
+    return view.logStartOffset() == view.logEndOffset() && view.activeSize() > 0;
+  }
+
+  /**
+   * Rolls and removes the active segment if all of its records are deleted. A full disk accepts no append that would roll it. One of the changes of a
+   * log.
+   */
+  public void dropDeletedRecords() {
+    segments.checkUsable();
+    if (!hasOnlyDeletedRecords()) {
+      return;
+    }
+    segments.roll();
+    try {
+      segments.startAt(logStartOffset());
+    } catch (IOException e) {
+      throw segments.failed("cannot remove the segment below " + logStartOffset(), e);
+    }
   }
 
   private void dropEpochsBelow(long logStartOffset) {
@@ -403,7 +488,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       return;
     }
     try {
-      if (!hasFailed()) {
+      if (!hasFailed() && !resetPending) { // the next start finishes a pending reset
         force();
         segments.view().active().forceIndexes();
         producers.close(logEndOffset());

@@ -52,16 +52,17 @@ final class RecoveryPoints {
     Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
     for (PartitionLog log : logs) {
       if (!log.hasFailed()) {
-        next.put(log.id(), log.segments().recoveryPoint());
+        next.put(log.id(), log.recoveryPoint());
       }
     }
-    replace(next);
+    if (!next.equals(stored)) {
+      checkpoint.storeIfSpace(next);
+      stored = next;
+    }
   }
 
   private void replace(Map<TopicIdPartition, Long> next) throws IOException {
-    if (!next.equals(stored)) {
-      checkpoint.store(next);
-      stored = next;
-    }
+    checkpoint.store(next);
+    stored = next;
   }
 }

@@ -28,7 +28,10 @@ public interface ReplicaLog {
   /** Where the largest epoch not above this one ends here. */
   EpochEnd endOffsetForEpoch(int epoch);
 
-  /** Notes that a leader's epoch begins at the log end offset; durable on return, also when no record follows. Repeating it changes nothing. */
+  /**
+   * Records that a leader's epoch begins at the log end offset. The epoch is durable on return or, on a full disk, before the next append. Repeating
+   * the call changes nothing.
+   */
   void startEpoch(int epoch);
 
   /**
@@ -66,6 +69,7 @@ public interface ReplicaLog {
    * the offset goes as a whole. An offset below the log start resets the log to it.
    *
    * @return the log end offset now
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if a checkpoint finds no space; the log is unchanged
    */
   long truncateTo(long offset);
 
@@ -78,6 +82,10 @@ public interface ReplicaLog {
    */
   long raiseLogStart(long offset, long highWatermark);
 
-  /** Drops everything and starts again, empty, at the offset; durable on return, and finished after a crash in between. */
+  /**
+   * Drops everything and starts again, empty, at the offset; durable on return, and finished after a crash in between.
+   *
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if a checkpoint finds no space; the log is unchanged
+   */
   void resetTo(long offset);
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
  * Which segments have had their time: the oldest ones, wholly below the high watermark, as long as each is too old or too much.
  *
  * @param startOffset where the log is to start
- * @param rolled whether that takes the active segment along: all of it is too old, so it is to be rolled first
+ * @param rolled whether that takes the active segment along: all of it is too old, so it is to be rolled
  */
 public record RetentionPlan(long startOffset, boolean rolled) {
   /**
@@ -31,10 +31,12 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     if (!still || startOffset <= log.logStartOffset()) {
       return log.logStartOffset();
     }
-    if (rolled && startOffset == log.logEndOffset()) {
-      log.segments().roll();
+    // The checkpoint comes first: on a full disk it releases the reserved space that the roll needs too.
+    long start = log.raiseLogStart(startOffset, highWatermark);
+    if (rolled) {
+      log.dropDeletedRecords();
     }
-    return log.raiseLogStart(startOffset, highWatermark);
+    return start;
   }
 
   /** What the time index calls old would be gone for good, so the batches are asked as well. */

@@ -106,6 +106,7 @@ public final class CheckpointWriter implements AutoCloseable {
       }
       forgetFailures(dir);
       dir.manifest().noteTime(time.getAsLong());
+      dir.store().requireSpaceForAppends();
       dir.full(false);
     } catch (OttlaException e) {
       if (!dir.isFull()) {

@@ -53,8 +53,15 @@ public final class LogRetention implements AutoCloseable {
             retain(replica, plan);
           }
         }
-        replica.log().removeRetired(clock.millis());
+        if (replica.log().hasOnlyDeletedRecords()) {
+          replica.changeLog(_ -> {
+            replica.log().dropDeletedRecords();
+            return false;
+          });
+        }
       });
+      // A separate step: removing files needs no space, so it must run even if the steps above found none.
+      replica.maintain("retention", () -> replica.log().removeRetired(clock.millis()));
     }
   }
 

@@ -54,9 +54,9 @@ public final class LocalReplica {
   /** Written under the lock, before it is asked whether this replica serves. */
   private volatile int newestLeaderEpoch = NO_EPOCH;
   private volatile int deferredLeaderEpoch = NO_EPOCH;
-  /** Whether metadata could not be applied for want of room. */
-  private volatile boolean putOff;
-  /** Whether metadata could not be applied for another reason, so that the role may be wrong. Under the lock. */
+  /** Whether the last fetch response was rejected because the disk is full. Under the lock. */
+  private boolean diskFull;
+  /** Whether metadata could not be applied, so that the role may be wrong. Under the lock. */
   private boolean roleUnknown;
   /** Written under the lock. */
   private volatile boolean leads;
@@ -118,17 +118,7 @@ public final class LocalReplica {
     LeaderReplica before = core.leader();
     boolean led = before != null;
     int isrBefore = before == null ? 0 : before.view().state().isr().size();
-    Transition transition;
-    try {
-      transition = core.apply(view, context.clock().millis());
-      putOff = false;
-    } catch (OttlaException e) {
-      // No room to note the start of the epoch, without which no replica may lead. Tried again until there is.
-      LOG.warn("event=leadership_put_off partition={} topic={} leaderEpoch={} code={} reason=\"{}\"", id, topic,
-          view.state().leaderEpoch(), e.code(), e.getMessage());
-      putOff = true;
-      return Transition.IGNORED;
-    }
+    Transition transition = core.apply(view, context.clock().millis());
     settle();
     if (transition == Transition.UPDATED && led && view.state().isr().size() != isrBefore) {
       context.observer().isrChanged(isrBefore, view.state().isr().size());
@@ -146,11 +136,6 @@ public final class LocalReplica {
     return transition;
   }
 
-  /** Whether the newest metadata is to be applied once more, since there was no room. */
-  public boolean isPutOff() {
-    return putOff;
-  }
-
   // ---- following a leader
 
   /** Where to fetch from that leader next; null when this replica does not follow it. */
@@ -166,10 +151,16 @@ public final class LocalReplica {
     return guarded(FollowerStep.BACK_OFF, () -> {
       FollowerReplica follower = follower();
       try {
-        return follower == null ? FollowerStep.STALE : follower.onAnswer(answer);
+        FollowerStep step = follower == null ? FollowerStep.STALE : follower.onAnswer(answer);
+        diskFull = false;
+        return step;
       } catch (OttlaException e) {
-        LOG.error("event=fetched_records_refused partition={} epoch={} offset={} code={} reason=\"{}\"", id,
-            answer.leaderEpoch(), answer.fetchOffset(), e.code(), e.getMessage());
+        boolean full = e.code() == ErrorCode.STORAGE_FULL;
+        if (!full || !diskFull) { // log only the first of the retries: the broker's own log may be on the same disk
+          LOG.error("event=fetched_records_refused partition={} epoch={} offset={} code={} reason=\"{}\"", id,
+              answer.leaderEpoch(), answer.fetchOffset(), e.code(), e.getMessage());
+        }
+        diskFull = full;
         return FollowerStep.BACK_OFF;
       } finally {
         dir.offsetsMoved();

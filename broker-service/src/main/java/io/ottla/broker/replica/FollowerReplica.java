@@ -6,6 +6,8 @@ import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 
 /**
  * A replica that copies its leader's log in one leader epoch. It truncates by epoch only, never to its high watermark, and before
@@ -63,7 +65,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /**
    * Takes over what the leader sent, and where its log starts.
    *
-   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH when the records are not what a leader may send
+   * @throws OttlaException CORRUPT_BATCH when the records are not what a leader may send; STORAGE_FULL when the disk is full, in which case the
+   *     caller fetches again later
    */
   public FollowerStep onAnswer(FollowerAnswer answer) {
     if (!isForThisState(answer)) {
@@ -81,12 +84,27 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     }
     boolean records = answer.batches().hasRemaining();
     if (records) {
-      log.appendAsFollower(answer.batches(), leaderEpoch());
+      append(answer);
     }
+    followOffsets(answer);
+    return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
+  }
+
+  private void append(FollowerAnswer answer) {
+    try {
+      log.appendAsFollower(answer.batches(), leaderEpoch());
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.STORAGE_FULL) {
+        followOffsets(answer); // a follower frees disk space only by following its leader's log start
+      }
+      throw e;
+    }
+  }
+
+  private void followOffsets(FollowerAnswer answer) {
     highWatermark.advanceTo(Math.min(answer.highWatermark(), log.logEndOffset()));
     // The leader's start may be ahead of what this replica knows to be committed; it gets there with the next answers.
     log.raiseLogStart(Math.min(answer.logStartOffset(), highWatermark.value()), highWatermark.value());
-    return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
   }
 
   /** A late or repeated answer speaks of another log: truncating by it could remove what the leader already counts on. */

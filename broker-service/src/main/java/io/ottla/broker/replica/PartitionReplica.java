@@ -103,7 +103,7 @@ public final class PartitionReplica {
 
   private Transition begin(PartitionView view, long nowMs) {
     if (view.leader() == context.brokerId()) {
-      // Durable before anything is served: followers of this epoch are told where it starts.
+      // Recorded before anything is served: followers of this epoch are told where it starts.
       context.log().startEpoch(view.leaderEpoch());
       role = roles.leader(context, view, nowMs);
       return Transition.BECAME_LEADER;

@@ -113,7 +113,22 @@ final class HostedPartitions {
     for (int round = 0; round < dirs.size() && !left.isEmpty(); round++) {
       left = openOnce(left, image);
     }
+    if (dirs.stream().filter(LogDir::isOnline).allMatch(LogDir::isFull)) {
+      left.forEach(id -> resignWithoutLog(id, image));
+    }
     return left;
+  }
+
+  /**
+   * Reports a replica as lost if this broker is its leader but cannot create its log, so that the controllers elect another broker. The last in-sync
+   * replica keeps retrying instead, because its partition would otherwise need an unclean election.
+   */
+  private void resignWithoutLog(TopicIdPartition id, MetadataImage image) {
+    PartitionState state = image.partition(id.topicId(), id.partition()).orElseThrow();
+    if (state.leader() == context.session().brokerId() && state.isr().size() > 1 && directoryOf(id) == null) {
+      LOG.warn("event=leadership_resigned partition={} reason=\"no log directory has space for a new log\"", id);
+      offline.add(id, OfflineReplicas.NEVER_SERVED, null);
+    }
   }
 
   private List<TopicIdPartition> openOnce(Collection<TopicIdPartition> wanted, MetadataImage image) {
@@ -299,7 +314,7 @@ final class HostedPartitions {
     if (old != null && !touched(old, () -> old.store().setAside(id))) {
       LOG.info("event=old_log_left partition={} directory={}", id, old);
     }
-    return replace(id, create(id, image.topic(id.topicId()).orElseThrow(), image));
+    return replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
   }
 
   /** Puts what is left of an offline replica's log into service; an empty one when nothing is left. */
@@ -313,7 +328,17 @@ final class HostedPartitions {
       boolean done = touched(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
       return done && replace(id, repaired[0]);
     }
-    return replace(id, create(id, topic, image));
+    return replaceWithNewLog(id, topic, image);
+  }
+
+  private boolean replaceWithNewLog(TopicIdPartition id, TopicImage topic, MetadataImage image) {
+    LocalReplica fresh = create(id, topic, image);
+    boolean replaced = replace(id, fresh);
+    if (fresh != null && !replaced) {
+      // The manifest found no space. The next attempt would fail on a log that already exists.
+      touched(fresh.dir(), () -> fresh.dir().store().delete(List.of(id)));
+    }
+    return replaced;
   }
 
   /** The log is closed before anything is done about it; the handler of the failure may not have come to that yet. */

@@ -98,7 +98,6 @@ public final class MetadataApplier implements MetadataListener {
     Set<TopicIdPartition> again = new TreeSet<>(unplaced);
     unplaced.clear();
     again.addAll(offline.all());
-    partitions.replicas().stream().filter(LocalReplica::isPutOff).map(LocalReplica::id).forEach(again::add);
     SortedMap<TopicIdPartition, PartitionState> states = new TreeMap<>();
     for (TopicIdPartition id : again) {
       image.partition(id.topicId(), id.partition()).filter(state -> state.isReplica(session.brokerId()))

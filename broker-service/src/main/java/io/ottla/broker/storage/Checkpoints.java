@@ -41,18 +41,25 @@ class Checkpoints implements CheckpointDirectory {
   @Override
   public synchronized void writeCheckpoint(String name, byte[] content) throws IOException {
     try {
-      replace(name, content);
-    } catch (IOException e) {
-      IOException judged = Refusal.or(e, "writing " + name, directory);
-      if (reserve == null || !(judged instanceof StorageFullException)) {
-        throw judged;
+      replaceIfSpace(name, content);
+    } catch (StorageFullException e) {
+      if (reserve == null) {
+        throw e;
       }
       reserve.release(e);
-      replaceOnceMore(name, content);
+      replaceIfSpace(name, content);
     }
+    force();
   }
 
-  private void replaceOnceMore(String name, byte[] content) throws IOException {
+  @Override
+  public synchronized void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    replaceIfSpace(name, content);
+    force();
+  }
+
+  /** Excludes the flush of the directory: callers rely on the old content being in place after a {@link StorageFullException}. */
+  private void replaceIfSpace(String name, byte[] content) throws IOException {
     try {
       replace(name, content);
     } catch (IOException e) {
@@ -60,7 +67,7 @@ class Checkpoints implements CheckpointDirectory {
     }
   }
 
-  /** Writes aside, forces, renames, forces the directory. */
+  /** Writes a temporary file, flushes it and renames it. */
   void replace(String name, byte[] content) throws IOException {
     Path temporary = directory.resolve(name + TEMPORARY_SUFFIX);
     try (FileChannel channel = opened(() -> emptied(temporary))) {
@@ -68,7 +75,6 @@ class Checkpoints implements CheckpointDirectory {
     }
     Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
-    force();
   }
 
   /** Writes a file in place; its name is not yet durable. */

@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
@@ -34,6 +35,11 @@ public final class FaultyLogDirectory implements LogDirectory {
   @Override
   public UUID directoryId() {
     return disk.directoryId();
+  }
+
+  @Override
+  public DiskSpace space() throws IOException {
+    return disk.space();
   }
 
   @Override
@@ -83,6 +89,13 @@ public final class FaultyLogDirectory implements LogDirectory {
     faults.beforeWrite(directoryId());
     faults.beforeForce();
     disk.writeCheckpoint(name, content);
+  }
+
+  @Override
+  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    faults.beforeWrite(directoryId());
+    faults.beforeForce();
+    disk.writeOptionalCheckpoint(name, content);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
@@ -29,6 +30,11 @@ public final class IsolatedLogDirectory implements LogDirectory {
   @Override
   public UUID directoryId() {
     return disk.directoryId();
+  }
+
+  @Override
+  public DiskSpace space() throws IOException {
+    return io.read(disk::space);
   }
 
   @Override
@@ -70,6 +76,11 @@ public final class IsolatedLogDirectory implements LogDirectory {
   @Override
   public void writeCheckpoint(String name, byte[] content) throws IOException {
     io.run(() -> disk.writeCheckpoint(name, content));
+  }
+
+  @Override
+  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    io.run(() -> disk.writeOptionalCheckpoint(name, content));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.ottla.broker.storage;
 
+import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
@@ -7,6 +8,7 @@ import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.text.ChecksummedText;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -151,6 +153,12 @@ public final class NioLogDirectory implements LogDirectory {
   @Override
   public UUID directoryId() {
     return directoryId;
+  }
+
+  @Override
+  public DiskSpace space() {
+    File disk = root.toFile();
+    return new DiskSpace(disk.getTotalSpace(), disk.getUsableSpace());
   }
 
   @Override
@@ -351,6 +359,12 @@ public final class NioLogDirectory implements LogDirectory {
   @Override
   public void writeCheckpoint(String name, byte[] content) throws IOException {
     checkpoints.writeCheckpoint(name, content);
+    reserve.fill();
+  }
+
+  @Override
+  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    checkpoints.writeOptionalCheckpoint(name, content);
     reserve.fill();
   }
 

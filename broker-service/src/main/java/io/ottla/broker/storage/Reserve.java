@@ -13,8 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Room on the device that appends cannot take: a file that is given up when a checkpoint finds no room. Truncations, new leaderships and
- * a clean shutdown then still work on a full disk. It is made again when there is room for much more. The file is kept open, so that there is
+ * Room on the device that appends cannot take: a file that is deleted when a required checkpoint finds no space. Retention, truncation and
+ * a clean shutdown then still work after another process has filled the disk. It is made again when there is room for much more. The file is kept open, so that there is
  * a file descriptor for the same things when all others are in use. Safe for concurrent use.
  */
 final class Reserve {

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.NewPartition;
@@ -39,6 +40,8 @@ public final class MemoryDisk implements LogDirectory {
   private int stepsToPowerCut = -1;
   private int stepsDone;
   private long room = Long.MAX_VALUE;
+  private long totalBytes;
+  private long reserve;
   private final Set<String> unforced = new TreeSet<>();
   private int forcesToFailure = Integer.MAX_VALUE;
   private String refusedFile = "";
@@ -72,6 +75,21 @@ public final class MemoryDisk implements LogDirectory {
   /** Leaves room for so many more bytes. */
   public synchronized void setRoom(long bytes) {
     room = bytes;
+  }
+
+  /** Reports this size, which enables the free-space margin. By default the disk reports no size. */
+  public synchronized void setTotalBytes(long bytes) {
+    totalBytes = bytes;
+  }
+
+  /** Adds space that becomes available when a required checkpoint finds none. */
+  public synchronized void setReserve(long bytes) {
+    reserve = bytes;
+  }
+
+  @Override
+  public synchronized DiskSpace space() {
+    return new DiskSpace(totalBytes, room);
   }
 
   /** Makes every force fail from now on. */
@@ -248,7 +266,20 @@ public final class MemoryDisk implements LogDirectory {
 
   @Override
   public void writeCheckpoint(String name, byte[] content) throws IOException {
+    releaseReserveFor(content);
     replace(checkpoints, name, content);
+  }
+
+  @Override
+  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
+    replace(checkpoints, name, content);
+  }
+
+  private synchronized void releaseReserveFor(byte[] content) {
+    if (room < content.length) {
+      room += reserve;
+      reserve = 0;
+    }
   }
 
   @Override
@@ -419,6 +450,7 @@ public final class MemoryDisk implements LogDirectory {
     @Override
     public void writeCheckpoint(String name, byte[] content) throws IOException {
       byte[] before = small.get(name);
+      releaseReserveFor(content);
       replace(small, name, content);
       if (before != null) {
         smallBefore.put(name, before);

@@ -3,12 +3,15 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.MemoryDisk;
+import io.ottla.broker.maintenance.LogRetention;
 import io.ottla.broker.maintenance.OfflineReplicas;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.common.error.ErrorCode;
@@ -320,24 +323,66 @@ class StorageFailureTest {
     }
   }
 
-  /** P44: with no room anywhere, new replicas and new leaderships wait for it. */
+  /** P44: with no space anywhere, a new leader serves reads and new replicas wait. */
   @Test
-  void whatFindsNoRoomIsDoneOnceThereIsSome() throws Exception {
-    UUID led = log.create("led", 1, 2, 1);
+  void aBrokerWithFullDisksLeadsItsLogsAndCreatesNewOnesLater() throws Exception {
     try (TestHost host = start(1)) {
+      assertDone(append(host, 0));
       first.setRoom(0);
       second.setRoom(0);
-      log.change(led, 0, List.of(1), 1);
-      UUID late = log.create("late", 1, 1, 2);
+      log.change(topic, 0, List.of(2), 2);
+      log.change(topic, 0, List.of(1), 1);
+      UUID late = log.create("late", 1, 1);
       hand(host);
+      assertReadable(host, 0);
+      assertThat(error(append(host, 0))).isEqualTo(ErrorCode.STORAGE_FULL);
       assertThat(host.manager.status(false).replicas()).noneMatch(one -> one.topicId().equals(late));
-      assertThat(host.manager.counts().leaders()).isEqualTo(4);
+      assertThat(host.manager.storageReport().lostReplicas()).as("no other broker could lead").isEmpty();
 
       first.setRoom(1 << 20);
       second.setRoom(1 << 20);
       host.manager.metadata().retryUndone();
-      assertThat(host.manager.counts().leaders()).isEqualTo(6);
+      assertDone(append(host, 0));
+      assertThat(host.manager.counts().leaders()).isEqualTo(5);
       assertThat(host.failures).isEmpty();
+    }
+  }
+
+  @Test
+  void aLeaderThatCannotCreateItsLogReportsItAndLaterFollows() throws Exception {
+    try (TestHost host = start(1)) {
+      first.setRoom(0);
+      second.setRoom(0);
+      UUID late = log.create("late", 1, 1, 2);
+      hand(host);
+      assertThat(host.manager.storageReport().lostReplicas()).containsExactly(new LostReplica(late, 0, 0));
+
+      log.loseReplica(late, 0, List.of(2), 2);
+      hand(host);
+      assertThat(host.manager.storageReport().lostReplicas()).isEmpty();
+      first.setRoom(1 << 20);
+      second.setRoom(1 << 20);
+      host.manager.metadata().retryUndone();
+      assertThat(host.manager.status(false).replicas()).filteredOn(one -> one.topicId().equals(late))
+          .extracting(Replica::role).containsExactly("FOLLOWER");
+      assertThat(host.failures).isEmpty();
+    }
+  }
+
+  @Test
+  void retentionDropsAFollowersActiveSegmentOnceAllOfItsRecordsAreDeleted() throws Exception {
+    try (TestHost host = start(1)) {
+      assertDone(append(host, 0));
+      log.change(topic, 0, List.of(2, 1), 2);
+      hand(host);
+      LocalReplica follower = host.manager.hosted().stream().filter(one -> one.id().equals(id(0))).findFirst()
+          .orElseThrow();
+      follower.changeLog(highWatermark -> follower.log().raiseLogStart(1, highWatermark) == 1);
+      assertThat(follower.log().sizeInBytes()).isPositive();
+
+      LogRetention.retain(follower, new BrokerClock(() -> 0, () -> 0, List.of()));
+
+      assertThat(follower.log().sizeInBytes()).isZero();
     }
   }
 

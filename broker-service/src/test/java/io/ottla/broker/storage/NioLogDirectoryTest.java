@@ -142,6 +142,9 @@ class NioLogDirectoryTest extends LogDirectoryContract {
           super.replace(name, content);
         }
       };
+      assertThatThrownBy(() -> full.writeOptionalCheckpoint("c", new byte[] {1}))
+          .isInstanceOf(StorageFullException.class);
+      assertThat(reserve).as("an optional checkpoint leaves the reserve alone").exists();
       full.writeCheckpoint("c", new byte[] {1});
       assertThat(directory.readCheckpoint("c")).containsExactly(1);
       assertThat(reserve).doesNotExist();

@@ -11,6 +11,9 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   /** The random id this directory got when it was formatted. */
   UUID directoryId();
 
+  /** Queries the file system for its current size and free space. */
+  DiskSpace space() throws IOException;
+
   /**
    * The replicas found.
    *

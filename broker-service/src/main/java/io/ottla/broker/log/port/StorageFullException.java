@@ -9,6 +9,11 @@ import java.io.IOException;
 public final class StorageFullException extends IOException {
   private static final long serialVersionUID = 1L;
 
+  /** For a write that was rejected before it reached the operating system. */
+  public StorageFullException(String message) {
+    super(message);
+  }
+
   /** Wraps the operating system's error. */
   public StorageFullException(String message, Throwable cause) {
     super(message, cause);
