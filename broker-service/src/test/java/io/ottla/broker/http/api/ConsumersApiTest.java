@@ -280,4 +280,15 @@ class ConsumersApiTest {
     assertThat(committed()).contains("\"offset\":1");
     expect(204, "POST", C1 + "/offsets", null);
   }
+
+  @Test
+  void aHeadRequestNeitherTakesNorCommitsRecords() throws Exception {
+    write("1", "2");
+    expect(204, "POST", C1 + "/subscription", subscribeTo("orders"));
+    assertThat(expect(405, "HEAD", C1 + "/records", null).headers().firstValue("Allow")).contains("GET");
+    assertThat(poll()).contains("\"offset\":0", "\"offset\":1");
+    expect(405, "HEAD", C1 + "/records", null);
+    assertThat(committed()).isEqualTo("{\"offsets\":[]}");
+    expect(404, "HEAD", GROUP + "/instances/none/records", null);
+  }
 }

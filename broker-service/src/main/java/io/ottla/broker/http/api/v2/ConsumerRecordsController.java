@@ -60,6 +60,11 @@ public final class ConsumerRecordsController {
   public void poll(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     MemberDescription consumer = groups.of(request).call(new GroupCall.DescribeMember(group, instance));
+    if (request.getMethod().equals("HEAD")) {
+      // Spring routes HEAD here. The response would have no body, but its records would count as delivered.
+      response.setHeader("Allow", "GET");
+      throw new ApiException(405, 405, "Method HEAD is not allowed on this path, because a poll consumes records.");
+    }
     ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
     ConsumerSettings settings = ClientListener.of(request).answersPollsSoon() ? stored.waiting(1, SOON_MS) : stored;
     EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
