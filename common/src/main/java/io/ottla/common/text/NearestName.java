@@ -28,7 +28,7 @@ public final class NearestName {
     return distance(wrong, nearest) <= Math.clamp(wrong.length() / 4, 1, 3) ? Optional.of(nearest) : Optional.empty();
   }
 
-  private static int distance(String left, String right) {
+  public static int distance(String left, String right) {
     int[] row = new int[right.length() + 1];
     for (int j = 0; j < row.length; j++) {
       row[j] = j;

@@ -291,4 +291,29 @@ class ConsumersApiTest {
     assertThat(committed()).isEqualTo("{\"offsets\":[]}");
     expect(404, "HEAD", GROUP + "/instances/none/records", null);
   }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"|{'topic':'orders','partition':0,'offset':0}|'topic'",
+      "|{'offset':[{'topic':'orders','partition':0,'offset':0}]}|'offset'",
+      "|{'Offsets':[{'topic':'orders','partition':0,'offset':0}]}|'Offsets'",
+      "|{'offsets':[{'topic':'orders','partition':0,'offset':0,'nextOffset':0}]}|Did you mean 'next_offset'",
+      "|{'offsets':[{'topic':'orders','partition':0,'offset':0}],'partitions':[{}]}|not both",
+      "?topic=orders&partition=0&offset=0||'topic'"})
+  void aCommitThatIsNotUnderstoodCommitsNothing(@Nullable String query, @Nullable String body, String named)
+      throws Exception {
+    write("1", "2");
+    expect(204, "POST", C1 + "/subscription", subscribeTo("orders"));
+    poll();
+    String path = C1 + "/offsets" + (query == null ? "" : query);
+    assertThat(expect(400, "POST", path, body == null ? null : body.replace('\'', '"')).body()).contains(named);
+    assertThat(committed()).isEqualTo("{\"offsets\":[]}");
+  }
+
+  @Test
+  void aClientMayCommitTheRecordsThatItPolled() throws Exception {
+    write("1", "2");
+    expect(204, "POST", C1 + "/subscription", subscribeTo("orders"));
+    expect(204, "POST", C1 + "/offsets", "{\"offsets\":null,\"partitions\":" + poll() + "}");
+    assertThat(committed()).contains("\"offset\":2");
+  }
 }

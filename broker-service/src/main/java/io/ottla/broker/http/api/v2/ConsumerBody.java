@@ -38,6 +38,9 @@ final class ConsumerBody {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final String PARTITIONS = "partitions";
   private static final String OFFSETS = "offsets";
+  static final String COMMIT_EXAMPLE = "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":7}]}";
+  /** The optional fields of an entry of a commit. */
+  private static final List<String> COMMIT_FIELDS = List.of("next_offset");
   private static final int MAX_MIN_BYTES = 10_000_000;
   private static final Set<String> RESETS = Set.of("latest", OffsetReset.EARLIEST, OffsetReset.NONE);
 
@@ -251,10 +254,35 @@ final class ConsumerBody {
 
   // ---- offsets
 
-  /** Whether the body names no offsets at all. */
+  /**
+   * Whether the body has no list of offsets, which commits everything that was delivered. An unknown field is rejected: ignoring it would turn a
+   * misspelled commit of one offset into a commit of all delivered records.
+   */
   boolean hasNoOffsets() {
-    return list(OFFSETS).isEmpty() && list(PARTITIONS).isEmpty() && !json.path(OFFSETS).isArray()
-        && !json.path(PARTITIONS).isArray();
+    return commitList().isEmpty() && !json.path(OFFSETS).isArray() && !json.path(PARTITIONS).isArray();
+  }
+
+  private List<JsonNode> commitList() {
+    json.fieldNames().forEachRemaining(field -> {
+      if (!field.equals(OFFSETS) && !field.equals(PARTITIONS)) {
+        throw UnknownNames.rejected(field, List.of(), "A commit has the form " + COMMIT_EXAMPLE + ".");
+      }
+    });
+    List<JsonNode> offsets = list(OFFSETS);
+    List<JsonNode> partitions = list(PARTITIONS);
+    if (!offsets.isEmpty() && !partitions.isEmpty()) {
+      throw ApiException.malformed("A commit has either 'offsets' or 'partitions', not both.");
+    }
+    return offsets.isEmpty() ? partitions : offsets;
+  }
+
+  /** Clients commit by sending back the records that they polled, so an entry may have other fields, but no misspelled ones. */
+  private static void rejectMisspellings(JsonNode entry) {
+    entry.fieldNames().forEachRemaining(field -> {
+      if (!COMMIT_FIELDS.contains(field) && UnknownNames.misspellingOf(field, COMMIT_FIELDS).isPresent()) {
+        throw UnknownNames.rejected(field, COMMIT_FIELDS, "");
+      }
+    });
   }
 
   /** What a consumer commits; {@code offset} means what it does for the clients of this listener. */
@@ -270,7 +298,8 @@ final class ConsumerBody {
   /** @param ofLastRecord whether {@code offset} is that of the last record, and not of the next; {@code next_offset} is always what it says */
   private List<OffsetCommit> commits(boolean ofLastRecord) {
     List<OffsetCommit> commits = new ArrayList<>();
-    for (JsonNode entry : json.has(OFFSETS) ? list(OFFSETS) : list(PARTITIONS)) {
+    for (JsonNode entry : commitList()) {
+      rejectMisspellings(entry);
       long next = entry.has("next_offset")
           ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
           : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);

@@ -14,6 +14,7 @@ import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.v2.CommittedView.CommittedOffsetView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
@@ -61,6 +62,12 @@ public final class ConsumerOffsetsController {
   public void commit(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     ConsumerBody body = ConsumerBody.read(bodies, request);
+    for (String name : List.of("topic", "partition", "offset", "next_offset")) {
+      if (QueryParameters.text(request, name) != null) {
+        throw ApiException.badQuery("A commit does not take the query parameter '" + name + "'. Send the body "
+            + ConsumerBody.COMMIT_EXAMPLE + ".");
+      }
+    }
     groups.of(request).call(body.hasNoOffsets()
         ? new GroupCall.CommitDelivered(group, instance)
         : new GroupCall.Commit(group, instance, body.commits()));
