@@ -54,7 +54,7 @@ class ConsumerFailoverTest {
   private static void poll(BrokerFront front, ConsumerSettings settings, SortedSet<Integer> seen) {
     OffsetReset reset = new OffsetReset(front.groups(), front.records(), System::currentTimeMillis);
     try (ConsumerPoll poll = new ConsumerPoll(front.groups(), front.records(), reset, MonotonicClock.system(),
-        new ConsumerPoll.Request(GROUP, MEMBER, settings, 1_000, 1_000, () -> true))) {
+        new ConsumerPoll.Request(GROUP, MEMBER, settings, 1_000, Integer.MAX_VALUE, 1_000, () -> true))) {
       poll.read(HeldMemory.unlimited());
       poll.deliver(Integer.MAX_VALUE);
       for (TopicRecords topic : poll.given()) {
@@ -70,7 +70,8 @@ class ConsumerFailoverTest {
 
   @Test
   void aConsumerThatPollsAgainMissesNothingAndSeesNoError() throws Exception {
-    ConsumerSettings settings = new ConsumerSettings("JSON", OffsetReset.EARLIEST, 1, 1_000, true, "");
+    ConsumerSettings settings = new ConsumerSettings("JSON", OffsetReset.EARLIEST, OffsetReset.EARLIEST, 1,
+        Integer.MAX_VALUE, 1_000, 0, true, "");
     try (InProcessCluster cluster = new InProcessCluster(root);
         StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials())) {
       BrokerFront first = BrokerFront.of(cluster.broker(101), peers);

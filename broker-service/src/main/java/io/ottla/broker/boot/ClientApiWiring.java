@@ -122,7 +122,7 @@ public class ClientApiWiring {
 
   @Bean
   ConsumersController consumersController(ClientGateways cluster, PerRequest<OffsetReset> reset, NodeConfig config) {
-    return new ConsumersController(new PerRequest<>(cluster::groups), reset, config.http(), config.offsetReset());
+    return new ConsumersController(new PerRequest<>(cluster::groups), reset, new PerRequest<>(cluster::view), config);
   }
 
   @Bean

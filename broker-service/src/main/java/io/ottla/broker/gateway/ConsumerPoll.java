@@ -15,7 +15,10 @@ import io.ottla.common.record.PackedRecords;
 import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,6 +50,8 @@ public final class ConsumerPoll implements AutoCloseable {
   private static final long TURN_MS = 4 * LOOK_MS;
   /** For all that is not waiting. */
   private static final long WORK_MS = 30_000;
+  /** Every reset is reported in a response header, and proxies limit headers to about 4 KiB. Further resets wait for the next poll. */
+  private static final int MAX_RESET_CHARACTERS = 2_000;
 
   private final GroupGateway groups;
   private final RecordGateway records;
@@ -59,6 +64,7 @@ public final class ConsumerPoll implements AutoCloseable {
   private Assignment assignment = new Assignment(0, false, List.of());
   private final SortedMap<TopicIdPartition, Place> places = new TreeMap<>();
   private List<TopicRecords> found = List.of();
+  private final List<PositionReset> resets = new ArrayList<>();
   private boolean incomplete;
   private @Nullable CompletableFuture<Poll> change;
   private @Nullable Poll unconfirmed;
@@ -67,10 +73,12 @@ public final class ConsumerPoll implements AutoCloseable {
    * What a client asks for.
    *
    * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
+   * @param maxRecords bound on the number of records
    * @param timeoutMs how long to wait for records
    * @param connected whether the client still waits for the answer
    */
-  public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int timeoutMs,
+  public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int maxRecords,
+      int timeoutMs,
       BooleanSupplier connected) {}
 
   /** Where it reads in a partition. */
@@ -113,9 +121,10 @@ public final class ConsumerPoll implements AutoCloseable {
       }
       long leftMs = endMs - clock.millis();
       // a page ends when it is half full, as the next partition may have more than fits
-      boolean enough = !found.isEmpty()
-          && size(found) >= Math.min(request.settings().minBytes(), request.maxBytes() / 2);
-      if (enough || leftMs <= 0 || records.pollsEnded()) {
+      boolean enough = !found.isEmpty() && (count() >= request.maxRecords()
+          || size(found) >= Math.min(request.settings().minBytes(), request.maxBytes() / 2));
+      // After a reset the poll does not wait: a client that gave up waiting would never learn of the reset.
+      if (enough || !resets.isEmpty() || leftMs <= 0 || records.pollsEnded()) {
         return found;
       }
       if (found.isEmpty()) {
@@ -174,11 +183,12 @@ public final class ConsumerPoll implements AutoCloseable {
     incomplete = lacksPositions();
     long room = request.maxBytes();
     for (List<Place> topic : topics()) {
-      if (room <= 0) {
+      if (room <= 0 || count(all) >= request.maxRecords()) {
         break;
       }
       try {
-        TopicReadResult result = records.look(command(topic, (int) room, place -> place.next), memory);
+        TopicReadResult result = records.look(
+            command(inTurn(topic), (int) room, request.maxRecords() - count(all), place -> place.next), memory);
         if (result.lost() != null && all.isEmpty()) {
           resetLost(topic, result.next());
           incomplete = true;
@@ -194,7 +204,8 @@ public final class ConsumerPoll implements AutoCloseable {
           incomplete |= !result.unavailable().isEmpty();
         }
       } catch (OttlaException e) {
-        if (e.code() == ErrorCode.NOT_AUTHORIZED || (e.code() == ErrorCode.BUSY && all.isEmpty())) {
+        if (e.code() == ErrorCode.NOT_AUTHORIZED || e.code() == ErrorCode.ILLEGAL_GROUP_STATE
+            || (e.code() == ErrorCode.BUSY && all.isEmpty())) {
           throw e;
         }
         incomplete = true; // its leaders cannot be asked now, or it was deleted
@@ -213,12 +224,21 @@ public final class ConsumerPoll implements AutoCloseable {
     return topics;
   }
 
-  private static TopicReadCommand command(List<Place> topic, int maxBytes, ToLongFunction<Place> from) {
+  /** With a bound on records, each poll starts with a random partition, so that a backlog in one partition does not starve the others. */
+  private List<Place> inTurn(List<Place> topic) {
+    List<Place> rotated = new ArrayList<>(topic);
+    if (request.maxRecords() != Integer.MAX_VALUE) {
+      Collections.rotate(rotated, (int) (id % topic.size()));
+    }
+    return rotated;
+  }
+
+  private static TopicReadCommand command(List<Place> topic, int maxBytes, int maxRecords, ToLongFunction<Place> from) {
     Part first = topic.getFirst().part;
     List<ReadPosition> positions = new ArrayList<>(topic.stream()
         .map(place -> new ReadPosition(place.part.id().partition(), new OffsetSpec.At(from.applyAsLong(place))))
         .toList());
-    return new TopicReadCommand(first.topic(), positions, OffsetSpec.latest(), maxBytes, 1, Integer.MAX_VALUE, 1,
+    return new TopicReadCommand(first.topic(), positions, OffsetSpec.latest(), maxBytes, 1, maxRecords, 1,
         first.id().topicId());
   }
 
@@ -229,11 +249,30 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** The result goes past what is lost; where it differs from what was asked, the consumer's own policy counts. */
+  /** Applies the consumer's reset policy to the partitions in which the read had to leave the requested offset. */
   private void resetLost(List<Place> topic, List<ReadPosition> next) {
-    next.forEach(at -> reach(topic, at));
-    List<Part> lost = topic.stream().filter(place -> place.reached != place.next).map(place -> place.part).toList();
-    take(reset.begin(request.group(), request.member(), request.settings(), assignment, lost));
+    Set<ReadPosition> reached = new HashSet<>(next);
+    int room = MAX_RESET_CHARACTERS - resets.stream().mapToInt(done -> done.text().length()).sum();
+    List<PositionReset> planned = new ArrayList<>();
+    for (Place place : topic) {
+      if (room > 0 && !reached.contains(new ReadPosition(place.part.id().partition(), new OffsetSpec.At(place.next)))) {
+        Optional<PositionReset> plan = reset.plan(request.settings(), place.part, place.next);
+        plan.ifPresent(planned::add);
+        room -= plan.map(one -> one.text().length()).orElse(0);
+      }
+    }
+    if (!planned.isEmpty()) {
+      requireClient();
+      resets.addAll(planned); // first, because the outcome of the call may be unknown
+      take(reset.apply(request.group(), request.member(), planned));
+      // A concurrent seek or rebalance takes precedence over a reset.
+      planned.stream().filter(one -> !isAt(one.part().id(), one.to())).forEach(resets::remove);
+    }
+  }
+
+  private boolean isAt(TopicIdPartition partition, long offset) {
+    Place place = places.get(partition);
+    return place != null && place.next == offset;
   }
 
   private Poll current() {
@@ -279,7 +318,7 @@ public final class ConsumerPoll implements AutoCloseable {
     List<CompletableFuture<Object>> leaders = new ArrayList<>();
     for (List<Place> topic : topics()) {
       try {
-        leaders.add(records.awaitNews(command(topic, 1, place -> place.reached), maxWaitMs));
+        leaders.add(records.awaitNews(command(topic, 1, Integer.MAX_VALUE, place -> place.reached), maxWaitMs));
       } catch (OttlaException e) {
         incomplete = true; // deleted
       }
@@ -383,6 +422,11 @@ public final class ConsumerPoll implements AutoCloseable {
   /** Which assignment of partitions the consumer has. */
   public long epoch() {
     return assignment.epoch();
+  }
+
+  /** The positions that this poll has reset. The client must be informed of them, even if the poll fails afterwards. */
+  public List<PositionReset> resets() {
+    return List.copyOf(resets);
   }
 
   /** What the client may have. */

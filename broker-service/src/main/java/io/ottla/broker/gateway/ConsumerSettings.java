@@ -2,42 +2,66 @@ package io.ottla.broker.gateway;
 
 import io.ottla.broker.group.MemberSettings;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How a consumer wants to read. It is kept with the member, so that every broker finds it.
+ * The settings of a consumer. They are stored with the group member, so that every broker finds them.
  *
- * @param format how it wants records written; of no meaning here
- * @param offsetReset where it begins without an offset: {@code earliest}, {@code latest}, {@code none}, or {@code by_duration:} and how far back
- * @param minBytes a poll is answered as soon as there is this much
- * @param timeoutMs how long a poll waits that does not say it
- * @param creation by which a creation that is sent again recognises what it made
+ * @param format the embedded format of its records; opaque to this package
+ * @param offsetReset where it starts without a valid offset: {@code earliest}, {@code latest}, {@code none}, or {@code by_duration:} and a duration
+ * @param trimmedReset the policy that applies instead if its offset is below the log start
+ * @param minBytes a poll returns as soon as this many bytes are available
+ * @param maxRecords the most records that a poll returns
+ * @param timeoutMs the default timeout of a poll
+ * @param sessionMs its own session timeout, or 0 for that of the cluster
+ * @param creation a unique value by which a retried creation recognizes the consumer that it created
  */
-public record ConsumerSettings(String format, String offsetReset, int minBytes, int timeoutMs, boolean autoCommit,
-    String creation) {
+public record ConsumerSettings(String format, String offsetReset, String trimmedReset, int minBytes, int maxRecords,
+    int timeoutMs, int sessionMs, boolean autoCommit, String creation) {
   private static final String FORMAT = "format";
   private static final String OFFSET_RESET = "auto.offset.reset";
+  private static final String TRIMMED_RESET = "trimmed.offset.reset";
   private static final String MIN_BYTES = "fetch.min.bytes";
+  private static final String MAX_RECORDS = "max.poll.records";
   private static final String TIMEOUT_MS = "consumer.request.timeout.ms";
   private static final String CREATION = "creation";
 
-  /** As they were stored. */
+  /** Reads stored settings. */
   public static ConsumerSettings of(MemberSettings stored) {
     Map<String, String> properties = stored.properties();
-    return new ConsumerSettings(properties.getOrDefault(FORMAT, ""), properties.getOrDefault(OFFSET_RESET, "latest"),
-        Integer.parseInt(properties.getOrDefault(MIN_BYTES, "1")),
-        Integer.parseInt(properties.getOrDefault(TIMEOUT_MS, "1000")), stored.autoCommit(),
+    String offsetReset = properties.getOrDefault(OFFSET_RESET, "latest");
+    return new ConsumerSettings(properties.getOrDefault(FORMAT, ""), offsetReset,
+        properties.getOrDefault(TRIMMED_RESET, offsetReset), number(properties, MIN_BYTES, 1),
+        number(properties, MAX_RECORDS, Integer.MAX_VALUE), number(properties, TIMEOUT_MS, 1_000),
+        number(properties, MemberSettings.SESSION_TIMEOUT_MS, 0), stored.autoCommit(),
         properties.getOrDefault(CREATION, ""));
   }
 
-  /** The same, but for when a poll is answered. */
-  public ConsumerSettings waiting(int forBytes, int atMostMs) {
-    return new ConsumerSettings(format, offsetReset, forBytes, atMostMs, autoCommit, creation);
+  private static int number(Map<String, String> properties, String name, int absent) {
+    String value = properties.get(name);
+    return value == null ? absent : Integer.parseInt(value);
   }
 
-  /** To be stored. */
+  /** Returns a copy with other conditions for when a poll returns. */
+  public ConsumerSettings waiting(int forBytes, int atMostMs) {
+    return new ConsumerSettings(format, offsetReset, trimmedReset, forBytes, maxRecords, atMostMs, sessionMs,
+        autoCommit, creation);
+  }
+
+  /** Returns the form to store. */
   public MemberSettings toStored() {
-    return new MemberSettings(autoCommit, new TreeMap<>(Map.of(FORMAT, format, OFFSET_RESET, offsetReset, MIN_BYTES,
-        Integer.toString(minBytes), TIMEOUT_MS, Integer.toString(timeoutMs), CREATION, creation)));
+    SortedMap<String, String> properties = new TreeMap<>(Map.of(FORMAT, format, OFFSET_RESET, offsetReset, MIN_BYTES,
+        Integer.toString(minBytes), TIMEOUT_MS, Integer.toString(timeoutMs), CREATION, creation));
+    if (!trimmedReset.equals(offsetReset)) {
+      properties.put(TRIMMED_RESET, trimmedReset);
+    }
+    if (maxRecords != Integer.MAX_VALUE) {
+      properties.put(MAX_RECORDS, Integer.toString(maxRecords));
+    }
+    if (sessionMs != 0) {
+      properties.put(MemberSettings.SESSION_TIMEOUT_MS, Integer.toString(sessionMs));
+    }
+    return new MemberSettings(autoCommit, properties);
   }
 }

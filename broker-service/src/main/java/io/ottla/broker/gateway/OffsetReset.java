@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** Finds where consumers begin in partitions without an offset, or with one that the log has no longer. Any thread that may block. */
@@ -38,14 +39,9 @@ public final class OffsetReset {
     this.wallClock = wallClock;
   }
 
-  /** Gives a position to the parts of an assignment that have none, but for those that cannot be asked now. */
+  /** Gives a position to the parts of an assignment that have none, except where the leader is not available. */
   public Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment) {
-    return begin(group, member, settings, assignment,
-        assignment.parts().stream().filter(part -> part.position() == null).toList());
-  }
-
-  /** Gives another position to these parts of an assignment. */
-  Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment, List<Part> parts) {
+    List<Part> parts = assignment.parts().stream().filter(part -> part.position() == null).toList();
     if (parts.isEmpty()) {
       return assignment;
     }
@@ -58,6 +54,40 @@ public final class OffsetReset {
     List<GroupCall.Start> starts = new ArrayList<>();
     byTopic.forEach((topic, asked) -> starts.addAll(starts(topic, asked, from(settings.offsetReset()))));
     return starts.isEmpty() ? assignment : groups.call(new GroupCall.StartAt(group, member, starts));
+  }
+
+  /**
+   * Decides where a consumer continues whose offset may be outside the log. Changes nothing.
+   *
+   * @return empty if the log has the offset
+   * @throws OttlaException ILLEGAL_GROUP_STATE if the consumer's policy is {@code none}
+   */
+  Optional<PositionReset> plan(ConsumerSettings settings, Part part, long offset) {
+    int partition = part.id().partition();
+    PartitionOffsets range = records.offsets(part.topic(), partition);
+    boolean trimmed = offset < range.beginning();
+    if (!trimmed && offset <= range.end()) {
+      return Optional.empty();
+    }
+    String policy = trimmed ? settings.trimmedReset() : settings.offsetReset();
+    if (policy.equals(NONE)) {
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Offset " + offset + " of partition " + part.topic()
+          + "-" + partition + " is out of range: the log starts at " + range.beginning() + " and ends at "
+          + range.end() + ". The consumer's offset reset policy is none. Seek to an offset in that range.");
+    }
+    // Offset 0 stands for the start of a partition, as in a partition that was created after the subscription.
+    long to = switch (offset == 0 ? OffsetSpec.earliest() : from(policy)) {
+      case OffsetSpec.Earliest _ -> range.beginning();
+      case OffsetSpec.AtTime(long timestamp) -> records.offsetAt(part.topic(), partition, timestamp).offset();
+      default -> range.end();
+    };
+    return Optional.of(new PositionReset(part, offset, to));
+  }
+
+  /** Moves a consumer as planned, and returns its assignment. */
+  Assignment apply(String group, String member, List<PositionReset> resets) {
+    return groups.call(new GroupCall.StartAt(group, member,
+        resets.stream().map(reset -> new GroupCall.Start(reset.part(), new Position(reset.to(), -1))).toList()));
   }
 
   private OffsetSpec from(String policy) {

@@ -11,6 +11,9 @@ import java.util.TreeMap;
  * @param properties what those who answer the member's calls want to find again on any broker, such as its format; of no meaning here
  */
 public record MemberSettings(boolean autoCommit, SortedMap<String, String> properties) {
+  /** The property with the session timeout that the member requested. */
+  public static final String SESSION_TIMEOUT_MS = "session.timeout.ms";
+
   /** Copies the properties. */
   public MemberSettings {
     properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));

@@ -277,6 +277,8 @@ public final class TopicPattern {
   }
 
   private IllegalArgumentException refused(String reason) {
-    return new IllegalArgumentException("The topic pattern is not understood: " + reason + ".");
+    return new IllegalArgumentException("The topic pattern is not understood: " + reason
+        + ". A pattern may contain literal characters, '.', classes such as [a-z], [^_], \\d and \\w, groups, '|', "
+        + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not supported.");
   }
 }

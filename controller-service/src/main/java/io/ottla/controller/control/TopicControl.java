@@ -14,6 +14,7 @@ import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.TopicName;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.CreatePartitionsRequest;
 import io.ottla.common.wire.CreatePartitionsResponse;
@@ -147,7 +148,7 @@ final class TopicControl {
   }
 
   private static void checkName(MetadataImage image, String name) {
-    TopicNames.problem(name).ifPresent(problem -> {
+    TopicName.problem(name).ifPresent(problem -> {
       throw new OttlaException(ErrorCode.INVALID_TOPIC_NAME, problem);
     });
     if (image.topicIdsByName().containsKey(name)) {

@@ -85,7 +85,7 @@ class ConsumersApiTest {
       "POST|/consumers/h/instances/c1/subscription|{'topics':['a']}|404|40403",
       "POST|/consumers/g/instances/c1/assignments|{}|422|422",
       "GET|/consumers/g/instances/c1/records||409|40903", "GET|/consumers/g/instances/none/records||404|40403",
-      "GET|/consumers/g/instances/c1/records?timeout=-1||400|400",
+      "GET|/consumers/g/instances/c1/records?timeout=-2||400|400",
       "GET|/consumers/g/instances/c1/records?max_bytes=x||400|400",
       "POST|/consumers/g/instances/none/offsets||404|40403",
       "POST|/consumers/g/instances/c1/offsets|{'offsets':[{'topic':'orders','partition':0,'offset':1}]}|409|40903",

@@ -349,7 +349,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   }
 
   private long firstAt(long timestamp) {
-    return log.stream().filter(record -> record.timestamp() >= timestamp).mapToLong(Record::offset).findFirst()
+    return log.stream().filter(record -> record.offset() >= logStart && record.timestamp() >= timestamp)
+        .mapToLong(Record::offset).findFirst()
         .orElse(log.size());
   }
 

@@ -2,8 +2,6 @@ package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.broker.gateway.ConsumerSettings;
-import io.ottla.broker.gateway.OffsetReset;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Subscription;
@@ -12,24 +10,19 @@ import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.Disputed;
-import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.time.DateTimeException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +34,6 @@ final class ConsumerBody {
   static final String COMMIT_EXAMPLE = "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":7}]}";
   /** The optional fields of an entry of a commit. */
   private static final List<String> COMMIT_FIELDS = List.of("next_offset");
-  private static final int MAX_MIN_BYTES = 10_000_000;
-  private static final Set<String> RESETS = Set.of("latest", OffsetReset.EARLIEST, OffsetReset.NONE);
 
   /** Some clients name the format of their records here as well, although a body has none. */
   private static final Pattern TYPES = Pattern.compile("application/(vnd\\.kafka\\.(\\w+\\.)?v2\\+)?json");
@@ -69,113 +60,18 @@ final class ConsumerBody {
     return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json, ClientListener.of(request));
   }
 
-  // ---- a new consumer
-
-  /** The name that the client wants for its consumer. */
-  @Nullable
-  String name() {
-    String id = text("id");
-    return id == null ? text("name") : id;
+  /** The body as the settings of a new consumer. */
+  ConsumerCreation creation() {
+    return new ConsumerCreation(json, listener);
   }
 
-  private @Nullable String text(String field) {
-    JsonNode value = json.path(field);
-    if (value.isMissingNode() || value.isNull()) {
-      return null;
+  /** Adds a warning if the body has other fields than these. */
+  void warnOfOtherFields(HttpServletResponse response, String... used) {
+    List<String> ignored = json.properties().stream().filter(field -> !field.getValue().isNull())
+        .map(Map.Entry::getKey).filter(name -> !List.of(used).contains(name)).toList();
+    if (!ignored.isEmpty()) {
+      Warnings.add(response, "These fields have no effect: " + UnknownNames.quoted(ignored) + ".");
     }
-    if (!value.isTextual()) {
-      throw ApiException.malformed("'" + field + "' must be a string.");
-    }
-    return value.asText();
-  }
-
-  /** @param usualReset where it begins when the body does not say it */
-  ConsumerSettings settings(String usualReset) {
-    json.fieldNames().forEachRemaining(field -> {
-      // Kafka's consumers have many settings, and all of them have dots
-      if (!Set.of("id", "name", "format").contains(field) && field.indexOf('.') < 0) {
-        throw ApiException.malformed("Unknown field '" + field + "'.");
-      }
-    });
-    String isolation = text("isolation.level");
-    if (isolation != null && !isolation.matches("read_(un)?committed")) {
-      throw invalid("'isolation.level' must be read_committed or read_uncommitted.");
-    }
-    int minBytes = number("fetch.min.bytes", 1);
-    if (minBytes < -1 || minBytes > MAX_MIN_BYTES) {
-      throw new ApiException(422, 40001, "'fetch.min.bytes' must be a number from -1 to " + MAX_MIN_BYTES + ".");
-    }
-    int timeoutMs = number("consumer.request.timeout.ms", 1_000);
-    if (timeoutMs < 0) {
-      throw invalid("'consumer.request.timeout.ms' must not be negative.");
-    }
-    boolean autoCommit = flag("enable.auto.commit", flag("auto.commit.enable", true));
-    return new ConsumerSettings(format(), offsetReset(usualReset), Math.max(1, minBytes), timeoutMs, autoCommit,
-        UUID.randomUUID().toString());
-  }
-
-  private String format() {
-    String name = text("format");
-    if (name == null) {
-      return EmbeddedFormat.BINARY.name();
-    }
-    try {
-      return EmbeddedFormat.valueOf(name.toUpperCase(Locale.ROOT)).name();
-    } catch (IllegalArgumentException e) {
-      throw ApiException.incomplete("Invalid format type.");
-    }
-  }
-
-  private String offsetReset(String usual) {
-    String policy = text("auto.offset.reset");
-    if (policy == null) {
-      return usual;
-    }
-    if (policy.startsWith(OffsetReset.BY_DURATION)) {
-      try {
-        if (Duration.parse(policy.substring(OffsetReset.BY_DURATION.length())).toMillis() >= 0) {
-          return policy;
-        }
-      } catch (DateTimeException | ArithmeticException e) {
-        // told below
-      }
-    }
-    if (!RESETS.contains(policy)) {
-      throw invalid("'auto.offset.reset' must be earliest, latest, none, or by_duration: and a duration such as PT1H.");
-    }
-    return policy;
-  }
-
-  private static ApiException invalid(String message) {
-    return new ApiException(422, 42204, message);
-  }
-
-  private int number(String field, int absent) {
-    JsonNode value = json.path(field);
-    if (value.isMissingNode() || value.isNull()) {
-      return absent;
-    }
-    try {
-      if (value.isIntegralNumber() || (value.isTextual() && listener.takesSettingsAsText())) {
-        return Integer.parseInt(value.asText().strip());
-      }
-    } catch (NumberFormatException e) {
-      // told below
-    }
-    throw ApiException.malformed("'" + field + "' must be a whole number.");
-  }
-
-  private boolean flag(String field, boolean absent) {
-    JsonNode value = json.path(field);
-    if (value.isMissingNode() || value.isNull()) {
-      return absent;
-    }
-    boolean readable = value.isBoolean() || (value.isTextual() && listener.takesSettingsAsText());
-    return switch (readable ? value.asText().toLowerCase(Locale.ROOT) : "") {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw ApiException.malformed("'" + field + "' must be true or false.");
-    };
   }
 
   // ---- what it reads

@@ -131,7 +131,8 @@ public final class ConsumerOffsetsController {
   /** Reads on at offsets, or at times. */
   @PostMapping("/instances/{instance}/positions")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void seek(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
+  public void seek(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
+      HttpServletResponse response)
       throws IOException {
     ConsumerBody body = ConsumerBody.read(bodies, request);
     List<GroupCall.Target> targets = new ArrayList<>();
@@ -146,6 +147,7 @@ public final class ConsumerOffsetsController {
     times.forEach((partition, time) -> targets
         .add(target(partition, records.of(request).offsetAt(partition.topic(), partition.partition(), time).offset())));
     groups.of(request).call(new GroupCall.Seek(group, instance, targets));
+    body.warnOfOtherFields(response, "offsets", "timestamps");
   }
 
   /** Reads on at the first records. */

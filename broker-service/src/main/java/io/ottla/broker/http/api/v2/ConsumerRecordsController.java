@@ -6,6 +6,7 @@ import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetReset;
 import io.ottla.broker.gateway.PartitionRecords;
+import io.ottla.broker.gateway.PositionReset;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
@@ -28,6 +29,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -37,6 +40,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ConsumerRecordsController {
   private static final int SOON_MS = 100;
   private static final int DEFAULT_MAX_BYTES = 1024 * 1024;
+  private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records");
 
   private final PerRequest<GroupGateway> groups;
   private final PerRequest<RecordGateway> records;
@@ -69,9 +73,10 @@ public final class ConsumerRecordsController {
     ConsumerSettings settings = ClientListener.of(request).answersPollsSoon() ? stored.waiting(1, SOON_MS) : stored;
     EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
-    int timeoutMs = QueryParameters.number(request, "timeout",
-        Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0, limits.maxPollWaitMs());
-    int maxBytes = QueryParameters.number(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
+    int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
+        limits.maxPollWaitMs());
+    int maxBytes = limit(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
+    int maxRecords = limit(request, "max_records", settings.maxRecords(), 1, Integer.MAX_VALUE);
     if (consumer.subscription() instanceof Subscription.None) {
       ErrorCode code = ErrorCode.ILLEGAL_GROUP_STATE;
       throw new ApiException(Disputed.NOTHING_TO_READ, code.httpStatus(), code.number(),
@@ -80,14 +85,14 @@ public final class ConsumerRecordsController {
     HeldMemory memory = ApiFilter.memory(request);
     try (ConsumerPoll poll = new ConsumerPoll(groups.of(request), records.of(request), reset.of(request), clock,
         new ConsumerPoll.Request(group, instance,
-            settings, maxBytes, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
-      List<TopicRecords> found = poll.read(memory);
+            settings, maxBytes, maxRecords, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
+      List<TopicRecords> found = read(poll, memory, response);
       RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
       String problem = answer.problem();
       if (problem != null && answer.shown() == 0) {
         throw undecodable(problem, found.getFirst());
       }
-      if (answer.shown() == 1 && answer.length() > maxBytes && request.getParameter("max_bytes") != null
+      if (answer.shown() == 1 && answer.length() > maxBytes && isGiven(request, "max_bytes")
           && ClientListener.of(request).refusesLargeRecords()) {
         throw ApiException.incomplete("Response exceeds the maximum number of bytes the consumer can receive");
       }
@@ -95,9 +100,42 @@ public final class ConsumerRecordsController {
         answer = RecordsAnswer.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
+      warnOfOtherParameters(request, response);
       answer.writeTo(request, response);
       response.flushBuffer();
       poll.confirm();
+    }
+  }
+
+  /** Reads, and reports offset resets in the response whether or not the poll succeeds. */
+  private static List<TopicRecords> read(ConsumerPoll poll, HeldMemory memory, HttpServletResponse response) {
+    try {
+      return poll.read(memory);
+    } finally {
+      if (!poll.resets().isEmpty()) {
+        response.setHeader("Offset-Reset",
+            poll.resets().stream().map(PositionReset::text).collect(Collectors.joining(", ")));
+      }
+    }
+  }
+
+  private static int limit(HttpServletRequest request, String name, int absent, int min, int cap) {
+    return isGiven(request, name) ? QueryParameters.number(request, name, absent, min, cap) : absent;
+  }
+
+  /** Confluent's clients send -1 for a parameter that the application has not set. */
+  private static boolean isGiven(HttpServletRequest request, String name) {
+    String text = QueryParameters.text(request, name);
+    return text != null && !text.equals("-1");
+  }
+
+  private static void warnOfOtherParameters(HttpServletRequest request, HttpServletResponse response) {
+    if (request.getQueryString() != null) {
+      List<String> ignored = request.getParameterMap().keySet().stream().filter(name -> !PARAMETERS.contains(name))
+          .toList();
+      if (!ignored.isEmpty()) {
+        Warnings.add(response, "These query parameters have no effect: " + UnknownNames.quoted(ignored) + ".");
+      }
     }
   }
 

@@ -11,13 +11,16 @@ import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PerRequest;
-import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.UUID;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -37,27 +40,26 @@ public final class ConsumersController {
 
   private final PerRequest<GroupGateway> groups;
   private final PerRequest<OffsetReset> reset;
+  private final PerRequest<BrokerView> view;
   private final BodyReader bodies;
-  private final String usualReset;
+  private final NodeConfig config;
 
-  /**
-   * Asks {@code groups}.
-   *
-   * @param usualReset where consumers begin that do not say it
-   */
-  public ConsumersController(PerRequest<GroupGateway> groups, PerRequest<OffsetReset> reset, HttpLimits limits,
-      String usualReset) {
-    this.usualReset = usualReset;
+  /** Creates the controller. {@code view} shows which topics exist. */
+  public ConsumersController(PerRequest<GroupGateway> groups, PerRequest<OffsetReset> reset,
+      PerRequest<BrokerView> view, NodeConfig config) {
     this.groups = groups;
     this.reset = reset;
-    this.bodies = new BodyReader(limits.maxBodyBytes());
+    this.view = view;
+    this.config = config;
+    this.bodies = new BodyReader(config.http().maxBodyBytes());
   }
 
   /** Makes a consumer. */
   @PostMapping
-  public ConsumerView create(@PathVariable String group, HttpServletRequest request) throws IOException {
-    ConsumerBody body = ConsumerBody.read(bodies, request);
-    ConsumerSettings settings = body.settings(usualReset);
+  public ConsumerView create(@PathVariable String group, HttpServletRequest request, HttpServletResponse response)
+      throws IOException {
+    ConsumerCreation body = ConsumerBody.read(bodies, request).creation();
+    ConsumerSettings settings = body.settings(config.offsetReset(), config.groups());
     String given = body.name();
     String name = given == null ? "consumer-" + UUID.randomUUID() : given;
     requirePrintable(group);
@@ -69,6 +71,7 @@ public final class ConsumersController {
         throw e;
       }
     }
+    body.warnings().forEach(warning -> Warnings.add(response, warning));
     return new ConsumerView(name,
         BaseUrl.forwarded(request) + "/consumers/" + encoded(group) + "/instances/" + encoded(name));
   }
@@ -104,9 +107,12 @@ public final class ConsumersController {
   /** Subscribes to topics. */
   @PostMapping("/instances/{instance}/subscription")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void subscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
+  public void subscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
+      HttpServletResponse response)
       throws IOException {
-    read(group, instance, ConsumerBody.read(bodies, request).subscription(), request);
+    ConsumerBody body = ConsumerBody.read(bodies, request);
+    read(group, instance, body.subscription(), request, response);
+    body.warnOfOtherFields(response, "topics", "topic_pattern");
   }
 
   /** What a consumer has subscribed to. */
@@ -126,10 +132,12 @@ public final class ConsumersController {
   /** Chooses partitions, whoever else reads them. */
   @PostMapping("/instances/{instance}/assignments")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void assign(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
+  public void assign(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
+      HttpServletResponse response)
       throws IOException {
-    read(group, instance, new Subscription.Partitions(ConsumerBody.read(bodies, request).requiredPartitions()),
-        request);
+    ConsumerBody body = ConsumerBody.read(bodies, request);
+    read(group, instance, new Subscription.Partitions(body.requiredPartitions()), request, response);
+    body.warnOfOtherFields(response, "partitions");
   }
 
   /** The partitions that a consumer has. */
@@ -140,7 +148,9 @@ public final class ConsumersController {
   }
 
   /** Afterwards the consumer has its partitions, and a place in each: what is written from now on is not missed. */
-  private void read(String group, String instance, Subscription subscription, HttpServletRequest request) {
+  private void read(String group, String instance, Subscription subscription, HttpServletRequest request,
+      HttpServletResponse response) {
+    SubscriptionCheck.requireLegalNames(subscription);
     ConsumerSettings settings = ConsumerSettings
         .of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)).settings());
     Assignment assignment = groups.of(request).call(new GroupCall.Subscribe(group, instance, subscription));
@@ -148,7 +158,15 @@ public final class ConsumersController {
       assignment = groups.of(request).call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
     }
     if (!settings.offsetReset().equals(OffsetReset.NONE)) {
-      reset.of(request).begin(group, instance, settings, assignment);
+      assignment = reset.of(request).begin(group, instance, settings, assignment);
+    }
+    SubscriptionCheck.warning(subscription, view.of(request).image())
+        .ifPresent(warning -> Warnings.add(response, warning));
+    List<String> unplaced = assignment.parts().stream().filter(part -> part.position() == null)
+        .map(part -> part.topic() + "-" + part.id().partition()).toList();
+    if (settings.offsetReset().equals("latest") && !unplaced.isEmpty()) {
+      Warnings.add(response, "These partitions have no leader: " + UnknownNames.quoted(unplaced)
+          + ". The consumer will start at the end that a later poll finds there.");
     }
   }
 }

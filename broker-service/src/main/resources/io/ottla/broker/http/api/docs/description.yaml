@@ -159,6 +159,8 @@ components:
     HighWatermark: {description: 'The end of what can be read.', required: true, schema: {type: integer, format: int64}}
     LogStartOffset: {description: 'The first offset still there.', required: true, schema: {type: integer, format: int64}}
     TopicId: {description: 'The topic''s id. One that is deleted and made again has another id, and offsets of its own.', required: true, schema: {type: string, format: uuid}}
+    ConsumerWarning: {description: 'A part of the request that has no effect or matches nothing yet, or a session that expired.', schema: {type: string}}
+    OffsetReset: {description: 'The positions that were outside their logs and that this poll has reset, such as `orders-0;from=2;to=10`, separated by commas.', schema: {type: string}}
     GroupGeneration: {description: 'Which assignment of partitions the consumer had; it grows with each change.', required: true, schema: {type: integer, format: int64}}
     Warning: {description: 'For each setting given that is stored and has no effect, why.', schema: {type: string}}
     Link: {description: 'The URL to read on at, with `rel="next"`.', required: true, schema: {type: string}}
@@ -168,11 +170,15 @@ components:
   schemas:
     CreateConsumerRequest:
       type: object
-      description: 'Further settings of Kafka''s consumers are taken, and have no effect.'
+      description: 'Other settings of Kafka''s consumers have no effect and cause a `Warning`. Misspelled settings are rejected.'
       properties:
         name: {type: string, description: 'Made up when absent.'}
         format: {type: string, enum: [binary, json, text, auto], default: binary, description: 'How its polls write keys and values.'}
         auto.offset.reset: {type: string, default: latest, description: 'Where it begins where its group has no offset: `earliest`, `latest`, `none`, or `by_duration:PT1H`.'}
+        trimmed.offset.reset: {type: string, description: 'The policy if the records at the consumer''s position were deleted. The default is the value of `auto.offset.reset`.'}
+        max.poll.records: {type: integer, format: int32, minimum: 1, description: 'The most records that a poll returns.'}
+        session.timeout.ms: {type: integer, format: int32, minimum: 1, description: 'How long the consumer keeps its partitions without a request, within the range that the cluster allows.'}
+        max.poll.interval.ms: {type: integer, format: int32, minimum: 1, description: 'The same as `session.timeout.ms`. The larger value applies.'}
         auto.commit.enable: {type: boolean, default: true, description: 'Whether a poll commits what the one before it delivered.'}
         fetch.min.bytes: {type: integer, format: int32, default: 1, description: 'A poll is answered as soon as there is this much.'}
         consumer.request.timeout.ms: {type: integer, format: int32, default: 1000, description: 'How long a poll waits that does not say it.'}
@@ -376,10 +382,11 @@ components:
       description: 'Not as things are now (40901): the preferred leader is not in sync, only brokers that would be removed hold everything, the broker is in service.'
       content: {application/json: {example: {error_code: 40901, message: 'Broker 103 is in service; decommission it, then stop it.', outcome: refused}}}
     ConsumerConflict:
-      description: 'The name is taken (40902). Or the consumer, or its group, is not in a state for this (40903): it reads nothing yet, the partition is not its own, another poll is under way, others in the group still read.'
+      description: 'The name is taken (40902). Or the consumer, or its group, is not in a state for this (40903): it reads nothing yet, the partition is not its own, another poll is under way, others in the group still read, its position is outside the log and its reset policy is `none`.'
       content: {application/json: {example: {error_code: 40903, message: 'No current assignment for partition orders-7.', outcome: refused}}}
     UndecodableInPoll:
       description: 'The first record cannot be shown in the consumer''s format. `topic`, `partition` and `offset` say which; the consumer stays before it.'
+      headers: {Offset-Reset: {$ref: '#/components/headers/OffsetReset'}}
       content: {application/json: {example: {error_code: 422, message: 'value deserialization error for format json at offset 7. To see every record, ask for application/vnd.ottla.auto.v2+json in the Accept header; to go on without this one, seek to offset 8.', outcome: refused, topic: 'orders', partition: 0, offset: 7}}}
     Trimmed:
       description: 'The offset lies before the log start (41001); read on at `Log-Start-Offset`.'
@@ -698,7 +705,7 @@ paths:
             schema: {$ref: '#/components/schemas/CreateConsumerRequest'}
             example: {"name":"reader-1","format":"json","auto.offset.reset":"earliest"}
       responses:
-        '200': {description: 'The new consumer.'}
+        '200': {description: 'The new consumer.', headers: {Warning: {$ref: '#/components/headers/ConsumerWarning'}}}
         '409': {$ref: '#/components/responses/ConsumerConflict'}
   /consumers/{group}/instances/{instance}/subscription:
     post:
@@ -714,7 +721,7 @@ paths:
               names: {summary: 'By name', value: {"topics":["orders"]}}
               pattern: {summary: 'By pattern', value: {"topic_pattern":"order.*"}}
       responses:
-        '204': {description: 'The consumer has its partitions, or gets them as others give them up.'}
+        '204': {description: 'The consumer has its partitions, or gets them as others give them up.', headers: {Warning: {$ref: '#/components/headers/ConsumerWarning'}}}
         '409': {$ref: '#/components/responses/ConsumerConflict'}
     get:
       operationId: describeSubscription
@@ -741,7 +748,7 @@ paths:
             schema: {$ref: '#/components/schemas/PartitionsRequest'}
             example: {"partitions":[{"topic":"orders","partition":0}]}
       responses:
-        '204': {description: 'The consumer reads them.'}
+        '204': {description: 'The consumer reads them.', headers: {Warning: {$ref: '#/components/headers/ConsumerWarning'}}}
         '409': {$ref: '#/components/responses/ConsumerConflict'}
     get:
       operationId: listAssignments
@@ -765,11 +772,17 @@ paths:
           in: query
           description: 'Bound on the bytes of keys and values; at least one record is given when there is one.'
           schema: {type: integer, format: int32, minimum: 1, default: 1048576}
+        - name: max_records
+          in: query
+          description: 'Bound on the number of records. The default is the consumer''s `max.poll.records`.'
+          schema: {type: integer, format: int32, minimum: 1}
       responses:
         '200':
           description: 'Records of all partitions of the consumer, those of each in offset order; an empty array when there is nothing.'
           headers:
             Group-Generation: {$ref: '#/components/headers/GroupGeneration'}
+            Offset-Reset: {$ref: '#/components/headers/OffsetReset'}
+            Warning: {$ref: '#/components/headers/ConsumerWarning'}
           content:
             application/vnd.kafka.json.v2+json:
               schema: {$ref: '#/components/schemas/RecordList'}
@@ -819,7 +832,7 @@ paths:
             schema: {$ref: '#/components/schemas/SeekRequest'}
             example: {"offsets":[{"topic":"orders","partition":0,"offset":0}]}
       responses:
-        '204': {description: 'The next poll begins there.'}
+        '204': {description: 'The next poll begins there.', headers: {Warning: {$ref: '#/components/headers/ConsumerWarning'}}}
         '409': {$ref: '#/components/responses/ConsumerConflict'}
   /consumers/{group}/instances/{instance}/positions/beginning:
     post:
