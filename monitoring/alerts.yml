@@ -186,7 +186,7 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: A node can hardly open more files or connections.
-          remedy: Raise the limit of open files; each connection and log segment needs one.
+          remedy: Raise the limit of open files; each connection needs one descriptor, and each open log segment three.
       - alert: ClockWrong
         expr: abs(ottla_clock_offset_seconds) > 10
         for: 5m

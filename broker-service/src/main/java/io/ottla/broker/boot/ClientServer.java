@@ -67,7 +67,7 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     this.memory = new MemoryBudget(heapBytes / 5 * 2, () -> open() * BYTES_PER_CONNECTION);
     if (maxFiles / 2 < MIN_CONNECTIONS) {
       LOG.warn(
-          "event=few_file_descriptors limit={} remedy=\"raise nofile (ulimit -n); connections and log segments need one each\"",
+          "event=few_file_descriptors limit={} remedy=\"raise nofile (ulimit -n); each connection needs one descriptor, and each active log segment three\"",
           maxFiles);
     }
   }
@@ -83,7 +83,7 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     return Math.clamp(heapBytes / 5 / MemoryBudget.REQUEST_BYTES, MIN_CONNECTIONS, MAX_CONNECTIONS);
   }
 
-  private static long maxFiles() {
+  static long maxFiles() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
         ? unix.getMaxFileDescriptorCount()
         : Long.MAX_VALUE;

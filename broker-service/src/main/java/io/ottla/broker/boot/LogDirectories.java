@@ -50,6 +50,7 @@ final class LogDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
   /** The logs have a directory of their own, so that nothing else in the data directory is ever taken for a log. */
   private static final String LOGS = "partitions";
+  private static final int MIN_OPEN_FILES = 16;
 
   private final String clusterId;
   private final int brokerId;
@@ -100,7 +101,7 @@ final class LogDirectories {
     List<Opened> opened = new ArrayList<>();
     try {
       for (Path dir : logDirs) {
-        open(dir, opened);
+        open(dir, opened, maxOpenFiles(ClientServer.maxFiles(), logDirs.size()));
       }
       refuseCopies(opened);
     } catch (IOException e) {
@@ -116,10 +117,15 @@ final class LogDirectories {
     settleTwins();
   }
 
-  private void open(Path dir, List<Opened> opened) throws IOException {
+  /** The log directories share three eighths of the descriptors. Half are for clients, and the rest for other nodes and the JVM. */
+  static int maxOpenFiles(long descriptorLimit, int directories) {
+    return Math.clamp(descriptorLimit / 8 * 3 / directories, MIN_OPEN_FILES, Integer.MAX_VALUE);
+  }
+
+  private void open(Path dir, List<Opened> opened, int maxOpenFiles) throws IOException {
     Path root = dir.resolve(LOGS);
     try {
-      LogDirectory files = NioLogDirectory.open(root, clusterId, brokerId, random.nextUuid());
+      LogDirectory files = NioLogDirectory.open(root, clusterId, brokerId, random.nextUuid(), maxOpenFiles);
       DirectoryIo io = new DirectoryIo(dir.toString());
       opened.add(new Opened(dir, new IsolatedLogDirectory(FaultyLogDirectory.over(files, faults), io), io));
     } catch (ForeignDirectoryException e) {

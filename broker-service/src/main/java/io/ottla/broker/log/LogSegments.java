@@ -8,6 +8,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,10 +91,12 @@ final class LogSegments {
           return result;
         }
       } catch (IOException | MalformedBatchException e) {
-        if (view.generation() == snapshot.generation()) {
+        LogView now = view;
+        boolean removed = e instanceof ClosedChannelException && !Arrays.equals(now.segments(), snapshot.segments());
+        if (now.generation() == snapshot.generation() && !removed) {
           throw failed(what, e);
         }
-        // A truncation took away what was being read: look again.
+        // A truncation, or the removal of a retired segment, took away what was being read: look again.
       }
     }
   }
@@ -268,6 +271,7 @@ final class LogSegments {
     for (Segment segment : before.segments()) {
       segment.close();
     }
+    retired.removeAll(directory);
     Segment fresh = LogReset.finish(directory, newStartOffset);
     synchronized (stateLock) {
       view = view.withSegment(fresh);
@@ -283,6 +287,7 @@ final class LogSegments {
     }
     int gone = before.segments().length - after.segments().length;
     for (int i = 0; i < gone; i++) {
+      retired.makeWayFor(before.segments()[i], directory);
       before.segments()[i].retire();
       retired.add(before.segments()[i]);
     }
@@ -301,6 +306,9 @@ final class LogSegments {
     int at = before.indexOf(group.old());
     if (at < 0) {
       return false;
+    }
+    for (Segment old : group.old()) {
+      retired.makeWayFor(old, directory);
     }
     SegmentSwap.swap(directory, group);
     synchronized (stateLock) {

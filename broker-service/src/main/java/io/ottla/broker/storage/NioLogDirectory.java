@@ -59,11 +59,13 @@ public final class NioLogDirectory implements LogDirectory {
 
   private final Path root;
   private final Reserve reserve;
+  private final OpenFiles openFiles;
   private final Checkpoints checkpoints;
   private final FileChannel lockChannel;
   private final UUID directoryId;
 
-  private NioLogDirectory(Path root, FileChannel lockChannel, UUID directoryId) throws IOException {
+  private NioLogDirectory(Path root, FileChannel lockChannel, int maxOpenFiles, UUID directoryId) throws IOException {
+    this.openFiles = new OpenFiles(maxOpenFiles);
     this.root = root;
     this.reserve = new Reserve(root);
     this.checkpoints = new Checkpoints(root, reserve);
@@ -81,6 +83,12 @@ public final class NioLogDirectory implements LogDirectory {
    */
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId)
       throws IOException {
+    return open(root, clusterId, brokerId, newDirectoryId, Integer.MAX_VALUE);
+  }
+
+  /** Like {@link #open(Path, String, int, UUID)}, but keeps at most {@code maxOpenFiles} segment and index files open. */
+  public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId, int maxOpenFiles)
+      throws IOException {
     Files.createDirectories(root);
     FileChannel lockChannel = lock(root);
     try {
@@ -90,11 +98,11 @@ public final class NioLogDirectory implements LogDirectory {
       if (stored == null) {
         requireNoLogs(root, content != null);
         format(root, checkpoints, clusterId, brokerId, newDirectoryId);
-        return new NioLogDirectory(root, lockChannel, newDirectoryId);
+        return new NioLogDirectory(root, lockChannel, maxOpenFiles, newDirectoryId);
       }
       requireSame(root, "cluster.id", clusterId, stored);
       requireSame(root, "broker.id", Integer.toString(brokerId), stored);
-      return new NioLogDirectory(root, lockChannel,
+      return new NioLogDirectory(root, lockChannel, maxOpenFiles,
           UUID.fromString(Objects.requireNonNull(stored.get("directory.id"))));
     } catch (IOException e) {
       lockChannel.close();
@@ -172,7 +180,7 @@ public final class NioLogDirectory implements LogDirectory {
       } else if (!name.endsWith(STRAY_SUFFIX)) {
         PartitionMetadata metadata = readMetadata(path);
         if (metadata != null && directoryName(metadata.id()).equals(name)) {
-          partitions.add(new NioPartitionDirectory(path, metadata, reserve));
+          partitions.add(new NioPartitionDirectory(path, metadata, reserve, openFiles));
         } else {
           setAside.add(moveAway(path, STRAY_SUFFIX));
         }
@@ -239,7 +247,7 @@ public final class NioLogDirectory implements LogDirectory {
     for (NewPartition one : partitions) {
       Path path = pathOf(one.metadata().id());
       Files.move(unfinished(path), path, StandardCopyOption.ATOMIC_MOVE);
-      created.add(new NioPartitionDirectory(path, one.metadata(), reserve));
+      created.add(new NioPartitionDirectory(path, one.metadata(), reserve, openFiles));
     }
     checkpoints.force();
     return created;

@@ -16,12 +16,14 @@ final class NioPartitionDirectory implements PartitionDirectory {
   private final PartitionMetadata metadata;
   private final Checkpoints checkpoints;
   private final Reserve reserve;
+  private final OpenFiles openFiles;
 
-  NioPartitionDirectory(Path path, PartitionMetadata metadata, Reserve reserve) {
+  NioPartitionDirectory(Path path, PartitionMetadata metadata, Reserve reserve, OpenFiles openFiles) {
     this.path = path;
     this.metadata = metadata;
     this.checkpoints = new Checkpoints(path, reserve);
     this.reserve = reserve;
+    this.openFiles = openFiles;
   }
 
   @Override
@@ -41,7 +43,7 @@ final class NioPartitionDirectory implements PartitionDirectory {
   @Override
   public SegmentFile open(String name) throws IOException {
     try {
-      return new NioSegmentFile(path.resolve(name), reserve);
+      return new NioSegmentFile(path.resolve(name), reserve, openFiles);
     } catch (IOException e) {
       throw Refusal.or(e, "opening " + name, path);
     }

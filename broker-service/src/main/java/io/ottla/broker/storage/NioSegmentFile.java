@@ -2,8 +2,10 @@ package io.ottla.broker.storage;
 
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.common.disk.DiskTrouble;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousCloseException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
@@ -15,11 +17,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of a segment or of the journal over a channel.
+ * A segment or journal file over a channel that is opened on demand. {@link OpenFiles} can close the channel of an idle file at any time.
  *
- * <p>A channel closes itself for all threads when one thread inside it is interrupted. All operations here name their position, so they can
- * simply be repeated on a new channel; the thread gets its interrupt back afterwards. Only a transfer ends with the interrupt. For the same
- * reason a read or a cut for which there is no memory or descriptor is repeated until there is; an append is refused, and a force fails.
+ * <p>A channel also closes itself for all threads when one thread inside it is interrupted. Reads, writes and truncations specify their position,
+ * so they are retried on a new channel, and the thread's interrupt status is restored afterwards. A transfer ends with the interrupt, and a
+ * flush that is cut off has failed. Without memory or a descriptor, a read or truncation waits, an append is rejected, and a flush fails.
  */
 final class NioSegmentFile implements SegmentFile, JournalFile {
   /** One operation on the channel. */
@@ -31,25 +33,39 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private static final int PIECE_BYTES = 128 * 1024;
 
   private final Reserve reserve;
+  private final OpenFiles openFiles;
   private volatile Path path;
-  private final Object reopenLock = new Object();
-  private volatile FileChannel channel;
+  /** Guards changes of the path, the channel, {@link #users} and {@link #closed}. */
+  private final Object stateLock = new Object();
+  /** Null while the file is evicted. */
+  private @Nullable FileChannel channel;
+  private volatile int users;
+  private volatile boolean recentlyUsed = true;
   private volatile boolean closed;
   private volatile long size;
+  /** Whether a write or truncation has ended since the last flush began. */
+  private volatile boolean dirty;
   private volatile boolean cutSinceForce;
   /** Linux tells only one of several threads that force a file that writing has failed, and none that comes later. */
   private final ReentrantLock forcing = new ReentrantLock();
   private @Nullable IOException forceFailure;
 
+  /** Opens or creates a file that is never evicted. */
   NioSegmentFile(Path path, Reserve reserve) throws IOException {
-    this.reserve = reserve;
-    this.path = path;
-    this.channel = open(path);
-    this.size = channel.size();
+    this(path, reserve, new OpenFiles(Integer.MAX_VALUE));
   }
 
-  private static FileChannel open(Path path) throws IOException {
-    return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+  /** Opens or creates a file whose descriptor counts against the limit of {@code openFiles}. */
+  NioSegmentFile(Path path, Reserve reserve, OpenFiles openFiles) throws IOException {
+    this.reserve = reserve;
+    this.openFiles = openFiles;
+    this.path = path;
+    openFiles.makeRoom();
+    FileChannel first = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE,
+        StandardOpenOption.CREATE);
+    this.channel = first;
+    this.size = first.size();
+    openFiles.opened(this);
   }
 
   @Override
@@ -71,7 +87,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   public void write(ByteBuffer source, long at) throws IOException {
     int from = source.position();
     try {
-      run(target -> {
+      run(changing(target -> {
         source.position(from);
         long position = at;
         while (source.hasRemaining()) {
@@ -81,7 +97,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
           size = Math.max(size, position);
         }
         return position;
-      });
+      }));
     } catch (IOException e) {
       throw Refusal.or(e, "writing " + path, path);
     }
@@ -111,16 +127,8 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
 
   @Override
   public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-    FileChannel current = channel;
-    try {
-      return current.transferTo(position, count, target);
-    } catch (ClosedChannelException e) {
-      // How much was sent is unknown, so it cannot be repeated; but others need the file.
-      if (!current.isOpen()) {
-        reopen(e);
-      }
-      throw e;
-    }
+    // The number of bytes that a failed transfer has sent is unknown, so it is not retried.
+    return use(source -> source.transferTo(position, count, target));
   }
 
   @Override
@@ -129,7 +137,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
       throw new IllegalArgumentException("cannot cut " + path + " of " + size + " bytes to " + newSize);
     }
     cutSinceForce = true;
-    insist(target -> target.truncate(newSize).size());
+    insist(changing(target -> target.truncate(newSize).size()));
     size = newSize;
   }
 
@@ -155,16 +163,37 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     // A file that only grew needs its data and length; one that was cut needs all of its metadata too.
     boolean metadata = cutSinceForce;
     cutSinceForce = false;
-    run(target -> {
-      target.force(metadata);
+    dirty = false;
+    // A pending interrupt would cut the flush off before it begins.
+    boolean interrupted = Thread.interrupted();
+    try {
+      run(target -> flush(target, metadata));
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /**
+   * If the channel is closed during a flush, the JDK throws {@link AsynchronousCloseException} instead of the error that the flush returned. Linux
+   * does not report that error again to a new descriptor, so a retry could succeed although the data is lost.
+   */
+  private long flush(FileChannel target, boolean metadata) throws IOException {
+    try {
+      openFiles.flush(target, metadata);
       return 0;
-    });
+    } catch (AsynchronousCloseException e) {
+      if (closed) {
+        throw e;
+      }
+      throw new IOException("the flush of " + path + " was interrupted, so it may have failed", e);
+    }
   }
 
   @Override
   public void renameTo(String newName) throws IOException {
-    // No thread may reopen the old name meanwhile: it would be created.
-    synchronized (reopenLock) {
+    synchronized (stateLock) {
       Path target = path.resolveSibling(newName);
       Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
       path = target;
@@ -173,26 +202,93 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
 
   @Override
   public void close() throws IOException {
-    synchronized (reopenLock) {
+    synchronized (stateLock) {
       closed = true;
-      channel.close();
+      closeChannel();
     }
+  }
+
+  // ---- eviction
+
+  /** Returns whether the file was used since the last call. */
+  boolean takeRecentUse() {
+    boolean used = recentlyUsed;
+    recentlyUsed = false;
+    return used;
+  }
+
+  boolean isIdle() {
+    return users == 0;
+  }
+
+  boolean isDirty() {
+    return dirty;
+  }
+
+  /**
+   * Closes the descriptor unless the file is in use. Unflushed writes are flushed first, because the kernel may forget a write-back error of a
+   * file that is not open. If the flush or the close fails, the next {@link #force} reports the failure.
+   */
+  boolean evict() {
+    if (!forcing.tryLock()) {
+      return false;
+    }
+    try {
+      if (dirty && forceFailure == null) {
+        force();
+      }
+      synchronized (stateLock) {
+        boolean unused = users == 0 && (!dirty || forceFailure != null);
+        if (unused) {
+          closeChannel();
+        }
+        return unused;
+      }
+    } catch (IOException e) {
+      forceFailure = forceFailure == null && !closed ? e : forceFailure;
+      return false;
+    } finally {
+      forcing.unlock();
+    }
+  }
+
+  private void closeChannel() throws IOException {
+    FileChannel current = channel;
+    channel = null;
+    openFiles.closed(this);
+    if (current != null) {
+      current.close();
+    }
+  }
+
+  // ---- use of the channel
+
+  private Operation changing(Operation change) {
+    return target -> {
+      try {
+        return change.on(target);
+      } finally {
+        dirty = true;
+      }
+    };
   }
 
   private long insist(Operation operation) throws IOException {
     return reserve.insist(() -> run(operation));
   }
 
+  /** Retries the operation if an interrupt closes the channel. */
   private long run(Operation operation) throws IOException {
     boolean interrupted = false;
     try {
       while (true) {
-        FileChannel current = channel;
         try {
-          return operation.on(current);
+          return use(operation);
         } catch (ClosedChannelException e) {
+          if (closed) {
+            throw e;
+          }
           interrupted |= Thread.interrupted();
-          reopen(e);
         }
       }
     } finally {
@@ -202,14 +298,60 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  private void reopen(ClosedChannelException cause) throws IOException {
-    synchronized (reopenLock) {
+  private long use(Operation operation) throws IOException {
+    FileChannel current = acquireIfOpen();
+    if (current == null) {
+      openFiles.makeRoom();
+      current = reserve.insist(this::acquire);
+    }
+    try {
+      return operation.on(current);
+    } finally {
+      synchronized (stateLock) {
+        users--;
+      }
+    }
+  }
+
+  private @Nullable FileChannel acquireIfOpen() throws ClosedChannelException {
+    synchronized (stateLock) {
       if (closed) {
-        throw cause;
+        throw new ClosedChannelException();
       }
-      if (!channel.isOpen()) {
-        channel = reserve.insist(() -> open(path));
+      if (channel == null || !channel.isOpen()) {
+        return null;
       }
+      users++;
+      recentlyUsed = true;
+      return channel;
+    }
+  }
+
+  /** If the process is out of descriptors, takes one from another idle file. */
+  private FileChannel acquire() throws IOException {
+    while (true) {
+      try {
+        return reopen();
+      } catch (IOException e) {
+        if (DiskTrouble.of(e, path) != DiskTrouble.NO_RESOURCES || !openFiles.evictOne()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Does not create the file: if it has vanished, an empty file in its place would hide the loss. */
+  private FileChannel reopen() throws IOException {
+    synchronized (stateLock) {
+      FileChannel current = acquireIfOpen();
+      if (current == null) {
+        current = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        channel = current;
+        users++;
+        recentlyUsed = true;
+        openFiles.opened(this);
+      }
+      return current;
     }
   }
 }
