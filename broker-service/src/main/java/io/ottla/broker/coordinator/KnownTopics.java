@@ -65,6 +65,11 @@ record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
     }
 
     @Override
+    public Iterable<String> allNames() {
+      return image.topicIdsByName().keySet();
+    }
+
+    @Override
     public Iterable<String> names(MemberSettings member) {
       List<String> internal = image.offsetsTopic().map(TopicImage::name).stream().toList();
       return image.topicIdsByName().keySet().stream().filter(

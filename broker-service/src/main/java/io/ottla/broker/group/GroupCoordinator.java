@@ -37,6 +37,7 @@ public final class GroupCoordinator {
   private final GroupOffsets offsets;
   private final GroupMembers members;
   private final MemberPolls polls;
+  private final NewPartitions newPartitions;
   private final OffsetExpiration expiration;
 
   /**
@@ -57,8 +58,9 @@ public final class GroupCoordinator {
     this.context = context;
     this.ownership = new Ownership(context);
     this.offsets = new GroupOffsets(context, ownership);
-    this.members = new GroupMembers(context, ownership, offsets);
-    this.polls = new MemberPolls(context, ownership, offsets);
+    this.newPartitions = new NewPartitions(context);
+    this.members = new GroupMembers(context, ownership, offsets, newPartitions);
+    this.polls = new MemberPolls(context, ownership, offsets, newPartitions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
 
@@ -156,9 +158,13 @@ public final class GroupCoordinator {
     if (!isServing()) {
       return failures;
     }
-    for (Group group : readableGroups().filter(group -> !group.members().isEmpty()).toList()) {
+    for (Group group : readableGroups().filter(group -> newPartitions.isDue(group) || !group.members().isEmpty())
+        .toList()) {
       try {
         expireMembers(group, now);
+        if (newPartitions.isDue(group)) {
+          newPartitions.tryRecord(group, now);
+        }
       } catch (OttlaException e) {
         throw e; // the log fails for all groups alike
       } catch (RuntimeException e) {

@@ -12,11 +12,13 @@ public final class GroupMembers {
   private final CoordinatorContext context;
   private final Ownership ownership;
   private final GroupOffsets offsets;
+  private final NewPartitions newPartitions;
 
-  GroupMembers(CoordinatorContext context, Ownership ownership, GroupOffsets offsets) {
+  GroupMembers(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions) {
     this.context = context;
     this.ownership = ownership;
     this.offsets = offsets;
+    this.newPartitions = newPartitions;
   }
 
   /** Makes a member, which reads nothing yet. */
@@ -45,6 +47,7 @@ public final class GroupMembers {
   public Answer<Boolean> delete(String groupId, String memberId, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
+      newPartitions.tryRecord(group, now);
       ownership.change(group, memberId, null, offsets.autoCommit(group, memberId, now), now);
       return true;
     });
@@ -59,8 +62,13 @@ public final class GroupMembers {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
       member.heard(now.monotonicMs());
-      MemberState state = member.state();
       boolean ends = subscription instanceof Subscription.None;
+      if (ends) {
+        newPartitions.tryRecord(group, now);
+      } else {
+        newPartitions.record(group, now); // the new baseline replaces the old one
+      }
+      MemberState state = member.state();
       if (!ends && !(state.subscription() instanceof Subscription.None)
           && state.subscription().isShared() != subscription.isShared()) {
         throw new RefusedException(GroupError.SUBSCRIPTION_CONFLICT,
@@ -70,8 +78,8 @@ public final class GroupMembers {
         requirePattern(pattern);
       }
       List<OfOffset> commits = ends ? offsets.autoCommit(group, memberId, now) : List.of();
-      ownership.change(group, memberId, ownership.reconciled(group, memberId, state.subscribed(subscription), ends),
-          commits, now);
+      MemberState subscribed = SubscriptionBaseline.taken(state.subscribed(subscription), context.topics());
+      ownership.change(group, memberId, ownership.reconciled(group, memberId, subscribed, ends), commits, now);
       return ownership.assignment(group, memberId);
     });
   }
@@ -103,7 +111,8 @@ public final class GroupMembers {
       context.topics().topic(partition.topicId())
           .ifPresent(topic -> assigned.add(new TopicPartition(topic.name(), partition.partition())));
     }
-    return new MemberDescription(memberId, state.epoch(), state.fenced(), state.settings(), state.subscription(),
+    return new MemberDescription(memberId, state.epoch(), state.fenced(),
+        SubscriptionBaseline.without(state.settings()), state.subscription(),
         assigned.stream().sorted().toList(), member.silentMs(now.monotonicMs()));
   }
 

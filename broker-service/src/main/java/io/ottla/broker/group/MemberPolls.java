@@ -25,11 +25,13 @@ public final class MemberPolls {
   private final CoordinatorContext context;
   private final Ownership ownership;
   private final GroupOffsets offsets;
+  private final NewPartitions newPartitions;
 
-  MemberPolls(CoordinatorContext context, Ownership ownership, GroupOffsets offsets) {
+  MemberPolls(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions) {
     this.context = context;
     this.ownership = ownership;
     this.offsets = offsets;
+    this.newPartitions = newPartitions;
   }
 
   /**
@@ -54,6 +56,7 @@ public final class MemberPolls {
       if (member.isPolling(now.monotonicMs()) && context.isInService(member.server())) {
         throw new RefusedException(GroupError.CONCURRENT_POLL, "Another poll of this consumer is under way.");
       }
+      newPartitions.tryRecord(group, now);
       List<OfOffset> commits = offsets.autoCommit(group, memberId, now);
       MemberState state = GroupOffsets.withoutSeeks(member.state().unfenced(), commits);
       ownership.change(group, memberId, ownership.reconciled(group, memberId, state, true), commits, now);
@@ -67,6 +70,7 @@ public final class MemberPolls {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = requireOpenPoll(group, memberId, poll);
+      newPartitions.tryRecord(group, now);
       ownership.change(group, memberId, ownership.reconciled(group, memberId, member.state(), true), List.of(), now);
       return new Poll(poll, ownership.assignment(group, memberId));
     });
@@ -134,6 +138,9 @@ public final class MemberPolls {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
+      if (starts.keySet().stream().anyMatch(part -> part.position() == null)) {
+        newPartitions.record(group, now);
+      }
       List<OfOffset> begins = new ArrayList<>();
       SortedMap<TopicIdPartition, Position> seeks = new TreeMap<>();
       starts.forEach((part, position) -> {

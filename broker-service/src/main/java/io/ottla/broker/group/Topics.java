@@ -14,6 +14,9 @@ public interface Topics {
   /** The names in order that a member's pattern is matched with: of topics that it may read. */
   Iterable<String> names(MemberSettings member);
 
+  /** The names of all topics, in order. */
+  Iterable<String> allNames();
+
   /**
    * A topic.
    *

@@ -35,4 +35,9 @@ record FakeTopics(SortedMap<String, Topic> byName) implements Topics {
   public Iterable<String> names(MemberSettings member) {
     return byName.keySet();
   }
+
+  @Override
+  public Iterable<String> allNames() {
+    return byName.keySet();
+  }
 }

@@ -61,6 +61,7 @@ final class GroupChecks {
       boolean isNew = newest < at.epoch();
       readers.put(part.id(), new Reader(member, Math.max(newest, at.epoch()), sim.nowMs()));
       if (position != null && begins.putIfAbsent(part.id(), position.offset()) == null
+          && !(position.offset() == 0 && sim.isNew(part.id()))
           && !starts.getOrDefault(part.id(), Set.of()).contains(position.offset())) {
         throw sim.violation("I48: " + member + " is the first in " + part.id() + " and begins at " + position.offset());
       }

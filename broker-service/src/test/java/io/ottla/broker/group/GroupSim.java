@@ -177,6 +177,12 @@ final class GroupSim {
     return new Position(start, -1);
   }
 
+  /** Whether a partition was created during the run, so that a group may start at 0 whatever its policy is. */
+  boolean isNew(TopicIdPartition partition) {
+    return partition.partition() >= topics.getFirst().topic(partition.topicId()).map(Topics.Topic::partitions)
+        .orElse(0);
+  }
+
   /** The end of a partition's log. */
   int end(TopicIdPartition partition) {
     return ends.getOrDefault(partition, 0);
