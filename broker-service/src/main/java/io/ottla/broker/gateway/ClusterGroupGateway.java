@@ -71,6 +71,11 @@ public final class ClusterGroupGateway implements GroupGateway {
     if (call instanceof GroupCall.Committed && view.image().offsetsTopic().isEmpty()) {
       return (A) List.of(); // a question makes no topic
     }
+    if ((isCommit(call) || call instanceof GroupCall.Seek) && !clientWaits.getAsBoolean()) {
+      // The request may have waited in a stalled broker while its client sent a newer one through another broker.
+      throw new OttlaException(ErrorCode.INVALID_REQUEST,
+          "The client closed the connection, so the request was not applied. Keep it open until the response arrives.");
+    }
     return repeat(call, image -> attempt(call, image));
   }
 

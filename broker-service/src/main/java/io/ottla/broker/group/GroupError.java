@@ -28,6 +28,8 @@ public enum GroupError {
   POLL_OVER,
   /** Members share the group's partitions, so only they may do this. */
   GROUP_NOT_EMPTY,
+  /** A conditional commit found another committed offset than it expected. */
+  UNEXPECTED_OFFSET,
   /** No such topic. */
   UNKNOWN_TOPIC,
   /** The topic has no such partition. */

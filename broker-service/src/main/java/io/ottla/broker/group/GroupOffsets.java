@@ -208,6 +208,7 @@ public final class GroupOffsets {
       throw new RefusedException(GroupError.TOO_LARGE,
           "An offset's metadata has at most " + MAX_METADATA + " characters.");
     }
+    offset.requireExpected(context.committed(group, partition));
     return new OfOffset(group.id(), partition, new CommittedOffset(
         CoordinatorContext.requireOffset(offset.position()), offset.metadata(), now.epochMs(), offset.start(),
         context.metadataIndex()));

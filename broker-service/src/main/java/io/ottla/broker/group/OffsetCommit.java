@@ -1,14 +1,36 @@
 package io.ottla.broker.group;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * A group's offset in one partition, as a client commits or reads it.
  *
  * @param metadata the client's own note, may be empty
  * @param start whether this is a start position (see {@link CommittedOffset#isStart}). An older broker ignores the flag and stores a commit
+ * @param expected if set, the commit applies only if this is the committed offset, or {@link #NONE} and there is none. An older broker ignores it
  */
-public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start) {
+public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
+    @Nullable Long expected) {
+  /** The expected offset of a partition in which the group has not committed. */
+  public static final long NONE = -1;
+
+  /** An unconditional commit or start position. */
+  public OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start) {
+    this(partition, position, metadata, start, null);
+  }
+
   /** An ordinary commit. */
   public OffsetCommit(TopicPartition partition, Position position, String metadata) {
     this(partition, position, metadata, false);
+  }
+
+  /** The comparison of a compare-and-set. A retry of a commit that was applied passes too. */
+  void requireExpected(@Nullable CommittedOffset stored) {
+    long current = stored == null || stored.isStart() ? NONE : stored.position().offset();
+    if (expected != null && current != expected && current != position.offset()) {
+      throw new RefusedException(GroupError.UNEXPECTED_OFFSET, "The committed offset of partition " + partition + " is "
+          + current + ", but the commit expected " + expected + ". Nothing was committed. "
+          + "Read the committed offsets before you retry.");
+    }
   }
 }

@@ -48,6 +48,7 @@ class GroupCallJsonTest {
         new GroupCall.Seek("g", "m", List.of(new GroupCall.Target(ORDERS, AT))),
         new GroupCall.StartAt("g", "m", List.of(new GroupCall.Start(new Part(ID, "orders", null), AT))),
         new GroupCall.Commit("g", "m", List.of(new OffsetCommit(ORDERS, AT, "note"))),
+        new GroupCall.Commit("g", "m", List.of(new OffsetCommit(ORDERS, AT, "", false, 5L))),
         new GroupCall.CommitDelivered("g", "m"),
         new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, ""))), new GroupCall.Committed("g"),
         new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", true))),

@@ -83,6 +83,23 @@ class GroupCoordinatorServiceTest {
     assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
   }
 
+  @Test
+  void aCommitWhoseClientHasDisconnectedDoesNotOverwriteANewerOne() {
+    service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
+    service.look();
+    assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
+    GroupGateway stalled = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
+        new NoAdministration(), MonotonicClock.system(), () -> false);
+    List<OffsetCommit> older = List.of(new OffsetCommit(COMMIT.partition(), new Position(0, -1), ""));
+    for (GroupCall<?> late : List.<GroupCall<?>>of(new GroupCall.CommitForGroup("g", older),
+        new GroupCall.Commit("g", "m", older), new GroupCall.CommitDelivered("g", "m"),
+        new GroupCall.Seek("g", "m", List.of()))) {
+      assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> stalled.call(late))
+          .withMessageContaining("closed the connection");
+    }
+    assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
+  }
+
   /** The first attempt may have committed, whatever the second is told. */
   @Test
   void aCommitWhoseAnswerWasLostIsNeverCalledRefused() {

@@ -33,7 +33,7 @@ final class ConsumerBody {
   private static final String OFFSETS = "offsets";
   static final String COMMIT_EXAMPLE = "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":7}]}";
   /** The optional fields of an entry of a commit. */
-  private static final List<String> COMMIT_FIELDS = List.of("next_offset");
+  private static final List<String> COMMIT_FIELDS = List.of("next_offset", "expected_offset");
 
   /** Some clients name the format of their records here as well, although a body has none. */
   private static final Pattern TYPES = Pattern.compile("application/(vnd\\.kafka\\.(\\w+\\.)?v2\\+)?json");
@@ -199,9 +199,21 @@ final class ConsumerBody {
       long next = entry.has("next_offset")
           ? wholeNumber(entry, "next_offset", Long.MAX_VALUE)
           : wholeNumber(entry, "offset", Long.MAX_VALUE - 1) + (ofLastRecord ? 1 : 0);
-      commits.add(new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText("")));
+      commits.add(new OffsetCommit(partition(entry), new Position(next, -1), entry.path("metadata").asText(""), false,
+          expectedOffset(entry)));
     }
     return commits;
+  }
+
+  private static @Nullable Long expectedOffset(JsonNode entry) {
+    JsonNode value = entry.path("expected_offset");
+    if (value.isMissingNode() || value.isNull()) {
+      return null;
+    }
+    if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < OffsetCommit.NONE) {
+      throw ApiException.incomplete("'expected_offset' must be the committed offset, or -1 if there is none.");
+    }
+    return value.asLong();
   }
 
   /** Offsets to read on from. */

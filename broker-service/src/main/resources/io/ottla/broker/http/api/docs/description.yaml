@@ -205,6 +205,7 @@ components:
         partition: {type: integer, format: int32}
         offset: {type: integer, format: int64, description: 'Of a consumer: the last record it has worked through. Of a group without consumers: where to read on.'}
         next_offset: {type: integer, format: int64, description: 'Instead of `offset`: where to read on.'}
+        expected_offset: {type: integer, format: int64, minimum: -1, description: 'Commits only if this is the committed offset, as `GET` returns it. -1 expects that there is none.'}
         metadata: {type: [string, 'null'], description: 'Told with the offset.'}
     SeekRequest:
       type: object
@@ -382,7 +383,7 @@ components:
       description: 'Not as things are now (40901): the preferred leader is not in sync, only brokers that would be removed hold everything, the broker is in service.'
       content: {application/json: {example: {error_code: 40901, message: 'Broker 103 is in service; decommission it, then stop it.', outcome: refused}}}
     ConsumerConflict:
-      description: 'The name is taken (40902). Or the consumer, or its group, is not in a state for this (40903): it reads nothing yet, the partition is not its own, another poll is under way, others in the group still read, its position is outside the log and its reset policy is `none`.'
+      description: 'The name is taken (40902). Or the consumer, or its group, is not in a state for this (40903): it reads nothing yet, the partition is not its own, another poll is under way, others in the group still read, its position is outside the log and its reset policy is `none`, the committed offset is not the expected one.'
       content: {application/json: {example: {error_code: 40903, message: 'No current assignment for partition orders-7.', outcome: refused}}}
     UndecodableInPoll:
       description: 'The first record cannot be shown in the consumer''s format. `topic`, `partition` and `offset` say which; the consumer stays before it.'
