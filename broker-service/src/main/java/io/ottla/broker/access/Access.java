@@ -49,11 +49,12 @@ public final class Access {
   }
 
   /**
-   * Goes on only if the client may do this.
+   * Returns only if the credentials are still valid and the ACLs allow the operation. Long-lived requests call this method repeatedly.
    *
-   * @throws io.ottla.common.error.OttlaException NOT_AUTHORIZED; the same for what does not exist
+   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED; or NOT_AUTHORIZED, whether the resource exists or not
    */
   public void require(RequestContext context, AclOperation operation, ResourceType type, String name) {
+    context.authentication().revalidate();
     if (isLimited()) {
       rights.require(image.get(), context.caller(), operation, type, name);
     }
@@ -66,6 +67,7 @@ public final class Access {
 
   /** As the other form, for what an administrator asks for. */
   void require(RequestContext context, AdminRequest<?> request) {
+    context.authentication().revalidate();
     if (isLimited()) {
       rights.require(image.get(), context.caller(), request);
     }

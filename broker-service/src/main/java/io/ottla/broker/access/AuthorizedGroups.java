@@ -5,12 +5,14 @@ import static io.ottla.common.security.AclOperation.DESCRIBE;
 import static io.ottla.common.security.AclOperation.READ;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.security.Quotas;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.Caller;
 import io.ottla.common.error.ErrorCode;
@@ -59,6 +61,18 @@ final class AuthorizedGroups implements GroupGateway {
       call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member())); // for others it does not exist
     }
     require(call, (operation, type, name) -> access.require(context, operation, type, name));
+    if (call instanceof GroupCall.BeginPoll) {
+      context.usage().admit(Quotas.CONSUME);
+      context.usage().markLongLived();
+    }
+  }
+
+  @Override
+  public AccessCheck pollCheck(String group, List<String> topics) {
+    return () -> {
+      access.require(context, READ, ResourceType.GROUP, group);
+      topics.forEach(topic -> access.require(context, READ, ResourceType.TOPIC, topic));
+    };
   }
 
   /** Goes on only if a client has a right. */
@@ -74,7 +88,7 @@ final class AuthorizedGroups implements GroupGateway {
       case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
       case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
-        null; // parts of something that was allowed when it began
+        null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
     };
     if (operation != null) {
       rights.require(operation, ResourceType.GROUP, call.group());

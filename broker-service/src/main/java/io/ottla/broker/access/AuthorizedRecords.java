@@ -16,6 +16,7 @@ import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.RecordResult;
 import io.ottla.broker.gateway.TopicReadCommand;
 import io.ottla.broker.gateway.TopicReadResult;
+import io.ottla.broker.security.Quotas;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -24,8 +25,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Authorizes the produce and fetch operations of one request. */
+/** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
+  /** Without security, a waiting read only checks that its client is connected. Each check costs a request to the leader. */
+  private static final long CONNECTION_CHECK_MS = 5_000;
+
   private final RecordGateway records;
   private final Access access;
   private final RequestContext context;
@@ -42,33 +46,84 @@ final class AuthorizedRecords implements RecordGateway {
   }
 
   @Override
+  public void admitProduce() {
+    context.usage().admit(Quotas.PRODUCE);
+  }
+
+  @Override
+  public AccessCheck openStream(String topic) {
+    admitProduce();
+    context.usage().markLongLived();
+    // A stream that starts without WRITE stays open, and each of its records is rejected.
+    AccessCheck check = access.allows(context, WRITE, ResourceType.TOPIC, topic)
+        ? () -> require(WRITE, topic)
+        : context.authentication()::revalidate;
+    return () -> {
+      check.run();
+      for (long pauseMs = context.usage().charge(); pauseMs > 0; pauseMs -= check.untilNextMs(pauseMs)) {
+        Throttle.sleep(check.untilNextMs(pauseMs));
+        check.run();
+      }
+    };
+  }
+
+  @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
+    admitProduce();
+    context.usage().charge();
     require(WRITE, command.topic());
     return context.forwarding(() -> records.produce(command, memory));
   }
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), check -> records.read(command.checkedBy(check), memory));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.read(command.checkedBy(check), memory));
   }
 
   @Override
   public BatchPage readBatches(ReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), check -> records.readBatches(command.checkedBy(check), memory));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.readBatches(command.checkedBy(check), memory));
   }
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    return fetch(command.topic(), check -> records.readTopic(command.checkedBy(check), memory));
+    return fetch(command.topic(), command.timeoutMs(), check -> records.readTopic(command.checkedBy(check), memory));
   }
 
   /** Checks access before a read, while it waits, and before its records are returned. */
-  private <A> A fetch(String topic, Function<AccessCheck, A> read) {
-    AccessCheck check = access.isLimited() ? () -> require(READ, topic) : AccessCheck.NONE;
+  private <A> A fetch(String topic, int timeoutMs, Function<AccessCheck, A> read) {
+    AccessCheck check = new ReadCheck(topic);
     check.run();
+    context.usage().admit(Quotas.CONSUME);
+    if (timeoutMs > 0) {
+      context.usage().markLongLived();
+    }
     A found = context.forwarding(() -> read.apply(check));
     check.run();
     return found;
+  }
+
+  private final class ReadCheck implements AccessCheck {
+    private final String topic;
+
+    ReadCheck(String topic) {
+      this.topic = topic;
+    }
+
+    @Override
+    public void run() {
+      require(READ, topic);
+    }
+
+    @Override
+    public long untilNextMs(long waitMs) {
+      return Math.min(waitMs, access.isLimited() || access.knowsCallers() ? INTERVAL_MS : CONNECTION_CHECK_MS);
+    }
+
+    @Override
+    public boolean isClientGone() {
+      return context.transport().isClientGone();
+    }
   }
 
   @Override

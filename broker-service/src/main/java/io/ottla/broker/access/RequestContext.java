@@ -6,16 +6,24 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The input of every authorization and quota decision about a request. A protocol adapter creates the context when it has authenticated the client.
+ * The input of every authorization and quota decision about a request. A protocol adapter gets the context from {@link Admission}.
  *
- * @param caller the principal, its groups and the client's address
+ * @param authentication the principal, its groups, the client's address, and the validity of its credentials
  * @param listener the name of the listener that received the request
+ * @param transport the connection and the sizes of the request
+ * @param usage accounts the request against quotas and per-user limits
  */
-public record RequestContext(Caller caller, String listener) {
+public record RequestContext(Authentication authentication, String listener, ClientTransport transport,
+    RequestUsage usage) {
+  /** Returns the principal, its groups and the client's address. */
+  public Caller caller() {
+    return authentication.caller();
+  }
+
   /** Runs an operation so that the requests it forwards to other nodes name this caller. Those nodes authorize the operation again. */
   <A> A forwarding(Supplier<A> operation) {
     List<Caller> before = Clients.current();
-    Clients.workFor(List.of(caller));
+    Clients.workFor(List.of(caller()));
     try {
       return operation.get();
     } finally {

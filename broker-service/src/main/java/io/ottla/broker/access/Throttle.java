@@ -67,7 +67,7 @@ public final class Throttle {
     return !image.get().quotas().isEmpty();
   }
 
-  private static void sleep(long ms) {
+  static void sleep(long ms) {
     try {
       Thread.sleep(ms);
     } catch (InterruptedException e) {

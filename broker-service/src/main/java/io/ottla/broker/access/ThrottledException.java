@@ -4,7 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
 /** A client has to wait before it tries again. */
-public final class ThrottledException extends OttlaException {
+public sealed class ThrottledException extends OttlaException permits TooManyConnectionsException {
   private static final long serialVersionUID = 1L;
 
   private final long waitMs;

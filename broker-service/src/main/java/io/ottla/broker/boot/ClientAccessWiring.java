@@ -3,9 +3,11 @@ package io.ottla.broker.boot;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.Access;
 import io.ottla.broker.access.AccessTokens;
+import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.Throttle;
+import io.ottla.broker.access.UserLimits;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -63,9 +65,14 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Entrance entrance(NodeConfig config, Logins logins, BrokerView view, MeterRegistry meters) {
-    return new ClientEntrance(config.security().mechanisms(), logins,
-        new Throttle(() -> view.image().security(), MonotonicClock.system(), meters),
+  Admission admission(BrokerView view, ClientServer server, MeterRegistry meters) {
+    return new Admission(new Throttle(() -> view.image().security(), MonotonicClock.system(), meters),
+        new UserLimits(server.connectionsPerListener(), server.longLivedRequests()));
+  }
+
+  @Bean
+  Entrance entrance(NodeConfig config, Logins logins, Admission admission) {
+    return new ClientEntrance(config.security().mechanisms(), logins, admission,
         ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 

@@ -93,6 +93,16 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     return memory;
   }
 
+  int connectionsPerListener() {
+    return maxConnections / listeners.size();
+  }
+
+  /** Returns how many waiting requests fit into the request memory together with their connections. */
+  int longLivedRequests() {
+    return (int) Math.min(maxConnections,
+        memory.largestHolding() / (MemoryBudget.REQUEST_BYTES + BYTES_PER_CONNECTION));
+  }
+
   private long open() {
     long open = 0;
     for (AbstractHttp11Protocol<?> http : protocols) {
@@ -129,7 +139,7 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     connector.setEncodedSolidusHandling("passthrough");
     connector.setEncodedReverseSolidusHandling("passthrough");
     if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
-      http.setMaxConnections(maxConnections / listeners.size());
+      http.setMaxConnections(connectionsPerListener());
       int produces = Math.max(MIN_PRODUCES, beginning(heapBytes) / 3 / listeners.size());
       http.setProcessorCache(produces + produces / 4); // also for other calls
       http.setExecutor(new RequestGate(new RequestQueue(request -> REQUEST_THREADS.newThread(request).start(), produces,
@@ -145,8 +155,9 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
   @Override
   public void start() {
     running = true;
-    LOG.info("event=client_limits heap={} memory_for_requests={} connections={}", heapBytes, memory.limit(),
-        maxConnections);
+    LOG.info("event=client_limits heap={} memory_for_requests={} connections={} long_lived_requests={}", heapBytes,
+        memory.limit(),
+        maxConnections, longLivedRequests());
   }
 
   /**

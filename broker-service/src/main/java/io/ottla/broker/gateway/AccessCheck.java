@@ -1,9 +1,9 @@
 package io.ottla.broker.gateway;
 
-/** Checks again, while a long-lived request waits, that its client is still authenticated and authorized. */
+/** Checks again, while a long-lived request waits, that its client is still authenticated, authorized and connected. */
 @FunctionalInterface
 public interface AccessCheck {
-  /** The longest time between two checks. */
+  /** The time between two checks of credentials and ACLs. */
   long INTERVAL_MS = 1_000;
 
   /** The check for a request that nothing can revoke. It does not interrupt waits. */
@@ -29,5 +29,10 @@ public interface AccessCheck {
   /** Returns how much of a wait may pass before the next check. */
   default long untilNextMs(long waitMs) {
     return Math.min(waitMs, INTERVAL_MS);
+  }
+
+  /** Returns whether the client has closed its connection. A read then stops waiting and returns what it has, which releases the socket. */
+  default boolean isClientGone() {
+    return false;
   }
 }

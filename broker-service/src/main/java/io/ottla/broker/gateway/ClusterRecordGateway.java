@@ -140,9 +140,14 @@ public final class ClusterRecordGateway implements RecordGateway {
   private ReadOutcome.Ok fetch(ReadCommand command, TopicIdPartition partition, OffsetSpec start, long waitUntilMs,
       HeldMemory memory) {
     long before = memory.bytes();
-    for (OffsetSpec from = start;; command.check().run()) {
+    OffsetSpec from = start;
+    for (boolean retry = false;; retry = true) {
+      if (retry) {
+        command.check().run();
+      }
       long beganMs = clock.millis();
-      long leftMs = router.pollsEnded() ? 0 : Math.max(0, waitUntilMs - beganMs);
+      long leftMs = router.pollsEnded() || (retry && command.check().isClientGone()) ? 0
+          : Math.max(0, waitUntilMs - beganMs);
       long waitMs = from instanceof OffsetSpec.At ? command.check().untilNextMs(leftMs) : 0;
       switch (router.read(partition, from, command.maxBytes(), command.minBytes(), waitMs,
           beganMs + Math.max(leftMs, limits.leaderWaitMs()), memory, command.check())) {

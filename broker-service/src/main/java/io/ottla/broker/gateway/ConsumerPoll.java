@@ -364,6 +364,7 @@ public final class ConsumerPoll implements AutoCloseable {
   }
 
   private void requireClient() {
+    groups.pollCheck(request.group(), found.stream().map(TopicRecords::topic).toList()).run();
     if (!request.connected().getAsBoolean()) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "The client is gone.");
     }

@@ -28,4 +28,13 @@ public interface GroupGateway {
    * @throws io.ottla.common.error.OttlaException LEADER_NOT_AVAILABLE when one cannot be asked for some seconds
    */
   List<GroupDescription.Summary> groups();
+
+  /**
+   * Returns the check that a poll runs while it waits, and before and after it records a delivery.
+   *
+   * @param topics the topics of the records that the poll is about to deliver
+   */
+  default AccessCheck pollCheck(String group, List<String> topics) {
+    return AccessCheck.NONE;
+  }
 }

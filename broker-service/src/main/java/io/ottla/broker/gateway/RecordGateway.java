@@ -108,4 +108,23 @@ public interface RecordGateway {
    * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark
    */
   long deleteRecords(String topic, int partition, long offset);
+
+  /**
+   * Applies the producer quota before the request body is read. The call is optional: {@link #produce} applies the quota in any case.
+   *
+   * @throws OttlaException THROTTLED
+   */
+  default void admitProduce() {
+    // a gateway without clients has no quotas
+  }
+
+  /**
+   * Starts a produce stream. The stream must run the returned check between its batches and while it is idle. The check blocks while the user is over the
+   * producer quota.
+   *
+   * @throws OttlaException THROTTLED
+   */
+  default AccessCheck openStream(String topic) {
+    return AccessCheck.NONE;
+  }
 }

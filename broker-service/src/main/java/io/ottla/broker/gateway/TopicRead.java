@@ -126,7 +126,7 @@ final class TopicRead {
       }
       boolean reached = turns.stream().anyMatch(turn -> turn.failure == null);
       ReadOutcome.Failed failure = reached ? null : turns.getFirst().failure;
-      boolean over = router.pollsEnded() || (failure != null
+      boolean over = router.pollsEnded() || (tries > 0 && command.check().isClientGone()) || (failure != null
           && (failure.code() == ErrorCode.BUSY || failure.code() == ErrorCode.NOT_AUTHORIZED));
       long leftMs = over ? 0 : beginMs + (reached ? waitMs : Math.max(waitMs, leaderWaitMs)) - router.nowMs();
       if (leftMs <= 0) {

@@ -7,87 +7,192 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.gateway.AccessCheck;
+import io.ottla.broker.gateway.Acks;
+import io.ottla.broker.gateway.ProduceCommand;
 import io.ottla.broker.gateway.ReadCommand;
 import io.ottla.broker.gateway.ReadResult;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.partition.OffsetSpec;
-import io.ottla.common.security.Caller;
+import io.ottla.broker.security.Quotas;
+import io.ottla.common.access.Clients;
 import io.ottla.common.config.NodeSettings;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
+import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
+/** The checks of the record operations, without HTTP. */
 class AuthorizedRecordsTest {
+  private static final Caller ALICE = Caller.user("alice", "127.0.0.1");
   private static final ReadResult NOTHING = new ReadResult(List.of(), 0, 0, 0, new UUID(0, 1));
+  private static final ProduceCommand PRODUCE = new ProduceCommand("a", List.of(), Acks.ALL, 1);
   private static final SecurityImage ALLOWED = new SecurityImage(1, TreePMap.empty(), TreePMap.empty(),
-      TreePSet.singleton(new Acl(ResourceType.TOPIC, "a", PatternType.LITERAL, "User:alice", Acl.ANY, AclOperation.READ,
+      TreePSet.singleton(new Acl(ResourceType.TOPIC, "a", PatternType.LITERAL, "User:alice", Acl.ANY, AclOperation.ALL,
           Permission.ALLOW)),
-      TreePMap.empty());
+      TreePMap.singleton(new QuotaEntity("alice", null, null),
+          TreePMap.from(Map.of(Quotas.PRODUCE, 1_000.0, Quotas.CONSUME, 1_000.0))));
 
   private long nowMs;
-  private long revokedMs = Long.MAX_VALUE;
+  private long aclRemovedMs = Long.MAX_VALUE;
+  private long credentialRevokedMs = Long.MAX_VALUE;
+  private String authorizer = "acl";
+  private List<Caller> forwardedFor = List.of();
+  private final FakeTransport transport = new FakeTransport();
   private final RecordGateway cluster = mock(RecordGateway.class);
+  private final Admission admission = new Admission(new Throttle(() -> ALLOWED, () -> nowMs, new SimpleMeterRegistry()),
+      new UserLimits(100, 2));
 
-  private RecordGateway records(String authorizer) {
-    // without records a read takes the time that it may
+  AuthorizedRecordsTest() {
     when(cluster.read(any(), any())).thenAnswer(call -> {
       ReadCommand command = call.getArgument(0);
+      forwardedFor = Clients.current();
       for (long endMs = nowMs + command.timeoutMs(); nowMs < endMs; command.check().run()) {
         nowMs += command.check().untilNextMs(endMs - nowMs);
       }
       return NOTHING;
     });
+  }
+
+  private RequestContext request() {
+    return admission.admit(new Authentication(ALICE, true, () -> nowMs < credentialRevokedMs), "CLIENT", transport);
+  }
+
+  private RecordGateway records(RequestContext context) {
     Access access = new Access(
         NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
             "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
             "basic", "super.users", "User:admin", "authorizer", authorizer)).security(),
-        () -> nowMs < revokedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
-    return new AuthorizedRecords(cluster, access, new RequestContext(Caller.user("alice", "127.0.0.1"), "CLIENT"));
+        () -> nowMs < aclRemovedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
+    return new AuthorizedRecords(cluster, access, context);
   }
 
   private static ReadCommand waiting(int ms) {
     return new ReadCommand("a", 0, OffsetSpec.latest(), 1, 1, 1, ms, null);
   }
 
+  private static void fails(ErrorCode code, ThrowingCallable call) {
+    assertThatThrownBy(call).isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(code));
+  }
+
   @Test
-  void aReadThatWaitsEndsWithTheRightToIt() {
-    RecordGateway records = records("acl");
-    revokedMs = 5_500;
-    assertThatThrownBy(() -> records.read(waiting(60_000), HeldMemory.unlimited())).isInstanceOf(OttlaException.class)
-        .hasMessageContaining("READ on topic a");
+  void aWaitingReadEndsWhenItsAclIsRemoved() {
+    aclRemovedMs = 5_500;
+    fails(ErrorCode.NOT_AUTHORIZED, () -> records(request()).read(waiting(60_000)));
+    assertThat(nowMs).isBetween(5_500L, 6_500L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"acl", "none"})
+  void aWaitingReadEndsWhenItsCredentialIsRevoked(String setting) {
+    authorizer = setting;
+    credentialRevokedMs = 5_500;
+    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records(request()).read(waiting(60_000)));
     assertThat(nowMs).isBetween(5_500L, 6_500L);
   }
 
   @Test
-  void batchesNeedTheSameRight() {
-    RecordGateway records = records("acl");
-    revokedMs = 0;
-
-    assertThatThrownBy(() -> records.readBatches(waiting(0), HeldMemory.unlimited())).isInstanceOf(OttlaException.class)
-        .hasMessageContaining("READ on topic a");
+  void recordsThatArriveBetweenTwoChecksAreNotReturnedAfterARevocation() {
+    when(cluster.readBatches(any(), any())).thenAnswer(_ -> {
+      credentialRevokedMs = 0;
+      return null;
+    });
+    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records(request()).readBatches(waiting(500), HeldMemory.unlimited()));
   }
 
   @Test
-  void aReadThatIsAllowedWaitsAsLongAsItWasTold() {
-    assertThat(records("acl").read(waiting(3_300), HeldMemory.unlimited())).isEqualTo(NOTHING);
+  void anAuthorizedReadWaitsForItsWholeTimeout() {
+    assertThat(records(request()).read(waiting(3_300))).isEqualTo(NOTHING);
     assertThat(nowMs).isEqualTo(3_300);
   }
 
   @Test
-  void withoutListsNothingIsAsked() {
-    revokedMs = 0;
-    assertThat(records("none").read(waiting(60_000), HeldMemory.unlimited())).isEqualTo(NOTHING);
-    assertThat(nowMs).isEqualTo(60_000);
+  void withoutAnAuthorizerAclsHaveNoEffect() {
+    authorizer = "none";
+    aclRemovedMs = 0;
+    assertThat(records(request()).read(waiting(60_000))).isEqualTo(NOTHING);
+  }
+
+  @Test
+  void forwardedRequestsNameTheCallerOfTheContext() {
+    records(request()).read(waiting(0));
+    assertThat(forwardedFor).containsExactly(ALICE);
+    assertThat(Clients.current()).isEmpty();
+  }
+
+  @Test
+  void anIdleStreamEndsWhenItsAclOrItsCredentialIsRevoked() {
+    AccessCheck check = records(request()).openStream("a");
+    check.run();
+    aclRemovedMs = 0;
+    fails(ErrorCode.NOT_AUTHORIZED, check::run);
+    credentialRevokedMs = 0;
+    fails(ErrorCode.AUTHENTICATION_FAILED, check::run);
+  }
+
+  @Test
+  void nothingIsProducedAfterTheCredentialIsRevoked() {
+    RecordGateway records = records(request());
+    credentialRevokedMs = 0;
+    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records.produce(PRODUCE));
+  }
+
+  @Test
+  void aProduceIsChargedEvenIfTheAdapterDoesNotAskForAdmission() {
+    transport.requestBytes = 5_000;
+    records(request()).produce(PRODUCE);
+    fails(ErrorCode.THROTTLED, () -> records(request()).produce(PRODUCE));
+    assertThat(records(request()).read(waiting(0))).as("the consumer quota is separate").isEqualTo(NOTHING);
+  }
+
+  @Test
+  void aRequestIsChargedOnceForEachByte() {
+    transport.requestBytes = 600;
+    RequestContext first = request();
+    records(first).admitProduce();
+    transport.requestBytes = 5_000;
+    records(first).produce(PRODUCE);
+    first.usage().close();
+    assertThatThrownBy(() -> records(request()).admitProduce()).isInstanceOfSatisfying(ThrottledException.class,
+        e -> assertThat(e.waitSeconds()).isEqualTo(4));
+  }
+
+  @Test
+  void aResponseIsChargedWhenTheRequestEnds() {
+    RequestContext first = request();
+    records(first).read(waiting(0));
+    transport.responseBytes = 5_000;
+    first.usage().close();
+    transport.responseBytes = 0;
+    fails(ErrorCode.THROTTLED, () -> records(request()).read(waiting(0)));
+  }
+
+  @Test
+  void waitingReadsAndStreamsShareTheUsersLimitUntilTheirRequestsEnd() {
+    RequestContext first = request();
+    records(first).read(waiting(10));
+    RequestContext rejected = request();
+    fails(ErrorCode.THROTTLED, () -> records(rejected).read(waiting(10)));
+    rejected.usage().close();
+    fails(ErrorCode.THROTTLED, () -> records(request()).openStream("a"));
+    assertThat(records(request()).read(waiting(0))).isEqualTo(NOTHING);
+    first.usage().close();
+    assertThat(records(request()).read(waiting(10))).isEqualTo(NOTHING);
   }
 }

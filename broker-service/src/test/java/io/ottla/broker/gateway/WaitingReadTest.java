@@ -154,4 +154,21 @@ class WaitingReadTest {
     assertThatThrownBy(() -> read(Kind.RECORDS, 1, check)).hasMessage("revoked");
     assertThat(clockMs).isBetween(1_200L, 2_200L);
   }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReadStopsWaitingWhenItsClientIsGone(Kind kind) {
+    assertThat(read(kind, 1, new AccessCheck() {
+      @Override
+      public void run() {
+        check.run();
+      }
+
+      @Override
+      public boolean isClientGone() {
+        return clockMs >= 1_200;
+      }
+    })).isEmpty();
+    assertThat(clockMs).isBetween(1_200L, 2_200L);
+  }
 }

@@ -8,6 +8,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
 import org.apache.coyote.ErrorState;
@@ -20,6 +21,7 @@ import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tomcat's HTTP/1.1 for hosts with an underscore in their name, which Compose gives to containers and DNS resolves: Tomcat itself refuses
@@ -54,6 +56,21 @@ public final class AnyHostProtocol extends Http11NioProtocol {
   /** Whether the client has not closed its connection, as far as can be told. On the thread that handles the request. */
   public static boolean isConnected(ServletRequest request) {
     return !(request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) || connection.isConnected();
+  }
+
+  /**
+   * Returns a thread-safe test of whether the server still has the request's socket open. The results for two requests of one connection are equal.
+   */
+  public static BooleanSupplier socketState(ServletRequest request) {
+    return new SocketIsOpen(
+        request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection ? connection.socket() : null);
+  }
+
+  private record SocketIsOpen(@Nullable SocketWrapperBase<?> socket) implements BooleanSupplier {
+    @Override
+    public boolean getAsBoolean() {
+      return socket != null && !socket.isClosed();
+    }
   }
 
   /** How long the client may send nothing of this request's body from now on. */
@@ -157,6 +174,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       } catch (IOException e) {
         return false;
       }
+    }
+
+    private @Nullable SocketWrapperBase<?> socket() {
+      return getSocketWrapper();
     }
 
     private boolean isEncrypted() {

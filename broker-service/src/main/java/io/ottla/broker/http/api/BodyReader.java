@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -77,7 +76,7 @@ public final class BodyReader {
       }
       return body;
     }
-    try (InputStream inflated = new GZIPInputStream(request.getInputStream(), FIRST_CHUNK)) {
+    try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
       return readAll(inflated, memory, -1, limit, objects);
     } catch (ZipException | EOFException e) {
       throw ApiException.malformed("The request body is not whole gzip, as its Content-Encoding says.");
@@ -88,7 +87,7 @@ public final class BodyReader {
   public static InputStream open(HttpServletRequest request) throws IOException {
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
     request.setAttribute(ApiFilter.BODY_BEGUN, true);
-    return gzip ? new GZIPInputStream(request.getInputStream(), FIRST_CHUNK) : request.getInputStream();
+    return gzip ? HttpTransport.of(request).inflate(FIRST_CHUNK) : request.getInputStream();
   }
 
   private static boolean isGzip(@Nullable String header) {

@@ -52,8 +52,7 @@ public final class ErrorAdvice {
       ErrorAnswer.write(request, response, ApiException.unhosted());
       return;
     }
-    ErrorAnswer.write(request, response, code.httpStatus(), code.number(), failure.getMessage(), code.outcome(),
-        Map.of());
+    ClientEntrance.refuse(request, response, failure);
   }
 
   /** Of several violations the first by field, so that the same body always gets the same answer. */

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.ReadRights;
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.GroupGateway;
@@ -75,6 +76,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +97,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   final List<Record> log = new CopyOnWriteArrayList<>();
   volatile long logStart;
   volatile boolean stopping;
+  /** Whether a read with a timeout waits while the log is empty. */
+  volatile boolean readsWait;
   volatile @Nullable RuntimeException failure;
   /** Of each partition in a request for many. */
   volatile @Nullable ErrorCode refusal;
@@ -128,6 +132,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     log.clear();
     logStart = 0;
     stopping = false;
+    readsWait = false;
     failure = null;
     image = IMAGE;
     groups = new FakeGroups(IMAGE, rights);
@@ -211,7 +216,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
 
   @Override
   public ReadResult read(ReadCommand command, HeldMemory memory) {
-    reads.add(command);
+    reads.add(command.checkedBy(AccessCheck.NONE));
+    awaitRecords(command);
     failIfAsked();
     if (command.from() instanceof OffsetSpec.At at && at.offset() < logStart) {
       throw new OttlaException(ErrorCode.OFFSET_TRIMMED, "Offset " + command.from() + " was removed.");
@@ -231,6 +237,13 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
         image().topic(command.topic())
             .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + command.topic() + " not found."))
             .id());
+  }
+
+  private void awaitRecords(ReadCommand command) {
+    while (readsWait && command.timeoutMs() > 0 && log.isEmpty() && !command.check().isClientGone()) {
+      LockSupport.parkNanos(5_000_000);
+      command.check().run();
+    }
   }
 
   /** One batch with the records that {@link #read} finds. */
@@ -253,14 +266,14 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   /** Partition 0 has the records, partition 1 no leader. */
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    topicReads.add(command);
+    topicReads.add(command.checkedBy(AccessCheck.NONE));
     List<ReadPosition> next = new ArrayList<>(command.positions());
     for (int partition = next.size(); partition < 2; partition++) {
       next.add(new ReadPosition(partition, command.start()));
     }
     int led = next.getFirst().partition() == 0 ? 0 : 1;
     ReadCommand one = new ReadCommand(command.topic(), 0, next.get(led).from(), command.maxBytes(),
-        command.minBytes(), command.maxRecords(), command.timeoutMs(), command.topicId());
+        command.minBytes(), command.maxRecords(), command.timeoutMs(), command.topicId(), command.check());
     UUID id = new UUID(7, 7);
     try {
       ReadResult found = read(one, memory);

@@ -71,6 +71,7 @@ public final class ProduceController {
 
   private void produce(String topic, @Nullable Integer partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
+    records.of(request).admitProduce();
     EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
     boolean async = QueryParameters.flag(request, "async", false);
     Acks acks = async ? Acks.NONE : acks(QueryParameters.text(request, "acks"));

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3.produce;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
@@ -63,17 +64,20 @@ public final class ProduceRecordsController {
   public void stream(@PathVariable String cluster, @PathVariable String topic, HttpServletRequest request,
       HttpServletResponse response)
       throws IOException, InterruptedException {
+    records.of(request).admitProduce();
     JsonBodyResolver.requireJson(request);
     boolean chunked = request.getHeader("Transfer-Encoding") != null;
     if (!chunked && request.getContentLengthLong() <= 0) {
       throw new ApiException(422, 42206, "The request body is empty.");
     }
+    AccessCheck check = chunked ? records.of(request).openStream(topic) : AccessCheck.NONE;
     InputStream body = chunked ? BodyReader.open(request) : whole(request);
     response.setContentType(MediaTypes.JSON);
     if (chunked && request.getHeader("Expect") == null) {
       response.flushBuffer(); // the client may wait for this before it sends a record
     }
-    new RecordStream(request, response.getOutputStream(), producer(topic, request), services, ApiFilter.memory(request))
+    new RecordStream(request, response.getOutputStream(), producer(topic, request), check, services,
+        ApiFilter.memory(request))
         .run(new DocumentReader(body, limits.maxBodyBytes(), ApiFilter.memory(request)));
   }
 
@@ -88,6 +92,7 @@ public final class ProduceRecordsController {
   @PostMapping("/records:batch")
   public ResponseEntity<BatchReport> batch(@PathVariable String cluster, @PathVariable String topic,
       HttpServletRequest request) throws IOException {
+    records.of(request).admitProduce();
     JsonBodyResolver.requireJson(request);
     byte[] body = bodies.read(request);
     List<RecordDocument> documents = JsonInput.read(body, json -> entries(json, body));

@@ -1,9 +1,9 @@
 package io.ottla.broker.http.api.v3.produce;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
-import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
@@ -45,6 +45,7 @@ final class RecordStream {
   private final HttpServletRequest request;
   private final OutputStream out;
   private final DocumentProducer producer;
+  private final AccessCheck check;
   private final Services services;
   private final HeldMemory memory;
   private final long endMs;
@@ -66,11 +67,13 @@ final class RecordStream {
   }
 
   /** @param memory holds what waits */
-  RecordStream(HttpServletRequest request, OutputStream out, DocumentProducer producer, Services services,
+  RecordStream(HttpServletRequest request, OutputStream out, DocumentProducer producer, AccessCheck check,
+      Services services,
       HeldMemory memory) {
     this.request = request;
     this.out = out;
     this.producer = producer;
+    this.check = check;
     this.services = services;
     this.memory = memory;
     this.endMs = services.clock().millis() + MAX_MS;
@@ -172,9 +175,9 @@ final class RecordStream {
     out.flush();
   }
 
-  private boolean mayGoOn() throws IOException, InterruptedException {
+  private boolean mayGoOn() throws IOException {
     try {
-      ClientEntrance.stay(request);
+      check.run();
     } catch (OttlaException e) {
       say(List.of(new RecordReport.Failed(null, e.code().number(), e.getMessage(), "refused")));
       return false;

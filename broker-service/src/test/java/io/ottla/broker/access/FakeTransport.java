@@ -1,0 +1,33 @@
+package io.ottla.broker.access;
+
+/** A connection and the sizes of its current request, set by the test. */
+final class FakeTransport implements ClientTransport, ClientTransport.Connection {
+  boolean open = true;
+  long requestBytes;
+  long responseBytes;
+
+  @Override
+  public Connection connection() {
+    return this;
+  }
+
+  @Override
+  public boolean isOpen() {
+    return open;
+  }
+
+  @Override
+  public boolean isClientGone() {
+    return !open;
+  }
+
+  @Override
+  public long requestBytes() {
+    return requestBytes;
+  }
+
+  @Override
+  public long responseBytes() {
+    return responseBytes;
+  }
+}
