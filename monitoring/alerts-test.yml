@@ -204,6 +204,15 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="LogDirOffline",alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: JournalCorrupt
+    interval: 1m
+    input_series:
+      - {series: 'ottla_journal_corruptions_total{cluster="ill",instance="1",dir="/a"}', values: '1x60'}
+      - {series: 'ottla_journal_corruptions_total{cluster="well",instance="1",dir="/a"}', values: '0x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="JournalCorrupt",alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: DiskFull
     interval: 1m
     input_series:

@@ -155,6 +155,12 @@ groups:
         annotations:
           summary: A log directory cannot be used; its replicas are elsewhere only.
           remedy: "`event=alarm kind=LOG_DIRECTORY_OFFLINE` in the broker's log names it; replace the disk, and start the broker again."
+      - alert: JournalCorrupt
+        expr: ottla_journal_corruptions_total > 0 unless ottla_journal_corruptions_total offset 1h > 0
+        labels: {severity: page}
+        annotations:
+          summary: A broker found its journal corrupt at startup and may have lost acknowledged records.
+          remedy: "Check the disk; `event=alarm kind=JOURNAL_CORRUPT` in the broker's log has the details. The broker catches up from the leaders. A partition without another complete replica needs an unclean election."
       - alert: DiskFull
         expr: min by (cluster, instance, dir) (ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"}) < 0.05
         for: 1m

@@ -183,7 +183,7 @@ final class LogDirectories {
   private void start(Opened one, DirectoryState manifest, boolean distrusted) throws IOException {
     try {
       LogStore store = new LogStore(one.directory(), config,
-          durability == Durability.OS ? Remains.FORCE : Remains.COPY);
+          durability == Durability.OS ? Remains.FORCE : Remains.COPY, random::nextLong);
       LogStore.StartReport report = store
           .start(distrusted ? "the directory failed under an earlier process" : null);
       LogDir dir = new LogDir(one.path().toString(), one.directory().directoryId(), store, manifest,

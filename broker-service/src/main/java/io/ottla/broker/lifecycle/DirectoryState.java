@@ -14,6 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 import io.ottla.broker.log.LogFailedException;
+import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.port.CheckpointDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.config.Durability;
@@ -28,7 +29,7 @@ import io.ottla.common.id.TopicIdPartition;
  */
 public final class DirectoryState {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryState.class);
-  private static final String REGISTRATION_FILE = "broker-registration";
+  private static final String REGISTRATION_FILE = LogStore.REGISTRATION_FILE;
   private static final String MANIFEST_FILE = "replica-manifest";
   private static final String FAILED_FILE = "failed-directories";
   private static final String TIME_FILE = "last-time";

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +30,11 @@ final class Journal {
   private final ReentrantLock checkpointing = new ReentrantLock();
   /** Guards the rounds; held while a file is made or entries are written, never while these are forced. */
   private final ReentrantLock lock = new ReentrantLock();
+  private final LogDirectory directory;
   private final int maxRoundBytes;
+  private final LongSupplier salts;
+  /** Whether both files exist and the directory is marked as requiring them. */
+  private boolean created;
   private Round current;
   /** Has logs only during a checkpoint. */
   private Round previous;
@@ -43,8 +49,14 @@ final class Journal {
 
   private record Copied(LogSegments log, LogView upTo) {}
 
-  /** The files are not to exist by the first {@link #force}. */
-  Journal(LogDirectory directory, int maxRoundBytes) {
+  /**
+   * The files must not exist at the first {@link #force}.
+   *
+   * @param salts random numbers, one for each round
+   */
+  Journal(LogDirectory directory, int maxRoundBytes, LongSupplier salts) {
+    this.directory = directory;
+    this.salts = salts;
     this.maxRoundBytes = maxRoundBytes;
     previous = new Round(0, new JournalHalf(directory, FILES.get(0)));
     current = new Round(1, new JournalHalf(directory, FILES.get(1)));
@@ -90,17 +102,18 @@ final class Journal {
       if (tail != null && tail.isEmpty()) {
         continue;
       }
-      int room = maxRoundBytes - current.file().size() - bytes - JournalEntry.HEADER_BYTES;
+      int room = maxRoundBytes - current.file().entryBytes() - bytes - JournalEntry.HEADER_BYTES;
       ByteBuffer batches = tail == null ? null : tail.read(Math.min(room, JournalEntry.MAX_BATCH_BYTES));
       if (tail == null || batches == null) {
         left.add(log);
         continue;
       }
+      createFiles();
       // Before the write, which may fail and yet leave the entry.
       current.logs().add(log.segments());
       copied.add(new Copied(log.segments(), tail.view()));
       unwritten.add(new JournalEntry(current.number(), log.incarnation(), tail.view().active().baseOffset(),
-          tail.position(), tail.view().logEndOffset(), batches));
+          tail.position(), tail.view().logEndOffset(), current.file().salt(), current.file().flushedBytes(), batches));
       bytes += unwritten.getLast().sizeInBytes();
       if (bytes >= WRITE_BYTES) {
         write(unwritten, bytes);
@@ -109,6 +122,47 @@ final class Journal {
       }
     }
     write(unwritten, bytes);
+  }
+
+  /** The mark comes after both files and before any entry, so a file that is missing from a marked directory was lost. */
+  private void createFiles() throws IOException {
+    if (!created) {
+      previous.file().create(salts.getAsLong());
+      current.file().create(salts.getAsLong());
+      directory.setJournalRequired(true);
+      created = true;
+    }
+  }
+
+  /** Removes the mark and then the files. No journal is open, and the segments hold everything durably. */
+  static void remove(LogDirectory directory) throws IOException {
+    if (directory.isJournalRequired()) {
+      try {
+        directory.setJournalRequired(false);
+      } catch (StorageFullException e) {
+        truncateFiles(directory);
+        directory.setJournalRequired(false);
+      }
+    }
+    for (String name : FILES) {
+      if (directory.hasJournal(name)) {
+        directory.deleteCheckpoint(name);
+      }
+    }
+  }
+
+  /** Frees the space of the entries and leaves valid, empty files. */
+  private static void truncateFiles(LogDirectory directory) throws IOException {
+    for (String name : FILES) {
+      if (directory.hasJournal(name)) {
+        try (JournalFile file = directory.openJournal(name)) {
+          if (JournalHeader.readSalt(file).isPresent()) {
+            file.truncate(JournalHeader.BYTES);
+            file.force();
+          }
+        }
+      }
+    }
   }
 
   private void write(List<JournalEntry> entries, int bytes) throws IOException {
@@ -143,7 +197,7 @@ final class Journal {
         for (LogSegments log : ended.logs()) {
           log.forceForJournal();
         }
-        ended.file().clear();
+        ended.file().clear(salts.getAsLong());
         cleared(ended);
       }
     } catch (IOException e) {

@@ -8,20 +8,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of batches in the {@link Journal}, and where they belong.
+ * A redo record of the {@link Journal}: a copy of batches and their place in a segment.
  *
- * @param round tells it from what is left in the file from earlier rounds
+ * @param round orders the entries of the two files
  * @param incarnation of the replica
  * @param segment base offset of the segment
  * @param position of the first batch in the segment
  * @param nextOffset after the last batch
+ * @param salt the random number of this round, which tells the entry from the bytes that earlier rounds left in the file; 0 in format 1
+ * @param flushedBytes how much of the file was flushed before this entry was written; 0 in format 1
  */
-record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, ByteBuffer batches) {
-  static final int HEADER_BYTES = 52;
+record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, long salt,
+    int flushedBytes, ByteBuffer batches) {
+  static final int HEADER_BYTES = 64;
+  /** Format 1 has no salt and no flushed size. */
+  static final int FORMAT_1_HEADER_BYTES = 52;
+  static final int SALT_POSITION = FORMAT_1_HEADER_BYTES;
   /** To force more than this takes about as long as to write it, so a copy would save nothing. */
   static final int MAX_BATCH_BYTES = 64 * 1024;
   private static final int CRC_BYTES = Integer.BYTES;
 
+  /** The size in the current format. */
   int sizeInBytes() {
     return HEADER_BYTES + batches.remaining();
   }
@@ -31,24 +38,29 @@ record JournalEntry(long round, UUID incarnation, long segment, int position, lo
     int start = out.position();
     out.putInt(0).putInt(batches.remaining()).putLong(round).putLong(incarnation.getMostSignificantBits())
         .putLong(incarnation.getLeastSignificantBits()).putLong(segment).putInt(position).putLong(nextOffset)
-        .put(batches.duplicate());
+        .putLong(salt).putInt(flushedBytes).put(batches.duplicate());
     out.putInt(start, crc(out.slice(start, sizeInBytes())));
   }
 
-  /** The entry that begins there; null if there is none, or only a part of one. */
-  static @Nullable JournalEntry read(JournalFile file, long at) throws IOException {
-    ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-    int length = file.read(header, at) < HEADER_BYTES ? 0 : header.getInt(CRC_BYTES);
+  /**
+   * Returns the entry at this position, or null if no complete entry with a valid checksum starts there.
+   *
+   * @param headerBytes {@link #HEADER_BYTES} or {@link #FORMAT_1_HEADER_BYTES}
+   */
+  static @Nullable JournalEntry read(JournalFile file, long at, int headerBytes) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(headerBytes);
+    int length = file.read(header, at) < headerBytes ? 0 : header.getInt(CRC_BYTES);
     if (length <= 0 || length > MAX_BATCH_BYTES) {
       return null;
     }
-    ByteBuffer whole = ByteBuffer.allocate(HEADER_BYTES + length);
+    ByteBuffer whole = ByteBuffer.allocate(headerBytes + length);
     if (file.read(whole, at) < whole.capacity() || whole.getInt(0) != crc(whole.flip())) {
       return null;
     }
     whole.position(CRC_BYTES + Integer.BYTES);
+    boolean salted = headerBytes == HEADER_BYTES;
     return new JournalEntry(whole.getLong(), new UUID(whole.getLong(), whole.getLong()), whole.getLong(),
-        whole.getInt(), whole.getLong(), whole.slice());
+        whole.getInt(), whole.getLong(), salted ? whole.getLong() : 0, salted ? whole.getInt() : 0, whole.slice());
   }
 
   private static int crc(ByteBuffer entry) {

@@ -5,11 +5,12 @@ import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two files of a {@link Journal}, made when it is first written. Each round writes it from its beginning, over the round before: a force
+ * One of the two files of a {@link Journal}, created before the first entry is written. Each round writes it from its beginning, over the round before: a force
  * that changes no file's length costs a disk about half as much. One thread at a time changes it; any may force it.
  */
 final class JournalHalf {
@@ -18,7 +19,9 @@ final class JournalHalf {
   /** Fair, so that a thread whose write another has forced does not wait for the next force too. */
   private final ReentrantLock forcing = new ReentrantLock(true);
   private volatile @Nullable JournalFile file;
-  private int size;
+  private volatile int size = JournalHeader.BYTES;
+  private volatile int flushedBytes;
+  private volatile long salt;
   private volatile long writes;
   /** Under {@link #forcing}, as the next. */
   private long forcedWrites;
@@ -29,9 +32,37 @@ final class JournalHalf {
     this.name = name;
   }
 
-  /** Bytes of this round. */
-  int size() {
-    return size;
+  /** Creates the file with a durable header and no entries. May be repeated after a failure. */
+  void create(long firstSalt) throws IOException {
+    if (file == null) {
+      file = directory.openJournal(name);
+    }
+    writeHeader(firstSalt);
+    force(Long.MAX_VALUE);
+  }
+
+  private void writeHeader(long newSalt) throws IOException {
+    opened().write(JournalHeader.encode(newSalt), 0);
+    salt = newSalt;
+  }
+
+  private JournalFile opened() {
+    return Objects.requireNonNull(file, name);
+  }
+
+  /** Bytes of this round's entries. */
+  int entryBytes() {
+    return size - JournalHeader.BYTES;
+  }
+
+  /** The random number that marks this round's entries. */
+  long salt() {
+    return salt;
+  }
+
+  /** The length of the part of the file that is known to be durable in this round. */
+  int flushedBytes() {
+    return flushedBytes;
   }
 
   /** How many writes there have been, for {@link #force}. */
@@ -42,13 +73,8 @@ final class JournalHalf {
   /** Adds entries; without room for all, the next ones take their place. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time
   void append(ByteBuffer entries) throws IOException {
-    JournalFile open = file;
-    if (open == null) {
-      open = directory.openJournal(name);
-      file = open;
-    }
     int bytes = entries.remaining();
-    open.write(entries, size);
+    opened().write(entries, size);
     size += bytes;
     writes++;
   }
@@ -70,6 +96,7 @@ final class JournalHalf {
       throw new IOException("an earlier force of " + name + " has failed", failure);
     }
     long covered = writes;
+    int coveredBytes = size;
     JournalFile open = file;
     try {
       if (open != null) {
@@ -80,20 +107,18 @@ final class JournalHalf {
       throw e;
     }
     forcedWrites = covered;
+    flushedBytes = coveredBytes;
   }
 
-  /** Ends the round: on return no start finds an entry here. */
-  void clear() throws IOException {
-    JournalFile open = file;
-    if (open == null) {
-      return;
-    }
+  /** Ends the round: a new salt invalidates all entries, durably on return. */
+  void clear(long nextSalt) throws IOException {
     try {
-      open.write(ByteBuffer.allocate(JournalEntry.HEADER_BYTES), 0);
+      writeHeader(nextSalt);
     } catch (StorageFullException e) {
-      open.truncate(0); // some file systems need room to write over what is there
+      // Copy-on-write file systems need space to overwrite. Without any old bytes, the old salt stays safe.
+      opened().truncate(JournalHeader.BYTES);
     }
-    size = 0;
+    size = JournalHeader.BYTES;
     force(Long.MAX_VALUE);
   }
 

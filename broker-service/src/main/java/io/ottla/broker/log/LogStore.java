@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * {@link LogFailedException}: the directory is to go offline.
  */
 public final class LogStore implements AutoCloseable {
+  /** The broker's last registration. A start that finds a directory without this file is lossy. */
+  public static final String REGISTRATION_FILE = "broker-registration";
   private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
   private static final String CLEAN_SHUTDOWN_FILE = "clean-shutdown";
   private static final String CLEAN_SHUTDOWN_KIND = "clean-shutdown";
@@ -43,18 +47,23 @@ public final class LogStore implements AutoCloseable {
   private final OffsetCheckpoint highWatermarks;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
   private final Map<TopicIdPartition, PartitionDirectory> damaged = new ConcurrentSkipListMap<>();
+  private volatile int journalCorruptions;
 
-  /** Takes over a directory that is open and not yet scanned, whose logs are forced often. */
+  /** For tests and benchmarks: logs that are forced often, and a journal with predictable salts. */
   public LogStore(LogDirectory directory, LogConfig defaults) {
-    this(directory, defaults, Remains.COPY);
+    this(directory, defaults, Remains.COPY, new AtomicLong()::incrementAndGet);
   }
 
-  /** The same for logs of any durability. */
-  public LogStore(LogDirectory directory, LogConfig defaults, Remains remains) {
+  /**
+   * Takes over a directory that is open and not yet scanned.
+   *
+   * @param salts random numbers for the journal that clients cannot predict; called on any thread
+   */
+  public LogStore(LogDirectory directory, LogConfig defaults, Remains remains, LongSupplier salts) {
     this.directory = directory;
     this.defaults = defaults;
     this.remains = remains;
-    this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES);
+    this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES, salts);
     this.margin = new FreeSpaceMargin(directory);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
     try {
@@ -70,11 +79,14 @@ public final class LogStore implements AutoCloseable {
    * @param cleanShutdownEpoch broker epoch of the last clean shutdown, if the last shutdown was one
    * @param recoveries one report per replica, damaged ones included; damaged logs stay closed and untouched until {@link #repair}
    * @param setAside directories that could not be identified and were kept aside
+   * @param journalCorruptions evidence that the journal has lost flushed records; the logs are open but may end too early
    */
-  public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside) {
+  public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside,
+      List<String> journalCorruptions) {
     /** Whether acknowledged data may be missing: restart class LOSSY. */
     public boolean isDamaged() {
-      return !setAside.isEmpty() || recoveries.stream().anyMatch(RecoveryReport::isDamaged);
+      return !setAside.isEmpty() || !journalCorruptions.isEmpty()
+          || recoveries.stream().anyMatch(RecoveryReport::isDamaged);
     }
   }
 
@@ -91,24 +103,44 @@ public final class LogStore implements AutoCloseable {
   public StartReport start(@Nullable String distrust) {
     try {
       if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
-        deleteJournal(); // a version that knows none has run since it was written
+        Journal.remove(directory); // a version that knows none has run since it was written
       }
       OptionalLong cleanEpoch = takeCleanShutdownMark();
       LogDirectory.Scan scan = directory.scan();
       for (String name : scan.setAside()) {
         LOG.error("directory={} set aside: it does not say which partition it holds", name);
       }
-      JournalReplay.run(directory, scan.partitions(), recoveryPoints, distrust != null);
+      JournalReplay.Outcome replay = JournalReplay.run(directory, scan.partitions(), recoveryPoints, distrust != null);
       List<RecoveryReport> reports = new ArrayList<>();
       for (PartitionDirectory partition : scan.partitions()) {
         String damage = distrust == null ? knownDamage(partition) : distrust;
         reports.add(damage == null ? open(partition, LogRecovery.OnDamage.LEAVE) : leave(partition, damage));
       }
-      deleteJournal(); // new files: what a failed force has left in these is never written again
-      return new StartReport(cleanEpoch, reports, scan.setAside());
+      List<String> corruptions = replay.corruptionsAfter(reports);
+      recordCorruptions(corruptions);
+      Journal.remove(directory); // new files: what a failed force has left in these is never written again
+      return new StartReport(cleanEpoch, reports, scan.setAside(), corruptions);
     } catch (IOException e) {
       throw new LogFailedException("cannot open the logs", e);
     }
+  }
+
+  /** Deletes the registration before the evidence is removed, so that every start is lossy until the controllers have accepted one. */
+  private void recordCorruptions(List<String> corruptions) throws IOException {
+    journalCorruptions = corruptions.size();
+    for (String corruption : corruptions) {
+      LOG.error("event=alarm kind=JOURNAL_CORRUPT directoryId={} reason=\"{}\" action=\"acknowledged records may be"
+          + " missing, so this broker leaves every ISR and catches up from the leaders; check the disk\"",
+          directory.directoryId(), corruption);
+    }
+    if (!corruptions.isEmpty()) {
+      directory.deleteCheckpoint(REGISTRATION_FILE);
+    }
+  }
+
+  /** How many corruptions of the journal the start found. */
+  public int journalCorruptions() {
+    return journalCorruptions;
   }
 
   private static @Nullable String knownDamage(PartitionDirectory partition) throws IOException {
@@ -381,15 +413,18 @@ public final class LogStore implements AutoCloseable {
    */
   public void closeCleanly(long brokerEpoch) {
     boolean clean = damaged.isEmpty();
+    boolean journalEmpty = !clean && emptyJournal();
     closeJournal();
     for (PartitionLog log : logs.values()) {
       clean &= !log.hasFailed();
       log.close();
     }
     try {
+      if (clean || journalEmpty) {
+        Journal.remove(directory); // first: it frees space, and older versions accept the directory again
+      }
       recoveryPoints.refresh(logs.values());
       if (clean) {
-        deleteJournal();
         directory.writeCheckpoint(CLEAN_SHUTDOWN_FILE,
             ChecksummedText.encode(CLEAN_SHUTDOWN_KIND, List.of(Long.toString(brokerEpoch))));
       }
@@ -412,19 +447,21 @@ public final class LogStore implements AutoCloseable {
     closeDirectory();
   }
 
+  private boolean emptyJournal() {
+    try {
+      journal.checkpoint();
+      return true;
+    } catch (LogFailedException e) {
+      LOG.warn("the journal keeps its entries for the next start: {}", e.getMessage());
+      return false;
+    }
+  }
+
   private void closeJournal() {
     try {
       journal.close();
     } catch (IOException e) {
       LOG.debug("the journal cannot be closed; what counts in it was forced", e);
-    }
-  }
-
-  private void deleteJournal() throws IOException {
-    for (String name : Journal.FILES) {
-      if (directory.hasJournal(name)) {
-        directory.deleteCheckpoint(name);
-      }
     }
   }
 

@@ -47,6 +47,11 @@ public final class BrokerMetrics {
       bytes(dir, "total", DirectoryUse::totalBytes);
       bytes(dir, "free", DirectoryUse::freeBytes);
       bytes(dir, "data", DirectoryUse::dataBytes);
+      FunctionCounter
+          .builder("ottla.journal.corruptions", source, from -> from.use(dir.toString()).journalCorruptions())
+          .tag("dir", dir.toString())
+          .description("Corrupt or missing parts of a log directory's journal found at the start; records may be lost")
+          .register(registry);
     }
     status("ottla.broker.fenced", "1 while the controllers hold this broker fenced", now -> now.fenced() ? 1 : 0);
     parked("fetch", BrokerActivity::waitingReads);

@@ -319,7 +319,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     long data = partitions.replicas().stream().filter(hosted -> hosted.dir().name().equals(path))
         .mapToLong(hosted -> hosted.log().sizeInBytes()).sum();
     return dirs.stream().filter(dir -> dir.name().equals(path)).findFirst()
-        .map(dir -> new DirectoryUse(dir.totalBytes(), dir.freeBytes(), data)).orElse(DirectoryUse.UNKNOWN);
+        .map(dir -> new DirectoryUse(dir.totalBytes(), dir.freeBytes(), data, dir.store().journalCorruptions()))
+        .orElse(DirectoryUse.UNKNOWN);
   }
 
   /** By how many records the last follower of a partition led here is behind. */

@@ -70,6 +70,18 @@ public final class FaultyLogDirectory implements LogDirectory {
   }
 
   @Override
+  public boolean isJournalRequired() throws IOException {
+    return disk.isJournalRequired();
+  }
+
+  @Override
+  public void setJournalRequired(boolean required) throws IOException {
+    faults.beforeWrite(directoryId());
+    faults.beforeForce();
+    disk.setJournalRequired(required);
+  }
+
+  @Override
   public boolean hasJournal(String name) throws IOException {
     return disk.hasJournal(name);
   }

@@ -59,6 +59,16 @@ public final class IsolatedLogDirectory implements LogDirectory {
   }
 
   @Override
+  public boolean isJournalRequired() throws IOException {
+    return io.read(disk::isJournalRequired);
+  }
+
+  @Override
+  public void setJournalRequired(boolean required) throws IOException {
+    io.run(() -> disk.setJournalRequired(required));
+  }
+
+  @Override
   public boolean hasJournal(String name) throws IOException {
     return io.read(() -> disk.hasJournal(name));
   }

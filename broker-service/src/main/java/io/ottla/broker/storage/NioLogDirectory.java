@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -51,6 +52,13 @@ import org.jspecify.annotations.Nullable;
 public final class NioLogDirectory implements LogDirectory {
   private static final String LOCK_FILE = ".lock";
   private static final String DIRECTORY_METADATA = "directory.metadata";
+  private static final String BROKER_ID = "broker.id";
+  /**
+   * Appended to the broker id in {@value #DIRECTORY_METADATA} while the journal is required. Older versions ignore the file's version but compare the
+   * id, so they reject the directory and print this text. It is part of the on-disk format.
+   */
+  private static final String JOURNAL_MARK = " (with a journal that only a newer version can replay:"
+      + " start that version and stop it cleanly)";
   private static final String PARTITION_METADATA = "partition.metadata";
   private static final String NEW_SUFFIX = ".new";
   private static final String DELETED_SUFFIX = ".deleted";
@@ -101,7 +109,8 @@ public final class NioLogDirectory implements LogDirectory {
         return new NioLogDirectory(root, lockChannel, maxOpenFiles, newDirectoryId);
       }
       requireSame(root, "cluster.id", clusterId, stored);
-      requireSame(root, "broker.id", Integer.toString(brokerId), stored);
+      stored.computeIfPresent(BROKER_ID, (_, id) -> id.replace(JOURNAL_MARK, ""));
+      requireSame(root, BROKER_ID, Integer.toString(brokerId), stored);
       return new NioLogDirectory(root, lockChannel, maxOpenFiles,
           UUID.fromString(Objects.requireNonNull(stored.get("directory.id"))));
     } catch (IOException e) {
@@ -143,7 +152,7 @@ public final class NioLogDirectory implements LogDirectory {
   private static void format(Path root, Checkpoints checkpoints, String clusterId, int brokerId, UUID id)
       throws IOException {
     checkpoints.writeCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(new TreeMap<>(Map.of("version", "1",
-        "directory.id", id.toString(), "cluster.id", clusterId, "broker.id", Integer.toString(brokerId)))));
+        "directory.id", id.toString(), "cluster.id", clusterId, BROKER_ID, Integer.toString(brokerId)))));
     Path parent = root.toAbsolutePath().getParent();
     if (parent != null) {
       new Checkpoints(parent).force();
@@ -335,6 +344,30 @@ public final class NioLogDirectory implements LogDirectory {
 
   private static String name(Path path) {
     return String.valueOf(path.getFileName());
+  }
+
+  @Override
+  public boolean isJournalRequired() throws IOException {
+    return directoryMetadata().getOrDefault(BROKER_ID, "").endsWith(JOURNAL_MARK);
+  }
+
+  @Override
+  public void setJournalRequired(boolean required) throws IOException {
+    SequencedMap<String, String> values = directoryMetadata();
+    values.computeIfPresent(BROKER_ID, (_, id) -> id.replace(JOURNAL_MARK, "") + (required ? JOURNAL_MARK : ""));
+    if (required) { // the logs can do without a journal
+      checkpoints.writeOptionalCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(values));
+    } else {
+      checkpoints.writeCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(values));
+    }
+  }
+
+  private SequencedMap<String, String> directoryMetadata() throws IOException {
+    SequencedMap<String, String> values = ChecksummedText.decodeValues(checkpoints.readCheckpoint(DIRECTORY_METADATA));
+    if (values == null) {
+      throw new IOException(root.resolve(DIRECTORY_METADATA) + " is missing or corrupt");
+    }
+    return values;
   }
 
   @Override

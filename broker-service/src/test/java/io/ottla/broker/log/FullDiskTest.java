@@ -204,6 +204,19 @@ final class FullDiskTest {
   }
 
   @Test
+  void anAppendIsFlushedInItsSegmentIfTheJournalCannotBeCreated() {
+    append("d");
+    disk.setRoom(JournalHeader.BYTES);
+    assertThat(store.forceTogether(List.of(log))).containsExactly(log);
+    assertThat(disk.isJournalRequired()).isFalse();
+
+    disk.setRoom(PLENTY);
+    assertThat(store.forceTogether(List.of(log))).isEmpty();
+    restartAfterPowerCut();
+    assertThat(Batches.values(log)).endsWith("d");
+  }
+
+  @Test
   void aResetThatCannotCreateItsSegmentIsFinishedByTheNextAppend() {
     disk.refuseToOpen(SegmentNames.log(9));
     log.resetTo(9);

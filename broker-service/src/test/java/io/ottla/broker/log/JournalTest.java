@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -250,7 +248,8 @@ final class JournalTest {
 
   @Test
   void aRoundThatIsFullTakesNothingUntilTheCheckpoint() {
-    Journal journal = new Journal(disk, 2 * (JournalEntry.HEADER_BYTES + Batches.of("a").remaining()));
+    Journal journal = new Journal(disk, 2 * (JournalEntry.HEADER_BYTES + Batches.of("a").remaining()),
+        new Random(1)::nextLong);
     List<Integer> left = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       append(first, "a");
@@ -268,18 +267,24 @@ final class JournalTest {
     commit(first, "a");
     store.closeCleanly(1);
     assertThat(Journal.FILES).noneMatch(disk::hasJournal);
+    assertThat(disk.isJournalRequired()).isFalse();
   }
 
-  /** A version from before the journal leaves its files as they are, and may truncate the log. */
   @Test
-  void aJournalBesideTheMarkOfACleanStopIsNotReplayed() throws IOException {
+  void aCleanStopRemovesTheJournalAlsoIfAReplicaIsCorrupt() {
     commit(first, "a");
-    ByteBuffer entries = ByteBuffer.allocate(1_000);
-    disk.openJournal(Journal.FILES.getLast()).read(entries, 0);
-    first.truncateTo(0);
+    commit(second, "b");
+    store.giveUp(second, "a batch has a wrong checksum");
     store.closeCleanly(1);
-    disk.openJournal(Journal.FILES.getLast()).write(entries.flip(), 0);
+    assertThat(disk.isJournalRequired()).isFalse();
+  }
+
+  @Test
+  void theDirectoryRequiresItsJournalFromTheFirstEntryUntilTheReplay() {
+    assertThat(disk.isJournalRequired()).isFalse();
+    commit(first, "a");
+    assertThat(disk.isJournalRequired()).isTrue();
     store = started();
-    assertThat(found(first)).isEmpty();
+    assertThat(disk.isJournalRequired()).isFalse();
   }
 }

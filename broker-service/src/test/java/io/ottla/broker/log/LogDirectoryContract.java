@@ -123,6 +123,18 @@ public abstract class LogDirectoryContract {
   }
 
   @Test
+  void theMarkOfARequiredJournalSurvivesARestartUntilItIsRemoved() throws IOException {
+    assertThat(directory.isJournalRequired()).isFalse();
+    directory.setJournalRequired(true);
+    directory.setJournalRequired(true);
+    directory.close();
+    directory = reopen(directory);
+    assertThat(directory.isJournalRequired()).isTrue();
+    directory.setJournalRequired(false);
+    assertThat(directory.isJournalRequired()).isFalse();
+  }
+
+  @Test
   void regionsAreTransferred() throws IOException {
     try (SegmentFile file = create(directory, METADATA).open("a.log")) {
       file.append(bytes("0123456789"));

@@ -47,7 +47,7 @@ class LogRecoveryTest {
   private static LogRecovery.Outcome recover(MemoryDisk.Directory directory, long knownDurable,
       LogRecovery.OnDamage onDamage) {
     try {
-      return LogRecovery.open(directory, CONFIG, knownDurable, offset -> {}, new Journal(new MemoryDisk(), 0),
+      return LogRecovery.open(directory, CONFIG, knownDurable, offset -> {}, new Journal(new MemoryDisk(), 0, () -> 1),
           new FreeSpaceMargin(new MemoryDisk()), onDamage,
           Remains.FORCE);
     } catch (IOException e) {

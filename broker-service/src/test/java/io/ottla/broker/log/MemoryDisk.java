@@ -36,6 +36,7 @@ public final class MemoryDisk implements LogDirectory {
   private final Map<TopicIdPartition, Directory> partitions = new TreeMap<>();
   private final Map<String, byte[]> checkpoints = new TreeMap<>();
   private final Map<String, MemoryJournalFile> journals = new TreeMap<>();
+  private boolean journalRequired;
   private boolean forcesJournal = true;
   private int stepsToPowerCut = -1;
   private int stepsDone;
@@ -287,6 +288,23 @@ public final class MemoryDisk implements LogDirectory {
     step();
     checkpoints.remove(name);
     journals.remove(name);
+    step();
+  }
+
+  @Override
+  public synchronized boolean isJournalRequired() {
+    return journalRequired;
+  }
+
+  @Override
+  public synchronized void setJournalRequired(boolean required) throws IOException {
+    failForceIfAsked();
+    failWriteIfAsked();
+    if (takeRoom(1) < 1) {
+      throw new StorageFullException("no room for the journal's mark");
+    }
+    step();
+    journalRequired = required;
     step();
   }
 

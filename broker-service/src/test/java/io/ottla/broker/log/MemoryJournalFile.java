@@ -71,6 +71,9 @@ final class MemoryJournalFile {
         checkOpen();
         disk.failWriteIfAsked();
         int room = disk.takeRoom(source.remaining());
+        if (room < source.remaining()) { // a disk allocates whole pages
+          room = (int) Math.max(0, (position + room) / PAGE * PAGE - position);
+        }
         int end = (int) position + room;
         if (end > current.length) {
           current = Arrays.copyOf(current, end);

@@ -137,6 +137,7 @@ class PowerCutTest {
   private static PartitionLog start(LogStore store) {
     LogStore.StartReport report = store.start();
     assertThat(report.recoveries()).allMatch(recovery -> recovery.damage() == null);
+    assertThat(report.journalCorruptions()).isEmpty();
     List<NewLog> missing = Stream.of(NEIGHBOUR, Batches.METADATA).filter(one -> store.log(one.id()).isEmpty())
         .map(one -> new NewLog(one, NewLog.NO_EPOCH)).toList();
     store.create(missing);

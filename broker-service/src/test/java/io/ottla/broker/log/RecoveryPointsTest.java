@@ -28,7 +28,7 @@ final class RecoveryPointsTest {
     log[0] = empty.open(disk.create(List.of(empty.content())).getFirst(), LogConfig.DEFAULT, offset -> {
       points.of(Batches.ID).lower(offset);
       points.refresh(List.of(log));
-    }, new Journal(disk, 0), new FreeSpaceMargin(disk));
+    }, new Journal(disk, 0, () -> 1), new FreeSpaceMargin(disk));
     List.of("a", "b", "c").forEach(value -> log[0].appendAsLeader(Batches.of(value), 0, Batches.NOW));
     log[0].force();
     points.refresh(List.of(log));

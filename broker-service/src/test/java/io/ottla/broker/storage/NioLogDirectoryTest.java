@@ -58,6 +58,24 @@ class NioLogDirectoryTest extends LogDirectoryContract {
     assertThatThrownBy(() -> NioLogDirectory.open(root, "other", 1, DIRECTORY_ID)).hasMessageContaining("cluster.id");
   }
 
+  /** Older versions open a directory only if the stored broker id equals their own. */
+  @Test
+  void olderVersionsRejectADirectoryOnlyWhileItsJournalIsRequired() throws IOException {
+    Path root = temp.resolve("downgrade");
+    Path metadata = root.resolve("directory.metadata");
+    try (LogDirectory directory = NioLogDirectory.open(root, "cluster", 1, DIRECTORY_ID)) {
+      String formatted = Files.readString(metadata);
+      assertThat(formatted).contains("broker.id=1\n");
+      directory.setJournalRequired(true);
+      assertThat(Files.readString(metadata)).contains("broker.id=1 (with a journal that only a newer version");
+      directory.setJournalRequired(false);
+      assertThat(Files.readString(metadata)).isEqualTo(formatted);
+      directory.setJournalRequired(true);
+    }
+    assertThatThrownBy(() -> NioLogDirectory.open(root, "cluster", 2, DIRECTORY_ID))
+        .hasMessageEndingWith("broker.id 1, not 2");
+  }
+
   @Test
   void aDirectoryThatLostItsIdentityIsNotFormattedAgain() throws IOException {
     Path root = temp.resolve("lost");

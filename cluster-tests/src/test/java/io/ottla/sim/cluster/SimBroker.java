@@ -160,7 +160,7 @@ final class SimBroker extends SimProcess {
   private void begin() {
     SeededRandom own = random.split("life" + incarnation());
     LogConfig logs = new LogConfig(cluster.plan().segmentBytes(), 200, AppendLimits.DEFAULT);
-    LogStore store = new LogStore(disk, logs, cluster.production().remains());
+    LogStore store = new LogStore(disk, logs, cluster.production().remains(), own.split("salts")::nextLong);
     LogStore.StartReport report = store.start();
     List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
     DirectoryState record = new DirectoryState(disk);

@@ -14,7 +14,7 @@ public interface JournalFile extends AutoCloseable {
   /**
    * Writes all remaining bytes at a position that is not beyond the end.
    *
-   * @throws StorageFullException if there is no room; some bytes may have been written
+   * @throws StorageFullException if there is no room; some whole disk sectors may have been written
    */
   void write(ByteBuffer source, long position) throws IOException;
 

@@ -40,6 +40,16 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   /** Renames a replica's directory out of the way and keeps it. Files in it are closed before. */
   void setAside(TopicIdPartition id) throws IOException;
 
+  /** Whether the directory is marked as having a journal that a start must replay. */
+  boolean isJournalRequired() throws IOException;
+
+  /**
+   * Sets or removes that mark, durable on return. Versions that cannot read the current journal format reject a marked directory.
+   *
+   * @throws StorageFullException if there is no space; the mark is unchanged
+   */
+  void setJournalRequired(boolean required) throws IOException;
+
   /** Whether there is such a file of the journal. {@link #deleteCheckpoint} removes it. */
   boolean hasJournal(String name) throws IOException;
 
