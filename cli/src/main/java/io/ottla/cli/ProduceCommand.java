@@ -3,6 +3,7 @@ package io.ottla.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Topics;
+import io.ottla.cli.produce.CsvOptions;
 import io.ottla.cli.produce.InputFormat;
 import io.ottla.cli.produce.InputOptions;
 import io.ottla.cli.produce.InputOptions.LineEnds;
@@ -14,6 +15,8 @@ import io.ottla.cli.terminal.ExitCode;
 import io.ottla.formats.text.TextEncoding;
 import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,6 +54,12 @@ final class ProduceCommand implements Callable<Integer> {
   private String keyField = "";
   @Option(names = "--value-column", paramLabel = "NAME", defaultValue = "", description = "With csv: this column's text is the value, not the row.")
   private String valueColumn = "";
+  @Option(names = "--columns", paramLabel = "NAME", split = ",", description = "With csv: the column names of a file that has no header.")
+  private List<String> columns = new ArrayList<>();
+  @Option(names = "--header", description = "With csv: the first row is the header even if it looks like data, as with years for column names.")
+  private boolean header;
+  @Option(names = "--all-rows", description = "With csv: accept rows that look like units, totals or a repeated header.")
+  private boolean allRows;
   @Option(names = "--key-separator", paramLabel = "TEXT", defaultValue = "", description = "Text lines are KEY TEXT VALUE, split at the first TEXT.")
   private String keySeparator = "";
   @Option(names = "--keys", paramLabel = "json|text", description = "Whether a string key has quotes, as in JSON, or none. Default: json with --key-field, text with --key-separator.")
@@ -88,7 +97,8 @@ final class ProduceCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     boolean binary = "binary".equalsIgnoreCase(encoding);
     InputOptions input = new InputOptions(format, binary ? null : charset(), binary, lineEnds, keyField, keySeparator,
-        textKeys ? KeyBytes.TEXT : keys, valueColumn, keepPartitions);
+        textKeys ? KeyBytes.TEXT : keys, new CsvOptions(valueColumn, columns, header, allRows), keepPartitions,
+        false);
     Request request = new Request(topic, input, partition, acks, inFlight, batchRecords, batchBytes,
         Duration.ofSeconds(retrySeconds), retryUnknown, skipRejected, printOffsets, json);
     ProduceRun.check(request);

@@ -193,8 +193,7 @@ public final class Restore {
 
   private void writeRecords(BackupDirectory directory, String topic, int partitions)
       throws IOException, InterruptedException {
-    InputOptions input = new InputOptions(InputFormat.RECORD, StandardCharsets.UTF_8, false, LineEnds.LF, "", "", null,
-        "", true);
+    InputOptions input = InputOptions.BACKUP;
     ProduceRun.Request request = new ProduceRun.Request(topic, input, null, "all", IN_FLIGHT, BATCH_RECORDS,
         BATCH_BYTES, RETRY_FOR, false, false, false, false);
     try (InputStream records = directory.readRecords(topic)) {

@@ -17,6 +17,9 @@ sealed interface Delivery {
   /** Nothing of it was written, and sending it again cannot help. */
   record Refused(int exitCode, String reason) implements Delivery {}
 
+  /** Nothing of it was written because the request is too large; smaller requests may succeed. */
+  record TooLarge() implements Delivery {}
+
   /** One record's fate. */
   record Entry(Fate fate, int partition, long offset, @Nullable String reason) {}
 

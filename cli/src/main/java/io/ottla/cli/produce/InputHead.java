@@ -19,12 +19,12 @@ record InputHead(byte[] bytes, boolean whole) {
   private static final int PATIENCE_MS = 20;
 
   static InputHead read(InputStream in) throws IOException, InterruptedException {
-    byte[] buffer = new byte[in instanceof FileInputStream file && file.getChannel().size() > 0 ? FILE_BYTES
-        : PIPE_BYTES];
+    boolean isFile = in instanceof FileInputStream file && file.getChannel().size() > 0;
+    byte[] buffer = new byte[isFile ? FILE_BYTES : PIPE_BYTES];
     int length = 0;
     boolean lineEnded = false;
     while (length < buffer.length) {
-      if (lineEnded && !arrives(in))
+      if (!isFile && lineEnded && !arrives(in))
         return new InputHead(Arrays.copyOf(buffer, length), false);
       int count = in.read(buffer, length, buffer.length - length);
       if (count < 0)

@@ -1,6 +1,7 @@
 package io.ottla.cli.produce;
 
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param keyField     dotted path or column, empty for none
  * @param keySeparator for text lines, empty for none
  * @param keys         how keys become bytes, or null for what the format suggests
- * @param valueColumn  for tables, empty for whole rows
+ * @param fromBackup   whether the input is a backup, whose numeric timestamps are always milliseconds
  */
 public record InputOptions(InputFormat format, @Nullable Charset encoding, boolean anyBytes, LineEnds lineEnds,
-    String keyField, String keySeparator, @Nullable KeyBytes keys, String valueColumn, boolean keepPartitions) {
+    String keyField, String keySeparator, @Nullable KeyBytes keys, CsvOptions csv, boolean keepPartitions,
+    boolean fromBackup) {
+  /** The options for a topic's file in a backup. */
+  public static final InputOptions BACKUP = new InputOptions(InputFormat.RECORD, StandardCharsets.UTF_8, false,
+      LineEnds.LF, "", "", null, CsvOptions.NONE, true, true);
+
   /** What ends a line of text. */
   public enum LineEnds {
     /** Line feeds, or carriage returns when there are no line feeds. */

@@ -11,6 +11,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonValues implements RecordSource {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
   private static final int MAX_VALUE_BYTES = 64 << 20;
+  private static final Pattern NON_STANDARD_NUMBER = Pattern.compile("Non-standard token '([^']*)'");
   private final LineSource lines;
   private final List<String> keyPath;
   private final KeyBytes keys;
@@ -73,7 +76,18 @@ final class JsonValues implements RecordSource {
   }
 
   static BadLine notJson(long line, JsonProcessingException e) {
-    return new BadLine(line, "it is not JSON: " + ("" + e.getOriginalMessage()).lines().findFirst().orElse(""));
+    String reason = ("" + e.getOriginalMessage()).lines().findFirst().orElse("");
+    Matcher number = NON_STANDARD_NUMBER.matcher(reason);
+    if (number.find()) {
+      return new BadLine(line, "it is not JSON: " + number.group(1) + " is not a JSON number",
+          "write null or a string instead");
+    }
+    if (reason.contains("comment")) {
+      return new BadLine(line, "it is not JSON: JSON has no comments", "remove the comment");
+    }
+    // The rest of Jackson's message names its own settings, which the user cannot change.
+    return new BadLine(line,
+        "it is not JSON: " + reason.replaceFirst("(:| \\(|, from) ?(enable |consider enabling )?`.*", ""));
   }
 
   /** The key in the value that the parser stands on; afterwards it stands on the value's last token. */
@@ -81,6 +95,9 @@ final class JsonValues implements RecordSource {
       throws IOException, BadLine {
     if (depth == path.size())
       return parser.currentToken() == JsonToken.VALUE_NULL ? null : keys.of(parser);
+    if (depth == 0 && parser.currentToken() == JsonToken.START_ARRAY)
+      throw new BadLine(line, "it is a JSON array, which has no field " + String.join(".", path),
+          "--input array creates a record from each element");
     boolean found = false;
     byte[] key = null;
     if (parser.currentToken() == JsonToken.START_OBJECT) {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ProduceClient {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final int AMBIGUOUS = 50003;
+  private static final int TOO_LARGE = 413;
   /** The client waits a little longer than the server, so that the server's own verdict arrives. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
   private final ClusterClient client;
@@ -53,6 +54,8 @@ final class ProduceClient {
     if (reply.ok() || reply.errorNames("offsets"))
       return entries(reply, count);
     CommandFailure failure = ClusterClient.failure(reply);
+    if (reply.status() == TOO_LARGE && count > 1)
+      return new Delivery.TooLarge();
     return switch (fate(reply.errorCode(), reply.status(), "")) {
       case NOT_WRITTEN -> new Delivery.NotWritten(failure.text());
       case UNKNOWN, WRITTEN -> new Delivery.Unknown(failure.text());

@@ -34,14 +34,15 @@ final class ProduceInput {
   RecordSource open(InputStream in) throws IOException, InterruptedException, BadLine {
     InputHead start = InputHead.read(in);
     if (options.anyBytes())
-      return source(start.andRest(in), textOr(options.format()), start.bytes(), options.lineEnds() == LineEnds.ANY);
+      return source(start.andRest(in), textOr(options.format()), start.bytes(), options.lineEnds() == LineEnds.ANY,
+          notes);
     try {
       TextEncoding encoding = TextEncoding.of(start.bytes(), start.bytes().length, options.encoding());
       byte[] head = text(encoding, start);
       InputFormat format = options.format() == InputFormat.AUTO ? recognised(head, start.whole()) : options.format();
       boolean carriageReturnEnds = format != InputFormat.TEXT || carriageReturnEnds(head);
       tryOut(head, start.whole(), format, carriageReturnEnds);
-      return source(encoding.utf8(start.andRest(in)), format, head, carriageReturnEnds);
+      return source(encoding.utf8(start.andRest(in)), format, head, carriageReturnEnds, notes);
     } catch (UnreadableText e) {
       throw new BadLine(e.line(), e.reason(), remedy(e));
     }
@@ -116,7 +117,7 @@ final class ProduceInput {
   private void tryOut(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
       throws IOException, BadLine {
     Attempt attempt = new Attempt(head);
-    RecordSource source = source(attempt, format, head, carriageReturnEnds);
+    RecordSource source = source(attempt, format, head, carriageReturnEnds, _ -> {});
     while (true) {
       try {
         if (source.next() == null)
@@ -124,7 +125,7 @@ final class ProduceInput {
       } catch (BadLine e) {
         if (attempt.ended && !whole)
           return;
-        if (!skipRejected)
+        if (!skipRejected || e.isFatal())
           throw e;
       }
     }
@@ -145,16 +146,17 @@ final class ProduceInput {
     }
   }
 
-  private RecordSource source(InputStream text, InputFormat format, byte[] head, boolean carriageReturnEnds) {
+  private RecordSource source(InputStream text, InputFormat format, byte[] head, boolean carriageReturnEnds,
+      Consumer<String> sourceNotes) {
     if (format == InputFormat.CSV)
-      return new CsvRecords(CsvStart.of(head).rows(text), options.keyField(), options.valueColumn(),
-          options.keys(KeyBytes.JSON));
+      return new CsvRecords(CsvStart.of(head).rows(text), options.keyField(), options.csv(),
+          options.keys(KeyBytes.JSON), sourceNotes);
     LineSource lines = new LineSource(new Lines(text, carriageReturnEnds), options.anyBytes());
     return switch (format) {
       case JSON -> new JsonValues(lines, options.keyField(), options.keys(KeyBytes.JSON));
       case ARRAY -> new JsonElements(lines, options.keyField(), options.keys(KeyBytes.JSON));
-      case RECORD -> new RecordLines(lines, options.keepPartitions());
-      default -> new TextLines(lines, options.keySeparator(), options.keys(KeyBytes.TEXT));
+      case RECORD -> new RecordLines(lines, options);
+      default -> new TextLines(lines, options.keySeparator(), options.keys(KeyBytes.TEXT), sourceNotes);
     };
   }
 }

@@ -110,7 +110,7 @@ public final class ProduceRun {
           return;
       } catch (BadLine e) {
         tally.rejected(e.line(), e.reason());
-        if (request.skipRejected())
+        if (request.skipRejected() && !e.isFatal())
           continue;
         inputProblem = problem(e);
         remedy = e.remedy();
@@ -192,8 +192,18 @@ public final class ProduceRun {
       throw new CommandFailure(ExitCode.USAGE,
           "--key-field is for JSON and tables, --key-separator for text lines: choose one");
     }
-    if (!input.valueColumn().isEmpty() && input.format() != InputFormat.CSV) {
-      throw new CommandFailure(ExitCode.USAGE, "--value-column is for --input csv");
+    if (!input.csv().equals(CsvOptions.NONE) && input.format() != InputFormat.CSV) {
+      throw new CommandFailure(ExitCode.USAGE, "--value-column, --columns, --header and --all-rows need --input csv");
+    }
+    if (input.csv().header() && !input.csv().columns().isEmpty()) {
+      throw new CommandFailure(ExitCode.USAGE,
+          "--header is for a file with a header, and --columns for a file without one: choose one");
+    }
+    if (!input.keyField().isEmpty() && (input.format() == InputFormat.TEXT || input.format() == InputFormat.RECORD)) {
+      throw new CommandFailure(ExitCode.USAGE, "--key-field needs --input json, array or csv");
+    }
+    if (!input.keySeparator().isEmpty() && input.format() != InputFormat.TEXT && input.format() != InputFormat.AUTO) {
+      throw new CommandFailure(ExitCode.USAGE, "--key-separator needs --input text");
     }
     if (request.inFlight() < 1 || request.batchRecords() < 1 || request.batchBytes() < 1) {
       throw new CommandFailure(ExitCode.USAGE, "--in-flight, --batch and --batch-bytes must be at least 1");

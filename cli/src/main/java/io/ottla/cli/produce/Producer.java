@@ -121,15 +121,19 @@ final class Producer implements AutoCloseable {
   private void run(Lane lane) {
     try {
       for (List<InputRecord> batch = lane.nextBatch(); !batch.isEmpty(); batch = lane.nextBatch()) {
-        if (failed()) {
-          tally.notWritten(batch, "the run had stopped");
-        } else {
-          deliverOrFail(batch);
-        }
+        deliverUnlessFailed(batch);
         batch.forEach(input -> memoryKib.release(kib(input)));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  private void deliverUnlessFailed(List<InputRecord> batch) throws InterruptedException {
+    if (failed()) {
+      tally.notWritten(batch, "the run had stopped");
+    } else {
+      deliverOrFail(batch);
     }
   }
 
@@ -186,8 +190,14 @@ final class Producer implements AutoCloseable {
     static final Attempt DONE = new Attempt(List.of(), null, false);
   }
 
-  private Attempt settle(List<InputRecord> batch, Delivery delivery) {
+  private Attempt settle(List<InputRecord> batch, Delivery delivery) throws InterruptedException {
     return switch (delivery) {
+      case Delivery.TooLarge _ -> {
+        int half = batch.size() / 2;
+        deliverUnlessFailed(batch.subList(0, half));
+        deliverUnlessFailed(batch.subList(half, batch.size()));
+        yield Attempt.DONE;
+      }
       case Delivery.Answered answered -> settleEach(batch, answered.entries());
       case Delivery.NotWritten notWritten -> new Attempt(batch, notWritten.reason(), false);
       case Delivery.Unknown unknown -> settleUnknown(batch, unknown.reason());

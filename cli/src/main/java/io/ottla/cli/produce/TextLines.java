@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,12 +15,15 @@ final class TextLines implements RecordSource {
   private final LineSource lines;
   private final byte[] separator;
   private final KeyBytes keys;
+  private final Consumer<String> notes;
+  private boolean reportedEmptyLine;
 
   /** @param separator empty when lines have no key */
-  TextLines(LineSource lines, String separator, KeyBytes keys) {
+  TextLines(LineSource lines, String separator, KeyBytes keys, Consumer<String> notes) {
     this.lines = lines;
     this.separator = separator.getBytes(StandardCharsets.UTF_8);
     this.keys = keys;
+    this.notes = notes;
   }
 
   @Override
@@ -28,8 +32,14 @@ final class TextLines implements RecordSource {
     if (text == null)
       return null;
     long line = lines.number();
-    if (separator.length == 0)
+    if (separator.length == 0) {
+      if (text.length == 0 && !reportedEmptyLine) {
+        reportedEmptyLine = true;
+        notes.accept("line " + line + " is empty; each empty line becomes a record with an empty value"
+            + " (`grep .` removes such lines)");
+      }
       return new InputRecord(line, null, text, null, null, List.of());
+    }
     if (text.length == 0)
       return behindEmptyLines(line);
     int at = indexOf(text);

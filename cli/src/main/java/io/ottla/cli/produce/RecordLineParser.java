@@ -1,0 +1,269 @@
+package io.ottla.cli.produce;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import io.ottla.cli.produce.InputRecord.Header;
+import io.ottla.formats.Timestamps;
+import io.ottla.formats.json.JsonLimits;
+import io.ottla.formats.json.Utf8;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses one line of {@code --input record} in a single pass. Timestamps and headers have the forms that the REST API accepts, and any other
+ * field is rejected. JSON keys and values are copied byte for byte and never converted to trees.
+ */
+public final class RecordLineParser {
+  /** Accepts at least every key and value that {@code consume} prints as JSON. */
+  private static final JsonFactory PARSERS = JsonFactory.builder()
+      .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(JsonLimits.MAX_DEPTH + 1)
+          .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH).maxNameLength(JsonLimits.MAX_NAME_LENGTH)
+          .maxStringLength(Integer.MAX_VALUE).build())
+      .disable(JsonFactory.Feature.CHARSET_DETECTION).disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+      .disable(JsonFactory.Feature.INTERN_FIELD_NAMES).build();
+  private static final String FIELDS = "a record has the fields key, value, key_encoding, value_encoding, timestamp,"
+      + " headers, topic, partition and offset; --input json stores each whole line as a value";
+  private static final String FROM_KCAT = "convert the output of `kcat -J` with"
+      + " `jq -c '{key, key_encoding: \"text\", value: .payload, value_encoding: \"text\", timestamp: .ts}'`";
+  private static final long NO_TIMESTAMP = -1;
+
+  private final long line;
+  private final byte[] text;
+  private final boolean keepPartition;
+  private final boolean fromBackup;
+  private long offset = -1;
+
+  /**
+   * The position and size of a record in a backup.
+   *
+   * @param timestamp null if the record has none
+   * @param bytes the approximate size of its key, value and headers
+   */
+  public record Summary(int partition, long offset, @Nullable Long timestamp, int bytes) {}
+
+  /** A key or value before its encoding is known: its position in the line, and its text unless it is an object or array. */
+  private record Field(int from, int to, @Nullable String scalar) {}
+
+  /** @param fromBackup whether a numeric timestamp is always milliseconds, even if it looks like seconds */
+  RecordLineParser(long line, byte[] text, boolean keepPartition, boolean fromBackup) {
+    this.line = line;
+    this.text = text;
+    this.keepPartition = keepPartition;
+    this.fromBackup = fromBackup;
+  }
+
+  /** Validates one line of a backup. */
+  public static Summary summarize(long line, byte[] text) throws IOException {
+    RecordLineParser parser = new RecordLineParser(line, text, true, true);
+    try {
+      InputRecord parsed = parser.parse();
+      Integer partition = parsed.partition();
+      if (partition == null || parser.offset < 0) {
+        throw new BadLine(line, "it has no partition or no offset");
+      }
+      return new Summary(partition, parser.offset, parsed.timestamp(), parsed.bytes());
+    } catch (BadLine e) {
+      throw new IOException("line " + line + " is invalid: " + e.reason(), e);
+    }
+  }
+
+  InputRecord parse() throws IOException, BadLine {
+    try (JsonParser json = PARSERS.createParser(text)) {
+      if (json.nextToken() != JsonToken.START_OBJECT) {
+        throw new BadLine(line, "it is not a JSON object", FIELDS);
+      }
+      InputRecord parsed = fields(json);
+      if (json.nextToken() != null) {
+        throw new BadLine(line, "it is not JSON: more follows after the value");
+      }
+      return parsed;
+    } catch (JsonProcessingException e) {
+      throw JsonValues.notJson(line, e);
+    }
+  }
+
+  private InputRecord fields(JsonParser json) throws IOException, BadLine {
+    Set<String> seen = new HashSet<>();
+    Field key = null;
+    Field value = null;
+    String keyEncoding = null;
+    String valueEncoding = null;
+    Integer partition = null;
+    Long timestamp = null;
+    List<Header> headers = List.of();
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      if (!seen.add(name)) {
+        throw new BadLine(line, "the field " + name + " occurs twice");
+      }
+      JsonToken token = json.nextToken();
+      switch (name) {
+        case "key" -> key = field(json);
+        case "value" -> value = field(json);
+        case "key_encoding" -> keyEncoding = scalar(json, name);
+        case "value_encoding" -> valueEncoding = scalar(json, name);
+        case "timestamp" -> timestamp = timestamp(json);
+        case "headers" -> headers = headers(json);
+        case "partition" -> partition = keepPartition ? partition(json) : null;
+        case "offset" -> offset = fromBackup && token == JsonToken.VALUE_NUMBER_INT ? json.getLongValue() : -1;
+        case "topic" -> {
+        }
+        case "payload", "ts" -> throw new BadLine(line, "it has the unknown field " + name, FROM_KCAT);
+        default -> throw new BadLine(line, "it has the unknown field " + name, FIELDS);
+      }
+      json.skipChildren();
+    }
+    if (!seen.contains("key") && !seen.contains("value")) {
+      throw new BadLine(line, "it has neither a key nor a value", FIELDS);
+    }
+    return new InputRecord(line, bytes("key", key, keyEncoding), bytes("value", value, valueEncoding), partition,
+        timestamp, headers);
+  }
+
+  private static @Nullable Field field(JsonParser json) throws IOException {
+    JsonToken token = json.currentToken();
+    if (token == JsonToken.VALUE_NULL) {
+      return null;
+    }
+    int from = (int) json.currentTokenLocation().getByteOffset();
+    String scalar = token.isScalarValue() ? json.getText() : null;
+    json.skipChildren();
+    return new Field(from, (int) json.currentLocation().getByteOffset(), scalar);
+  }
+
+  private byte @Nullable [] bytes(String name, @Nullable Field field, @Nullable String encoding) throws BadLine {
+    if (field == null) {
+      return null;
+    }
+    if (encoding == null || encoding.equals("json")) {
+      return Arrays.copyOfRange(text, field.from(), field.to());
+    }
+    String scalar = field.scalar();
+    if (scalar == null) {
+      throw new BadLine(line, "its " + name + " must be a string, because " + name + "_encoding is " + encoding);
+    }
+    return decode(name, scalar, encoding);
+  }
+
+  private byte[] decode(String name, String content, String encoding) throws BadLine {
+    if (encoding.equals("text")) {
+      return utf8(name, content);
+    }
+    if (!encoding.equals("base64")) {
+      throw new BadLine(line, "its " + name + " has the unknown encoding " + encoding, "use text or base64");
+    }
+    try {
+      return Base64.getDecoder().decode(content);
+    } catch (IllegalArgumentException e) {
+      throw new BadLine(line, "its " + name + " is not valid base64",
+          "to send it as text, specify the encoding, as in \"value_encoding\":\"text\"");
+    }
+  }
+
+  private byte[] utf8(String name, String content) throws BadLine {
+    byte[] bytes = Utf8.encode(content);
+    if (bytes == null) {
+      throw new BadLine(line, "its " + name + " contains an unpaired surrogate");
+    }
+    return bytes;
+  }
+
+  private @Nullable String scalar(JsonParser json, String name) throws IOException, BadLine {
+    if (!json.currentToken().isScalarValue()) {
+      throw new BadLine(line, "its " + name + " must not be an object or an array");
+    }
+    return json.currentToken() == JsonToken.VALUE_NULL ? null : json.getText();
+  }
+
+  private @Nullable Integer partition(JsonParser json) throws IOException, BadLine {
+    String number = scalar(json, "partition");
+    try {
+      return number == null ? null : new BigDecimal(number.strip()).intValueExact();
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new BadLine(line, "its partition must be an integer, but is " + number);
+    }
+  }
+
+  private @Nullable Long timestamp(JsonParser json) throws IOException, BadLine {
+    String time = scalar(json, "timestamp");
+    if (time == null) {
+      return null;
+    }
+    JsonToken token = json.currentToken();
+    try {
+      if (token != JsonToken.VALUE_NUMBER_INT && !(token.isNumeric() && time.matches(".*[eE].*"))) {
+        return Timestamps.parse(time);
+      }
+      long millis = new BigDecimal(time).longValueExact();
+      if (millis < NO_TIMESTAMP) {
+        throw new BadLine(line, "its timestamp " + time + " is before 1970");
+      }
+      return millis == NO_TIMESTAMP ? null : fromBackup ? millis : Timestamps.requireMillis(millis);
+    } catch (ArithmeticException | NumberFormatException e) {
+      throw new BadLine(line, "its timestamp " + time + " is not a number of milliseconds since 1970");
+    } catch (IllegalArgumentException e) {
+      throw new BadLine(line, "its timestamp is invalid: " + e.getMessage());
+    }
+  }
+
+  private List<Header> headers(JsonParser json) throws IOException, BadLine {
+    List<Header> headers = new ArrayList<>();
+    switch (json.currentToken()) {
+      case VALUE_NULL -> {
+      }
+      case START_OBJECT -> {
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+          json.nextToken();
+          headers.add(header(name, scalar(json, "header value"), "text"));
+        }
+      }
+      case START_ARRAY -> {
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+          headers.add(header(json));
+        }
+      }
+      default -> throw new BadLine(line, "its headers must be an array or an object");
+    }
+    return headers;
+  }
+
+  private Header header(JsonParser json) throws IOException, BadLine {
+    if (json.currentToken() != JsonToken.START_OBJECT) {
+      throw new BadLine(line, "each element of its headers must be an object with a key and a value");
+    }
+    Set<String> seen = new HashSet<>();
+    String key = null;
+    String value = null;
+    String encoding = null;
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      json.nextToken();
+      if (!seen.add(name.equals("name") ? "key" : name)) {
+        throw new BadLine(line, "the field " + name + " occurs twice in a header");
+      }
+      switch (name) {
+        case "key", "name" -> key = scalar(json, "header key");
+        case "value" -> value = scalar(json, "header value");
+        case "value_encoding" -> encoding = scalar(json, "header encoding");
+        default -> throw new BadLine(line, "a header has the unknown field " + name);
+      }
+    }
+    if (key == null) {
+      throw new BadLine(line, "a header has no key");
+    }
+    return header(key, value, encoding == null ? "base64" : encoding);
+  }
+
+  private Header header(String key, @Nullable String value, String encoding) throws BadLine {
+    utf8("header key", key);
+    return new Header(key, value == null ? null : decode("header value", value, encoding));
+  }
+}
