@@ -20,6 +20,7 @@ import picocli.CommandLine.Parameters;
     "", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
     "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
     "Records keep their partition, order, key, headers and time. Offsets begin at 0 again; groups read on where they were.",
+    "Each topic keeps the settings that were effective for it, even if this cluster has other defaults.",
     "Rights come first, users last. Those that the cluster has already stay as they are, and are named."})
 final class RestoreCommand implements Callable<Integer> {
   private final Context context;
@@ -32,6 +33,8 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = {"--replication-factor",
       "--rf"}, paramLabel = "N", description = "Of all topics, instead of the one that each had.")
   private @Nullable Integer replicationFactor;
+  @Option(names = "--apply-retention", description = "Give each topic its original retention limits even if they delete restored records immediately. By default, such a limit is raised and reported.")
+  private boolean applyRetention;
   @Option(names = "--without-users", description = "Leave out users, API keys, access control entries and quotas.")
   private boolean withoutUsers;
   @Option(names = "--only-users", description = "Nothing but these.")
@@ -51,8 +54,9 @@ final class RestoreCommand implements Callable<Integer> {
       if (onlyUsers) {
         restore.readUsers(directory);
       } else {
-        restore.read(directory, topics,
-            replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers);
+        restore.read(directory, new Restore.Options(topics,
+            replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
+            applyRetention));
       }
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "the restore failed: " + e.getMessage());

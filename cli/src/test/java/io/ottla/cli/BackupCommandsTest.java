@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -179,6 +180,7 @@ class BackupCommandsTest {
     Path file = Path.of(place, "cluster.json");
     Files.writeString(file, Files.readString(file).replaceFirst("\"topics\" : \\[ *\\]",
         "\"topics\" : [{\"name\":\"t\",\"partitions\":1,\"replication_factor\":1,\"configs\":{}}]"));
+    new GZIPOutputStream(Files.newOutputStream(Path.of(place, "topics", "t.ndjson.gz"))).close();
     controllersTell("c1", security("", "", "", ""));
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(
         jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"Raise it: ottla features upgrade.\"}", 400)));

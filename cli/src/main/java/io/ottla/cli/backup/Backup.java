@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
-import io.ottla.cli.client.Groups;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.Summary;
@@ -30,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  * Copies a cluster that may be in use into a directory. Groups come first and records after them, so that no group is further than the records.
  */
 public final class Backup {
+  /** The field of {@code cluster.json} with topic defaults that a restore cannot set for the cluster. Older backups lack it. */
+  static final String READ_ONLY_CONFIGS = "read_only_configs";
   private final Console console;
   private final ClusterClient client;
   private final @Nullable Credentials credentials;
@@ -55,9 +56,13 @@ public final class Backup {
     ObjectNode cluster = Json.object().put("format", BackupDirectory.format())
         .put("cluster_id", client.clusterId())
         .put("begun_at", Instant.now().toString());
-    cluster.set("configs", changed(maintenance.brokerConfigs(Optional.empty()), "DYNAMIC_DEFAULT_BROKER_CONFIG"));
+    JsonNode defaults = maintenance.brokerConfigs(Optional.empty());
+    cluster.set("configs", changed(defaults, "DYNAMIC_DEFAULT_BROKER_CONFIG"));
+    ObjectNode readOnly = cluster.putObject(READ_ONLY_CONFIGS);
+    defaults.valueStream().filter(config -> config.path("name").asText().equals(RestoredSettings.MIN_INSYNC_REPLICAS))
+        .forEach(config -> readOnly.set(RestoredSettings.MIN_INSYNC_REPLICAS, config.path("value")));
     int exitCode = addCredentials(cluster);
-    cluster.set("groups", groups());
+    cluster.set("groups", StoredGroups.read(client));
     var described = cluster.putArray("topics");
     for (Summary topic : topics.list().stream().filter(topic -> !topic.internal()).toList()) {
       try {
@@ -114,18 +119,6 @@ public final class Backup {
       }
     }
     return changed;
-  }
-
-  private JsonNode groups() {
-    Groups groups = new Groups(client);
-    var all = Json.mapper().createArrayNode();
-    for (JsonNode group : groups.list()) {
-      String name = group.path("consumer_group_id").asText();
-      var offsets = all.addObject().put("group", name).putArray("offsets");
-      groups.offsets(name).forEach((partition, offset) -> offsets.addObject().put("topic", partition.topic())
-          .put("partition", partition.number()).put("offset", offset));
-    }
-    return all;
   }
 
   private void writeRecords(BackupDirectory directory, Summary topic) throws IOException, InterruptedException {

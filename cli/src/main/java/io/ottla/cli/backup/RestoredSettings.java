@@ -1,0 +1,134 @@
+package io.ottla.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.Maintenance.Changes;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Decides the settings of one restored topic. While the records are loaded, no setting may reject, rewrite or delete a record. Afterwards the
+ * topic gets the values that were effective in the source cluster, whatever the defaults of the target cluster are.
+ */
+final class RestoredSettings {
+  static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
+  private static final String RETENTION_MS = "retention.ms";
+  private static final String RETENTION_BYTES = "retention.bytes";
+  private static final String CLEANUP_POLICY = "cleanup.policy";
+  private static final Map<String, String> WHILE_LOADING = Map.of(CLEANUP_POLICY, "delete", RETENTION_MS, "-1",
+      RETENTION_BYTES, "-1", "max.message.bytes", Integer.toString(Integer.MAX_VALUE), "message.timestamp.type",
+      "CreateTime", "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE), "message.timestamp.after.max.ms",
+      Long.toString(Long.MAX_VALUE));
+  /** The least time that expired records stay after a restore. */
+  private static final long GRACE_MS = Duration.ofDays(1).toMillis();
+
+  private final String topic;
+  private final int replicationFactor;
+  private final Consumer<String> notes;
+  /** The topic-level settings that the restored topic ends up with. */
+  private final Map<String, String> own;
+  /** The source cluster's default for each topic setting. */
+  private final Map<String, String> inherited = new TreeMap<>();
+
+  /** @param stored the topic-level settings in the backup */
+  RestoredSettings(String topic, Map<String, String> stored, int replicationFactor, Consumer<String> notes) {
+    this.topic = topic;
+    this.replicationFactor = replicationFactor;
+    this.notes = notes;
+    this.own = new TreeMap<>(stored);
+    String minInsync = own.get(MIN_INSYNC_REPLICAS);
+    if (minInsync != null && Integer.parseInt(minInsync) > replicationFactor) {
+      own.put(MIN_INSYNC_REPLICAS, Integer.toString(replicationFactor));
+      note(MIN_INSYNC_REPLICAS + " is lowered from " + minInsync + " to the replication factor, " + replicationFactor);
+    }
+  }
+
+  /** The settings to create the topic with. */
+  Map<String, String> atCreation() {
+    Map<String, String> settings = new TreeMap<>(own);
+    settings.putAll(WHILE_LOADING);
+    return settings;
+  }
+
+  /**
+   * Turns each inherited value that the target cluster would change into a topic-level setting.
+   *
+   * @param sourceDefaults the cluster-wide settings in the backup
+   * @param described the new topic's settings with their synonyms, which are ordered from the topic's value to the built-in default
+   * @return the settings to apply before the records are loaded
+   */
+  Map<String, String> keepInheritedValues(Map<String, String> sourceDefaults, JsonNode described) {
+    Map<String, String> beforeLoading = new TreeMap<>();
+    for (JsonNode setting : described) {
+      String name = setting.path("name").asText();
+      List<JsonNode> defaults = setting.path("synonyms").valueStream()
+          .filter(synonym -> !synonym.path("source").asText().equals("DYNAMIC_TOPIC_CONFIG")).toList();
+      if (own.containsKey(name) || defaults.isEmpty()) {
+        continue;
+      }
+      String target = defaults.getFirst().path("value").asText();
+      JsonNode builtIn = defaults.getLast();
+      String source = name.equals(MIN_INSYNC_REPLICAS)
+          ? stricterMinInsync(sourceDefaults.getOrDefault(name, target), target)
+          : sourceDefaults.getOrDefault(builtIn.path("name").asText(), builtIn.path("value").asText());
+      inherited.put(name, source);
+      if (!source.equals(target)) {
+        own.put(name, source);
+        note(name + "=" + source + " becomes a topic setting, because this cluster's default is " + target);
+        if (!WHILE_LOADING.containsKey(name)) {
+          beforeLoading.put(name, source);
+        }
+      }
+    }
+    return beforeLoading;
+  }
+
+  /** A topic from a small cluster must not weaken the durability that the target cluster provides by default. */
+  private String stricterMinInsync(String source, String target) {
+    int wanted = Math.min(Integer.parseInt(source), replicationFactor);
+    return wanted > Integer.parseInt(target) ? Integer.toString(wanted) : target;
+  }
+
+  /** Raises the topic's retention limits if they would delete restored records immediately. */
+  void keepRecords(OptionalLong oldestFirstTimestamp, long largestPartitionBytes, long nowMs) {
+    if (!effective(CLEANUP_POLICY, "delete").contains("delete")) {
+      return;
+    }
+    long retentionMs = Long.parseLong(effective(RETENTION_MS, "-1"));
+    long ageMs = nowMs - oldestFirstTimestamp.orElse(nowMs);
+    if (retentionMs >= 0 && oldestFirstTimestamp.isPresent() && ageMs >= retentionMs) {
+      raise(RETENTION_MS, retentionMs, ageMs + Math.max(retentionMs, GRACE_MS), "has records that are older");
+    }
+    long retentionBytes = Long.parseLong(effective(RETENTION_BYTES, "-1"));
+    if (retentionBytes >= 0 && largestPartitionBytes > retentionBytes) {
+      raise(RETENTION_BYTES, retentionBytes, largestPartitionBytes, "has a partition that may be larger");
+    }
+  }
+
+  private String effective(String name, String unknown) {
+    return own.getOrDefault(name, inherited.getOrDefault(name, unknown));
+  }
+
+  private void raise(String name, long from, long to, String reason) {
+    own.put(name, Long.toString(to));
+    notes.accept("warning: topic " + topic + ": " + name + " is raised from " + from + " to " + to
+        + ", because the backup " + reason + "; to apply the original limit and delete those records, run"
+        + " `ottla topics alter " + topic + " --config " + name + "=" + from + "`");
+  }
+
+  /** The change that replaces the settings for loading with the final ones. */
+  Changes afterLoading() {
+    Map<String, String> set = new LinkedHashMap<>(own);
+    set.keySet().retainAll(WHILE_LOADING.keySet());
+    return new Changes(set, WHILE_LOADING.keySet().stream().filter(name -> !set.containsKey(name)).sorted().toList(),
+        false);
+  }
+
+  private void note(String text) {
+    notes.accept("topic " + topic + ": " + text);
+  }
+}

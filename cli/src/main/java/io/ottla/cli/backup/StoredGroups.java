@@ -1,0 +1,138 @@
+package io.ottla.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Groups;
+import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The consumer groups in {@code cluster.json}. Each has its commits in {@code offsets} and, for partitions without a commit, its start positions
+ * in {@code starts}, which older backups lack.
+ */
+final class StoredGroups {
+  private static final String COMMITS = "offsets";
+  private static final String STARTS = "starts";
+
+  private final Map<String, List<Position>> positions = new LinkedHashMap<>();
+
+  private record Position(Partition partition, long offset, String metadata, boolean start) {}
+
+  StoredGroups(JsonNode groups) {
+    for (JsonNode group : groups) {
+      List<Position> found = new ArrayList<>();
+      for (String field : List.of(COMMITS, STARTS)) {
+        for (JsonNode one : group.path(field)) {
+          found.add(new Position(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
+              one.path("offset").asLong(), one.path("metadata").asText(), field.equals(STARTS)));
+        }
+      }
+      positions.put(group.path("group").asText(), found);
+    }
+  }
+
+  /** Reads all groups of a cluster, in the form that {@code cluster.json} has. */
+  static JsonNode read(ClusterClient client) {
+    ArrayNode all = Json.mapper().createArrayNode();
+    for (JsonNode listed : new Groups(client).list()) {
+      String name = listed.path("consumer_group_id").asText();
+      ObjectNode group = all.addObject().put("group", name);
+      group.putArray(COMMITS);
+      for (Position position : positions(client, name)) {
+        ObjectNode one = group.withArrayProperty(position.start() ? STARTS : COMMITS).addObject()
+            .put("topic", position.partition().topic()).put("partition", position.partition().number())
+            .put("offset", position.offset());
+        if (!position.metadata().isEmpty()) {
+          one.put("metadata", position.metadata());
+        }
+      }
+    }
+    return all;
+  }
+
+  private static List<Position> positions(ClusterClient client, String group) {
+    Reply reply = client.read(path(client, group), ClusterClient.JSON);
+    if (reply.status() == 404) { // The broker is of the previous release, or the group was deleted after it was listed.
+      return new Groups(client).offsets(group).entrySet().stream()
+          .map(commit -> new Position(commit.getKey(), commit.getValue(), "", false)).toList();
+    }
+    return ClusterClient.checked(reply).json().path("offsets").valueStream()
+        .map(one -> new Position(new Partition(one.path("topic_name").asText(), one.path("partition_id").asInt()),
+            one.path("offset").asLong(), one.path("commit_metadata").asText(""), one.path("is_start").asBoolean()))
+        .toList();
+  }
+
+  /** The offsets of all groups in a topic, by partition. */
+  Map<Integer, Set<Long>> offsets(String topic) {
+    Map<Integer, Set<Long>> found = new HashMap<>();
+    positions.values().stream().flatMap(List::stream).filter(position -> position.partition().topic().equals(topic))
+        .forEach(position -> found.computeIfAbsent(position.partition().number(), _ -> new HashSet<>())
+            .add(position.offset()));
+    return found;
+  }
+
+  /** Stores the translated offsets of each group in the restored topics. A group that fails does not stop the others. */
+  void restore(ClusterClient client, Map<String, TopicContents> restored) {
+    Map<String, CommandFailure> failures = new LinkedHashMap<>();
+    positions.forEach((group, stored) -> {
+      List<Position> translated = new ArrayList<>();
+      for (Position position : stored) {
+        Partition partition = position.partition();
+        TopicContents contents = restored.get(partition.topic());
+        if (contents != null && partition.number() < contents.partitionCount()) {
+          translated.add(new Position(partition, contents.translate(partition.number(), position.offset()),
+              position.metadata(), position.start()));
+        }
+      }
+      try {
+        if (!translated.isEmpty()) {
+          store(client, group, translated);
+        }
+      } catch (CommandFailure failure) {
+        failures.put(group, failure);
+      }
+    });
+    if (!failures.isEmpty()) {
+      CommandFailure first = failures.values().iterator().next();
+      throw new CommandFailure(first.exitCode(),
+          "the topics are restored, but the offsets of the groups " + String.join(", ", failures.keySet())
+              + " are not: " + first.text(),
+          (first.exitCode() == ExitCode.CONFLICT ? "stop the consumers of these groups" : "fix the cause")
+              + ", delete the restored topics and run the restore again");
+    }
+  }
+
+  private static void store(ClusterClient client, String group, List<Position> positions) {
+    ObjectNode body = Json.object();
+    ArrayNode offsets = body.putArray("offsets");
+    for (Position position : positions) {
+      offsets.addObject().put("topic_name", position.partition().topic())
+          .put("partition_id", position.partition().number()).put("offset", position.offset())
+          .put("commit_metadata", position.metadata()).put("is_start", position.start());
+    }
+    Reply reply = client.write("PUT", path(client, group), body);
+    if (reply.status() == 404) { // A broker of the previous release can store start positions only as commits.
+      new Groups(client).reset(group,
+          positions.stream().collect(Collectors.toMap(Position::partition, Position::offset)));
+    } else {
+      ClusterClient.checked(reply);
+    }
+  }
+
+  private static String path(ClusterClient client, String group) {
+    return client.cluster() + "/consumer-groups/" + ClusterClient.segment(group) + "/offsets";
+  }
+}

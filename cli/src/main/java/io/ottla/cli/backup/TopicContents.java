@@ -1,0 +1,91 @@
+package io.ottla.cli.backup;
+
+import io.ottla.cli.produce.RecordLineParser;
+import io.ottla.cli.produce.RecordLineParser.Summary;
+import io.ottla.formats.text.Lines;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The result of one pass over a topic's records in a backup. The pass validates the file before the restore changes the cluster. */
+final class TopicContents {
+  /** The most that a record adds to its key, value and headers on disk: a batch header of its own, and a compression frame. */
+  private static final int RECORD_OVERHEAD = 64;
+
+  private final List<PartitionContents> partitions = new ArrayList<>();
+
+  private static final class PartitionContents {
+    /** For each group offset, the number of records from the next lower group offset up to it. */
+    private final NavigableMap<Long, Long> recordsBefore = new TreeMap<>();
+    private long records;
+    private long bytes;
+    private OptionalLong firstTimestamp = OptionalLong.empty();
+
+    private void add(Summary summary) {
+      Long timestamp = summary.timestamp();
+      if (records == 0 && timestamp != null) {
+        firstTimestamp = OptionalLong.of(timestamp);
+      }
+      records++;
+      bytes += summary.bytes() + summary.bytes() / 100 + RECORD_OVERHEAD;
+      Long next = recordsBefore.higherKey(summary.offset());
+      if (next != null) {
+        recordsBefore.merge(next, 1L, Long::sum);
+      }
+    }
+  }
+
+  private TopicContents() {
+  }
+
+  /** @param groupOffsets by partition, the offsets that {@link #translate} will be called with */
+  static TopicContents scan(InputStream records, int partitionCount, Map<Integer, Set<Long>> groupOffsets)
+      throws IOException {
+    TopicContents contents = new TopicContents();
+    for (int number = 0; number < partitionCount; number++) {
+      PartitionContents partition = new PartitionContents();
+      groupOffsets.getOrDefault(number, Set.of()).forEach(offset -> partition.recordsBefore.put(offset, 0L));
+      contents.partitions.add(partition);
+    }
+    Lines lines = new Lines(records, false);
+    for (byte[] line = lines.next(); line != null; line = lines.next()) {
+      Summary summary = RecordLineParser.summarize(lines.lineNumber(), line);
+      if (summary.partition() < 0 || summary.partition() >= partitionCount) {
+        throw new IOException("line " + lines.lineNumber() + " names partition " + summary.partition()
+            + ", but the topic has " + partitionCount + " partitions");
+      }
+      contents.partitions.get(summary.partition()).add(summary);
+    }
+    return contents;
+  }
+
+  int partitionCount() {
+    return partitions.size();
+  }
+
+  long records(int partition) {
+    return partitions.get(partition).records;
+  }
+
+  /** The offset in the restored partition that corresponds to an offset of the original: the number of records before it. */
+  long translate(int partition, long offset) {
+    return partitions.get(partition).recordsBefore.headMap(offset, true).values().stream().mapToLong(Long::longValue)
+        .sum();
+  }
+
+  /** The oldest timestamp among the first records of the partitions. Retention deletes nothing until a first record has expired. */
+  OptionalLong oldestFirstTimestamp() {
+    return partitions.stream().flatMapToLong(partition -> partition.firstTimestamp.stream()).min();
+  }
+
+  /** An upper bound of the largest partition's size on disk. */
+  long largestPartitionBytes() {
+    return partitions.stream().mapToLong(partition -> partition.bytes).max().orElse(0);
+  }
+}

@@ -1,0 +1,107 @@
+package io.ottla.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Maintenance.Changes;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.client.Topics.NewTopic;
+import io.ottla.cli.client.Topics.Offsets;
+import io.ottla.cli.produce.InputOptions;
+import io.ottla.cli.produce.ProduceRun;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.Console.Terminals;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/** Restores one topic at a time: creates it, loads and counts its records, and then applies its final settings. */
+final class TopicRestore {
+  private static final int IN_FLIGHT = 8;
+  private static final int BATCH_RECORDS = 500;
+  private static final int BATCH_BYTES = 512 << 10;
+  private static final Duration RETRY_FOR = Duration.ofMinutes(1);
+  private static final String START_AGAIN = "fix the cause, delete the restored topics and run the restore again";
+
+  private final Console console;
+  private final ClusterClient client;
+  private final BackupDirectory directory;
+  private final Map<String, String> sourceDefaults;
+  private final Restore.Options options;
+  private final Topics topics;
+  private final Maintenance maintenance;
+
+  /** @param sourceDefaults the cluster-wide settings in the backup */
+  TopicRestore(Console console, ClusterClient client, BackupDirectory directory, Map<String, String> sourceDefaults,
+      Restore.Options options) {
+    this.console = console;
+    this.client = client;
+    this.directory = directory;
+    this.sourceDefaults = sourceDefaults;
+    this.options = options;
+    this.topics = new Topics(client);
+    this.maintenance = new Maintenance(client);
+  }
+
+  /** @param topic its entry in {@code cluster.json} */
+  void restore(JsonNode topic, TopicContents contents) throws IOException, InterruptedException {
+    String name = topic.path("name").asText();
+    int factor = options.replicationFactor().orElse(topic.path("replication_factor").asInt());
+    console.say("restoring " + name);
+    RestoredSettings settings = new RestoredSettings(name, Restore.configs(topic.path("configs")), factor,
+        console::say);
+    topics.create(
+        new NewTopic(name, OptionalInt.of(contents.partitionCount()), OptionalInt.of(factor), settings.atCreation()));
+    Map<String, String> inherited = settings.keepInheritedValues(sourceDefaults, maintenance.configs(name));
+    if (!inherited.isEmpty()) {
+      maintenance.alterConfigs(name, new Changes(inherited, List.of(), false));
+    }
+    load(name, contents.partitionCount());
+    verify(name, contents);
+    if (!options.applyRetention()) {
+      settings.keepRecords(contents.oldestFirstTimestamp(), contents.largestPartitionBytes(),
+          Instant.now().toEpochMilli());
+    }
+    maintenance.alterConfigs(name, settings.afterLoading());
+  }
+
+  private void load(String topic, int partitions) throws IOException, InterruptedException {
+    ProduceRun.Request request = new ProduceRun.Request(topic, InputOptions.BACKUP, null, "all", IN_FLIGHT,
+        BATCH_RECORDS, BATCH_BYTES, RETRY_FOR, false, false, false, false);
+    try (InputStream records = directory.readRecords(topic)) {
+      Console in = new Console(records, new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8),
+          console.err(), Terminals.NONE, false);
+      int result = new ProduceRun(in, client, request, partitions).run();
+      if (result != ExitCode.OK) {
+        throw new CommandFailure(result, "topic " + topic + " is incomplete, and the topics after it are missing",
+            START_AGAIN);
+      }
+    }
+  }
+
+  /** The translated offsets of groups are correct only if each partition has exactly the backup's records, from offset 0. */
+  private void verify(String topic, TopicContents contents) {
+    for (int partition = 0; partition < contents.partitionCount(); partition++) {
+      long expected = contents.records(partition);
+      Offsets found = topics.offsets(topic, partition);
+      String mismatch = "partition " + partition + " of topic " + topic + " starts at offset " + found.beginning()
+          + " and ends at " + found.end() + ", but the backup has " + expected + " records for it";
+      if (found.beginning() > 0 || found.end() < expected) {
+        throw new CommandFailure(ExitCode.FAILED, mismatch, START_AGAIN);
+      }
+      if (found.end() > expected) {
+        console
+            .say("warning: " + mismatch + "; another client is producing to it, so groups may consume records twice");
+      }
+    }
+  }
+}

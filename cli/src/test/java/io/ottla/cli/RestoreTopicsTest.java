@@ -1,0 +1,113 @@
+package io.ottla.cli;
+
+import static com.github.tomakehurst.wiremock.client.WireMock.containing;
+import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
+import static com.github.tomakehurst.wiremock.client.WireMock.matchingJsonPath;
+import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
+import static com.github.tomakehurst.wiremock.client.WireMock.okJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.post;
+import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.put;
+import static com.github.tomakehurst.wiremock.client.WireMock.putRequestedFor;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores a backup in the format of the previous release, into a broker of that release that accepts one record per request. */
+class RestoreTopicsTest {
+  private static final String C = StubbedServer.CLUSTER;
+
+  @RegisterExtension
+  private static final StubbedServer SERVER = new StubbedServer();
+  @TempDir
+  private Path backup;
+
+  @BeforeEach
+  void backupAndBroker() throws IOException {
+    Files.writeString(backup.resolve("cluster.json"), """
+        {"format":1,"cluster_id":"c0","begun_at":"2026-01-01T00:00:00Z",
+         "configs":{"log.retention.ms":"1000","num.partitions":"4"},
+         "groups":[{"group":"g","offsets":[{"topic":"t","partition":0,"offset":8}]}],
+         "topics":[{"name":"t","partitions":1,"replication_factor":1,"configs":{"retention.ms":"5"}}]}""");
+    Files.createDirectory(backup.resolve("topics"));
+    try (OutputStream records = new GZIPOutputStream(Files.newOutputStream(backup.resolve("topics/t.ndjson.gz")))) {
+      records.write("""
+          {"topic":"t","partition":0,"offset":7,"timestamp":1,"key":null,"value":1}
+          {"topic":"t","partition":0,"offset":8,"timestamp":2,"key":null,"value":2}
+          """.getBytes(StandardCharsets.UTF_8));
+    }
+    SERVER.answer(C + "/topics", "{\"data\":[]}");
+    SERVER.answer(C + "/topics/t/configs", "{\"data\":[]}");
+    SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":0,\"end_offset\":2}");
+    for (String change : new String[] {"/topics", "/topics/t/configs:alter", "/broker-configs:alter"}) {
+      SERVER.stubFor(post(C + change).willReturn(okJson("{}")));
+    }
+    SERVER.stubFor(
+        post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
+    SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(matchingJsonPath("$.records[1]"))
+        .willReturn(jsonResponse("{\"error_code\":413,\"message\":\"A request may hold 1 records.\"}", 413)));
+    SERVER.stubFor(put("/consumers/g/offsets").willReturn(noContent()));
+  }
+
+  private Outcome restore() {
+    return SERVER.run(new Cli(backup), "restore", backup.toString());
+  }
+
+  @Test
+  void recordsAndGroupsAreRestoredAndExpiredRecordsAreKept() {
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.err()).contains("2 records acknowledged", "retention.ms is raised from 5");
+    SERVER.verify(putRequestedFor(urlPathEqualTo("/consumers/g/offsets"))
+        .withRequestBody(equalToJson("{\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":1}]}")));
+  }
+
+  @Test
+  void applyRetentionRestoresTheOriginalLimit() {
+    assertThat(SERVER.run(new Cli(backup), "restore", backup.toString(), "--apply-retention").exitCode()).isZero();
+    SERVER.verify(postRequestedFor(urlPathEqualTo(C + "/topics/t/configs:alter"))
+        .withRequestBody(containing("{\"name\":\"retention.ms\",\"value\":\"5\"}")));
+  }
+
+  @Test
+  void aPartitionThatLacksRecordsFailsTheRestore() {
+    SERVER.answer("/topics/t/partitions/0/offsets", "{\"beginning_offset\":1,\"end_offset\":2}");
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("starts at offset 1");
+  }
+
+  @Test
+  void aTruncatedFileIsFoundBeforeAnythingIsChanged() throws IOException {
+    Path file = backup.resolve("topics/t.ndjson.gz");
+    byte[] whole = Files.readAllBytes(file);
+    Files.write(file, Arrays.copyOf(whole, whole.length - 4));
+    Outcome outcome = restore();
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
+    assertThat(outcome.err()).contains("nothing was restored");
+    assertThat(SERVER.getAllServeEvents()).allMatch(event -> event.getRequest().getMethod().getName().equals("GET"));
+  }
+
+  @Test
+  void theBackupsRetentionDefaultIsNotAppliedToOtherTopics() {
+    SERVER.answer(C + "/topics", "{\"data\":[{\"topic_name\":\"other\"}]}");
+    SERVER.answer(C + "/broker-configs", "{\"data\":[{\"name\":\"log.retention.ms\",\"value\":\"-1\"}]}");
+    assertThat(restore().err()).contains("the cluster keeps log.retention.ms=-1");
+    SERVER.verify(postRequestedFor(urlPathEqualTo(C + "/broker-configs:alter")).withRequestBody(
+        equalToJson("{\"data\":[{\"name\":\"num.partitions\",\"value\":\"4\"}],\"validate_only\":false}")));
+  }
+}

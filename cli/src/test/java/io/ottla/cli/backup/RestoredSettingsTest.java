@@ -1,0 +1,93 @@
+package io.ottla.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class RestoredSettingsTest {
+  private static final long DAY_MS = 86_400_000;
+  private static final long NOW_MS = 1000 * DAY_MS;
+
+  private final List<String> notes = new ArrayList<>();
+  private final ArrayNode described = Json.mapper().createArrayNode();
+
+  private RestoredSettings settings(Map<String, String> stored, int replicationFactor) {
+    return new RestoredSettings("t", stored, replicationFactor, notes::add);
+  }
+
+  private void targetDefault(String name, String clusterName, String value, String builtIn) {
+    ArrayNode synonyms = described.addObject().put("name", name).putArray("synonyms");
+    synonyms.addObject().put("name", name).put("value", "while loading").put("source", "DYNAMIC_TOPIC_CONFIG");
+    synonyms.addObject().put("name", clusterName).put("value", value).put("source", "DYNAMIC_DEFAULT_BROKER_CONFIG");
+    synonyms.addObject().put("name", clusterName).put("value", builtIn).put("source", "DEFAULT_CONFIG");
+  }
+
+  @Test
+  void settingsThatRejectRecordsApplyOnlyAfterLoading() {
+    RestoredSettings settings = settings(
+        Map.of("cleanup.policy", "compact,delete", "max.message.bytes", "200", "segment.ms", "5"), 1);
+    assertThat(settings.atCreation()).containsEntry("cleanup.policy", "delete").containsEntry("retention.ms", "-1")
+        .containsEntry("max.message.bytes", "2147483647").containsEntry("segment.ms", "5");
+    assertThat(settings.afterLoading().set())
+        .isEqualTo(Map.of("cleanup.policy", "compact,delete", "max.message.bytes", "200"));
+    assertThat(settings.afterLoading().reset()).contains("retention.ms", "retention.bytes", "message.timestamp.type");
+  }
+
+  @Test
+  void anInheritedValueBecomesATopicSettingOnlyIfTheTargetWouldChangeIt() {
+    targetDefault("retention.ms", "log.retention.ms", "604800000", "604800000");
+    targetDefault("retention.bytes", "log.retention.bytes", "1", "-1");
+    targetDefault("compression.type", "compression.type", "gzip", "producer");
+    targetDefault("max.message.bytes", "message.max.bytes", "5000", "1048588");
+    RestoredSettings settings = settings(Map.of(), 1);
+
+    assertThat(settings.keepInheritedValues(Map.of("log.retention.ms", "-1", "message.max.bytes", "5000"), described))
+        .isEqualTo(Map.of("compression.type", "producer"));
+    assertThat(settings.afterLoading().set()).isEqualTo(Map.of("retention.ms", "-1", "retention.bytes", "-1"));
+    assertThat(notes).hasSize(3);
+  }
+
+  @Test
+  void minInsyncReplicasIsLoweredWithTheReplicationFactor() {
+    assertThat(settings(Map.of("min.insync.replicas", "2"), 1).atCreation()).containsEntry("min.insync.replicas", "1");
+    assertThat(notes).singleElement().asString().contains("lowered from 2");
+  }
+
+  @Test
+  void anInheritedMinInsyncReplicasIsKeptOnlyIfItIsStricter() {
+    targetDefault("min.insync.replicas", "min.insync.replicas", "2", "2");
+    assertThat(settings(Map.of(), 3).keepInheritedValues(Map.of("min.insync.replicas", "1"), described)).isEmpty();
+    assertThat(settings(Map.of(), 3).keepInheritedValues(Map.of(), described)).isEmpty();
+    assertThat(settings(Map.of(), 3).keepInheritedValues(Map.of("min.insync.replicas", "4"), described))
+        .isEqualTo(Map.of("min.insync.replicas", "3"));
+  }
+
+  @Test
+  void retentionThatWouldDeleteRestoredRecordsIsRaised() {
+    targetDefault("retention.ms", "log.retention.ms", "604800000", "604800000");
+    RestoredSettings settings = settings(Map.of("retention.bytes", "1000"), 1);
+    settings.keepInheritedValues(Map.of(), described);
+
+    settings.keepRecords(OptionalLong.of(NOW_MS - 6 * DAY_MS), 1000, NOW_MS);
+    assertThat(settings.afterLoading().set()).isEqualTo(Map.of("retention.bytes", "1000"));
+
+    settings.keepRecords(OptionalLong.of(NOW_MS - 30 * DAY_MS), 1001, NOW_MS);
+    assertThat(settings.afterLoading().set())
+        .isEqualTo(Map.of("retention.ms", Long.toString(37 * DAY_MS), "retention.bytes", "1001"));
+    assertThat(notes).hasSize(2).first().asString().contains("ottla topics alter t --config retention.ms=604800000");
+  }
+
+  @Test
+  void retentionIsUnchangedWhereItDeletesNothing() {
+    RestoredSettings compacted = settings(Map.of("cleanup.policy", "compact", "retention.ms", "1"), 1);
+    compacted.keepRecords(OptionalLong.of(0), 1000, NOW_MS);
+    settings(Map.of("retention.ms", "0"), 1).keepRecords(OptionalLong.empty(), 0, NOW_MS);
+    assertThat(notes).isEmpty();
+  }
+}
