@@ -78,9 +78,12 @@ final class AclsCommand implements Runnable {
     }
     Security security = server.security(context);
     Set<JsonNode> removed = new LinkedHashSet<>();
-    options.toFind().forEach(filter -> security.change("DELETE", path(filter), "").json().path("data")
+    options.toRemove().forEach(filter -> security.change("DELETE", path(filter), "").json().path("data")
         .forEach(acl -> removed.add(described(acl))));
     print(removed, json);
+    if (removed.isEmpty() && options.removesOnlyLiterals()) {
+      context.console().say("no literal ACL matches; to remove prefixed ACLs, add --resource-pattern-type prefixed");
+    }
     return ExitCode.OK;
   }
 

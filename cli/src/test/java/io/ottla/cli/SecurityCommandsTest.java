@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.github.tomakehurst.wiremock.verification.LoggedRequest;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -137,6 +138,39 @@ class SecurityCommandsTest {
     assertThat(run("acls", "remove", "--allow-principal", "User:a")).contains("User:a");
     assertThat(SERVER.run(new Cli(home), "acls", "remove").exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(SERVER.run(new Cli(home), "acls", "add", "--topic", "t").exitCode()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void eachHostOptionAppliesToItsOwnPrincipals() throws IOException {
+    SERVER.stubFor(post(C + "/acls:batch").willReturn(jsonResponse("", 201)));
+    String[] add = {"acls", "add", "--json", "--topic", "t", "--allow-principal", "User:bob", "--deny-principal",
+        "User:eve", "--deny-host", "198.51.100.3"};
+    assertThat(Json.mapper().readTree(run(add)).valueStream().map(
+        acl -> acl.path("permission").asText() + " " + acl.path("principal").asText() + " "
+            + acl.path("host").asText()))
+        .containsExactly("ALLOW User:bob *", "DENY User:eve 198.51.100.3");
+
+    Outcome mismatch = SERVER.run(new Cli(home), "acls", "add", "--topic", "t", "--allow-principal", "User:bob",
+        "--deny-host", "198.51.100.3");
+    assertThat(mismatch.exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(mismatch.err()).contains("--deny-host applies to the principals of --deny-principal");
+
+    SERVER
+        .stubFor(delete(C + "/acls?resource_type=ANY&pattern_type=ANY&host=198.51.100.3&operation=ANY&permission=ALLOW")
+            .willReturn(okJson("{\"data\":[" + ACL + "]}")));
+    assertThat(run("acls", "remove", "--allow-host", "198.51.100.3")).contains("User:a");
+  }
+
+  @Test
+  void removingByResourceNameLeavesPrefixedAclsUnlessTheyAreNamed() {
+    String filter = C + "/acls?resource_type=TOPIC&resource_name=pay&pattern_type=%s&operation=ANY&permission=ANY";
+    SERVER.stubFor(delete(filter.formatted("LITERAL")).willReturn(okJson("{\"data\":[]}")));
+    SERVER.stubFor(delete(filter.formatted("PREFIXED")).willReturn(okJson("{\"data\":[" + ACL + "]}")));
+
+    Outcome literal = SERVER.run(new Cli(home), "acls", "remove", "--topic", "pay");
+    assertThat(literal.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(literal.err()).contains("--resource-pattern-type prefixed");
+    assertThat(run("acls", "remove", "--topic", "pay", "--resource-pattern-type", "prefixed")).contains("User:a");
   }
 
   @Test
