@@ -1,10 +1,10 @@
 package io.ottla.cli;
 
 import io.ottla.cli.client.Login;
+import io.ottla.cli.client.Pem;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,16 +20,27 @@ final class LoginOptions {
   private @Nullable Path tokenFile;
   @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file with the authorities that servers' certificates may come from. Default: OTTLA_CA_FILE, else those that Java knows.")
   private @Nullable Path authorities;
+  @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with a client certificate, for listeners that authenticate by certificate. Default: OTTLA_CERT_FILE.")
+  private @Nullable Path certificate;
+  @Option(names = "--key", paramLabel = "FILE", description = "PEM file with the certificate's private key (PKCS #8). Default: OTTLA_KEY_FILE, else the certificate's file.")
+  private @Nullable Path key;
 
   /** Whether any of these options was given. */
   boolean isNamed() {
-    return user != null || passwordFile != null || tokenFile != null || authorities != null;
+    return user != null || passwordFile != null || tokenFile != null || authorities != null || certificate != null
+        || key != null;
   }
 
   Login login(Context context) {
     Path trusted = or(authorities, path(context, "OTTLA_CA_FILE"));
+    Path chain = or(certificate, path(context, "OTTLA_CERT_FILE"));
+    Path privateKey = certificate != null ? key : or(key, path(context, "OTTLA_KEY_FILE"));
+    if (chain == null && privateKey != null) {
+      throw new IllegalArgumentException("--key names the private key of a client certificate, so it needs --cert");
+    }
     try {
-      return new Login(authorization(context), trusted == null ? null : Login.trusting(trusted));
+      return new Login(authorization(context),
+          trusted == null && chain == null ? null : Pem.context(trusted, chain, privateKey));
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "cannot read the certificates: " + e.getMessage());
     }
@@ -43,7 +54,7 @@ final class LoginOptions {
       throw new IllegalArgumentException("log in with a user or with a token, not with both");
     }
     if (token != null) {
-      return "Bearer " + read(token);
+      return "Bearer " + SecretFile.read(token);
     }
     return name == null ? null
         : Login.basic(name,
@@ -53,7 +64,7 @@ final class LoginOptions {
   /** The password in a file, or the one that a person types. */
   static String password(Context context, @Nullable Path file, String question) {
     if (file != null) {
-      return read(file);
+      return SecretFile.read(file);
     }
     java.io.Console terminal = context.console().terminals().in() ? System.console() : null;
     char[] typed = terminal == null ? null : terminal.readPassword("%s: ", question);
@@ -62,14 +73,6 @@ final class LoginOptions {
           "name a file that has it; --help shows how");
     }
     return new String(typed);
-  }
-
-  private static String read(Path file) {
-    try {
-      return Files.readString(file).stripTrailing();
-    } catch (IOException e) {
-      throw new CommandFailure(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage());
-    }
   }
 
   private static @Nullable Path path(Context context, String variable) {

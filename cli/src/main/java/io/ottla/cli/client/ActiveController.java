@@ -8,7 +8,9 @@ import io.ottla.cli.terminal.Json;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The active one of several controllers: each is asked until one does not say that it is another's business. For one thread.
@@ -43,15 +45,15 @@ public final class ActiveController {
   }
 
   private Reply exchange(Call call) throws InterruptedException {
-    String last = "";
+    Map<URI, String> reasons = new LinkedHashMap<>();
     for (URI controller : controllers) {
       switch (transport.exchange(controller, call, timeout)) {
-        case Result.Answered(Reply reply) when isElsewhere(reply) -> last = reply.errorMessage();
+        case Result.Answered(Reply reply) when isElsewhere(reply) -> reasons.put(controller, reply.errorMessage());
         case Result.Answered(Reply reply) -> {
           return reply;
         }
-        case Result.NotSent(String reason) -> last = reason;
-        case Result.NoAnswer(String reason) when call.again() -> last = reason;
+        case Result.NotSent(String reason) -> reasons.put(controller, reason);
+        case Result.NoAnswer(String reason) when call.again() -> reasons.put(controller, reason);
         case Result.NoAnswer(String reason) -> throw new OutcomeUnknown(
             call.method() + " " + call.path() + " at " + controller + ": " + reason + "; the outcome is unknown");
       }
@@ -60,7 +62,8 @@ public final class ActiveController {
       throw new ServerUnreachable("no controller is known", "OTTLA_CONTROLLERS names their internal listeners");
     }
     throw new ServerUnreachable("no active controller among "
-        + String.join(", ", controllers.stream().map(URI::toString).toList()) + ": " + last,
+        + String.join(", ", controllers.stream().map(URI::toString).toList()) + ": "
+        + ServerUnreachable.describe(reasons),
         "`ottla quorum status` shows what each of them says");
   }
 

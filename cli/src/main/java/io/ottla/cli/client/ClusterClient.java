@@ -10,7 +10,9 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -46,7 +48,8 @@ public final class ClusterClient {
     this(new HttpTransport(login), servers, timeout, warnings);
   }
 
-  private ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings) {
+  /** As the other, with a transport that the caller has configured. */
+  public ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings) {
     this.transport = transport;
     if (servers.isEmpty())
       throw new IllegalArgumentException("no servers");
@@ -118,7 +121,10 @@ public final class ClusterClient {
 
   /** Makes a call of one server of the list: {@code turn} rotates through them. */
   public Result attempt(Call call, int turn, Duration limit) throws InterruptedException {
-    int index = Math.floorMod(preferred.get() + turn, servers.size());
+    return exchange(call, Math.floorMod(preferred.get() + turn, servers.size()), limit);
+  }
+
+  private Result exchange(Call call, int index, Duration limit) throws InterruptedException {
     Result result = transport.exchange(servers.get(index), call, limit);
     if (result instanceof Result.Answered(Reply reply) && reply.status() < 500)
       preferred.set(index);
@@ -126,17 +132,20 @@ public final class ClusterClient {
   }
 
   private Reply call(Call call, boolean repeatable, Duration limit) {
-    String reason = "";
+    Map<URI, String> reasons = new LinkedHashMap<>();
     boolean seen = false;
+    int first = preferred.get();
     for (int turn = 0; turn < servers.size(); turn++) {
-      Result result = interruptibly(call, turn, limit);
+      int index = (first + turn) % servers.size();
+      Result result = interruptibly(call, index, limit);
       switch (result) {
         case Result.Answered answered -> {
           return answered.reply();
         }
-        case Result.NotSent notSent -> reason = notSent.reason();
+        case Result.NotSent notSent -> reasons.put(servers.get(index), notSent.reason());
         case Result.NoAnswer noAnswer -> {
-          reason = noAnswer.reason();
+          String reason = noAnswer.reason();
+          reasons.put(servers.get(index), reason);
           seen = true;
           if (!repeatable) {
             throw new OutcomeUnknown(call.method() + " " + call.path() + ": " + reason + "; the outcome is unknown");
@@ -144,12 +153,12 @@ public final class ClusterClient {
         }
       }
     }
-    throw unreachable(reason, seen);
+    throw unreachable(ServerUnreachable.describe(reasons), seen);
   }
 
-  private Result interruptibly(Call call, int turn, Duration limit) {
+  private Result interruptibly(Call call, int index, Duration limit) {
     try {
-      return attempt(call, turn, limit);
+      return exchange(call, index, limit);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CommandFailure(ExitCode.FAILED, "interrupted");
@@ -160,7 +169,18 @@ public final class ClusterClient {
   public ServerUnreachable unreachable(String reason, boolean connected) {
     String names = String.join(", ", servers.stream().map(URI::toString).toList());
     return new ServerUnreachable((connected ? "no answer from " : "cannot reach ") + names + ": " + reason,
-        "is the cluster up? `ottla status` shows the local one, `--server URL` names another");
+        hint(reason));
+  }
+
+  private static String hint(String reason) {
+    if (reason.contains("certificate_required") || reason.contains("bad_certificate")) {
+      return "the broker requires a client certificate that it trusts: specify one with --cert and --key";
+    }
+    if (reason.contains("certification path")) {
+      return "the broker's certificate is not trusted: specify its CA with --ca-file";
+    }
+    return "is the cluster up? `ottla status` shows the local one, `--server URL` names another"
+        + (reason.contains("connect timed out") ? ", --connect-timeout waits longer" : "");
   }
 
   /** The reply if it is 2xx; else the failure it means. */

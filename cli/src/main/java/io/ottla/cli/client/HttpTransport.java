@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpTransport {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+  /** The JDK counts the TLS handshake as part of connecting, and a handshake needs CPU time on both sides. */
+  private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   static {
     // Else it repeats every GET by itself when the connection breaks: that would lose the records of a consumer's poll.
@@ -47,7 +49,17 @@ public final class HttpTransport {
 
   /** For clients' listeners. */
   public HttpTransport(Login login) {
-    this(login.authorization(), login.trust(), () -> NodeSecrets.NONE, null);
+    this(login, defaultConnectTimeout(login.trust() != null));
+  }
+
+  /** @param connectTimeout how long a connection, including its TLS handshake, may take */
+  public HttpTransport(Login login, Duration connectTimeout) {
+    this(login.authorization(), login.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
+  }
+
+  /** The connect timeout unless the user specifies one. */
+  public static Duration defaultConnectTimeout(boolean tls) {
+    return tls ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
   }
 
   /** @param secrets of nodes, empty where none has one */
@@ -57,16 +69,17 @@ public final class HttpTransport {
 
   /** As the other, with a certificate where nodes talk TLS. */
   public HttpTransport(Supplier<NodeSecrets> secrets, @Nullable NodeCertificate certificate) {
-    this(null, certificate == null ? null : certificate.tls(), secrets, certificate);
+    this(null, certificate == null ? null : certificate.tls(), secrets, certificate,
+        defaultConnectTimeout(certificate != null));
   }
 
   private HttpTransport(@Nullable String authorization, @Nullable SSLContext trust, Supplier<NodeSecrets> secrets,
-      @Nullable NodeCertificate certificate) {
+      @Nullable NodeCertificate certificate, Duration connectTimeout) {
     this.authorization = authorization;
     this.secrets = secrets;
     this.certificate = certificate;
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-        .connectTimeout(CONNECT_TIMEOUT);
+        .connectTimeout(connectTimeout);
     this.client = (trust == null ? builder : builder.sslContext(trust)).build();
   }
 
@@ -207,7 +220,9 @@ public final class HttpTransport {
     String message = root.getMessage();
     return switch (e) {
       case HttpConnectTimeoutException timeout -> "connect timed out";
-      case ConnectException connect -> "connection refused";
+      case ConnectException connect ->
+        root instanceof UnresolvedAddressException ? "unknown host" : "connection refused";
+      case SSLHandshakeException handshake -> "TLS handshake failed: " + message;
       case UnresolvedAddressException unresolved -> "unknown host";
       case HttpTimeoutException timeout -> "no answer in time";
       default -> message == null ? e.getClass().getSimpleName() : message;

@@ -3,23 +3,10 @@ package io.ottla.cli.client;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyStore;
-import java.security.PrivateKey;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param nodes {@code host:port} of those it is for; empty for all
  */
 public record NodeCertificate(SSLContext tls, boolean optional, Set<String> nodes) {
-  private static final Pattern KEY = Pattern.compile("-+BEGIN PRIVATE KEY-+([^-]+)-+END PRIVATE KEY-+");
-
   /** As the other, for all nodes. */
   public static @Nullable NodeCertificate of(UnaryOperator<String> settings) {
     return of(settings, Set.of());
@@ -46,13 +31,11 @@ public record NodeCertificate(SSLContext tls, boolean optional, Set<String> node
     }
     String files = "spring.ssl.bundle.pem." + bundle + ".";
     try {
-      KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(identity(file(settings, files + "keystore.certificate"),
-          file(settings, files + "keystore.private-key")), new char[0]);
       return new NodeCertificate(
-          Login.trusting(file(settings, files + "truststore.certificate"), keys.getKeyManagers()),
+          Pem.context(file(settings, files + "truststore.certificate"), file(settings, files + "keystore.certificate"),
+              file(settings, files + "keystore.private-key")),
           Boolean.parseBoolean(settings.apply("ssl.internal.optional")), nodes);
-    } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot use ssl.bundle.internal=" + bundle + ": " + e.getMessage());
     }
   }
@@ -67,23 +50,5 @@ public record NodeCertificate(SSLContext tls, boolean optional, Set<String> node
       throw new IOException(name + " is not set");
     }
     return Path.of(file.replaceFirst("^file:(//)?", ""));
-  }
-
-  private static KeyStore identity(Path certificate, Path key) throws GeneralSecurityException, IOException {
-    Certificate[] chain;
-    try (InputStream in = Files.newInputStream(certificate)) {
-      chain = CertificateFactory.getInstance("X.509").generateCertificates(in).toArray(Certificate[]::new);
-    }
-    Matcher text = KEY.matcher(Files.readString(key));
-    if (chain.length == 0 || !text.find()) {
-      throw new IOException(chain.length == 0 ? certificate + " has no certificate"
-          : key + " has no key that this command can read; `openssl pkcs8 -topk8 -nodes` makes one of it");
-    }
-    PrivateKey parsed = KeyFactory.getInstance(chain[0].getPublicKey().getAlgorithm())
-        .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(text.group(1))));
-    KeyStore store = KeyStore.getInstance("PKCS12");
-    store.load(null, null);
-    store.setKeyEntry("node", parsed, new char[0], chain);
-    return store;
   }
 }

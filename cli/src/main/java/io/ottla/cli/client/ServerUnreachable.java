@@ -2,6 +2,9 @@ package io.ottla.cli.client;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import java.net.URI;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /** No connection could be made to any of the servers: nothing was sent, so nothing was done. */
 public final class ServerUnreachable extends CommandFailure {
@@ -9,5 +12,12 @@ public final class ServerUnreachable extends CommandFailure {
 
   public ServerUnreachable(String message, String hint) {
     super(ExitCode.UNREACHABLE, message, hint);
+  }
+
+  /** The error of each server, or the single error if it is the same for all. */
+  static String describe(Map<URI, String> reasons) {
+    return reasons.values().stream().distinct().count() == 1 ? reasons.values().iterator().next()
+        : reasons.entrySet().stream().map(one -> one.getKey().getAuthority() + ": " + one.getValue())
+            .collect(Collectors.joining("; "));
   }
 }
