@@ -10,21 +10,25 @@ import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.Ports;
+import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** From a layout to a cluster that serves: applications unpacked and trained, processes started, readiness awaited. */
 final class ClusterStart {
   private static final Duration ABORT_GRACE = Duration.ofSeconds(10);
+  private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
   private final Context context;
   private final Distribution distribution;
   private final NodeCommandLine commandLine;
@@ -40,14 +44,51 @@ final class ClusterStart {
    * wanted in addition, else the wanted one.
    */
   LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
+    return adopt(directory, wanted, List.of());
+  }
+
+  /**
+   * As the other, for {@code up} and {@code dev}. A node reads its settings only when it starts, so a running node with other settings is
+   * stopped if the user allows a restart. Otherwise the command fails; the settings stay stored, for a restart of one node at a time.
+   */
+  LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, StartOptions options) throws InterruptedException {
+    LocalCluster cluster = adopt(directory, wanted, options.unset);
+    List<NodeSpec> outdated = new ArrayList<>();
+    Set<String> changed = new TreeSet<>();
+    for (NodeSpec node : cluster.spec().nodes()) {
+      List<String> pending = new RunningSettings(cluster, node).pending();
+      if (!pending.isEmpty()) {
+        outdated.add(node);
+        changed.addAll(pending);
+      }
+    }
+    if (!outdated.isEmpty() && !options.restart) {
+      throw new CommandFailure(ExitCode.CONFLICT,
+          "the change of " + String.join(", ", changed) + " is stored but not in effect: it needs a restart of "
+              + outdated.stream().map(NodeSpec::title).collect(Collectors.joining(", ")),
+          "run this command again with --restart, or restart one node at a time with `ottla node restart ID`");
+    }
+    cluster.stop(outdated, RESTART_GRACE, new Narrator(context.console(), 0));
+    return cluster;
+  }
+
+  private LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, List<String> unset) {
     ClusterSpec stored = directory.load().orElse(wanted);
     if (!wanted.extendsBrokersOf(stored)) {
       throw new CommandFailure(ExitCode.CONFLICT,
           directory.root() + " holds a cluster of another shape: " + shape(stored),
           "leave the options out to start that one, choose another --data-dir, or `ottla down --wipe` first");
     }
+    for (String name : unset) {
+      if (wanted.settings().containsKey(name)) {
+        throw new IllegalArgumentException("--set and --unset both name " + name + ": choose one");
+      }
+      if (!stored.settings().containsKey(name)) {
+        context.console().say("warning: --unset " + name + " has no effect, because that setting is not stored");
+      }
+    }
     ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes())
-        .withSettings(wanted.settings());
+        .withSettings(wanted.settings()).withoutSettings(unset);
     if (directory.load().isEmpty()) {
       directory.createSecrets(); // a cluster that has none keeps running without
     }

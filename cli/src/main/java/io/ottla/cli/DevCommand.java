@@ -35,7 +35,7 @@ final class DevCommand implements Callable<Integer> {
     Console console = context.console();
     directory.exclusively(() -> {
       int basePort = port != null ? port : directory.load().map(ClusterSpec::basePort).orElse(0);
-      LocalCluster cluster = starter.adopt(directory, ClusterSpec.combined(basePort, options.settings));
+      LocalCluster cluster = starter.adopt(directory, ClusterSpec.combined(basePort, options.settings), options);
       List<NodeSpec> missing = cluster.stopped();
       if (!missing.isEmpty()) {
         starter.trainAndStart(cluster, missing, missing, options.readyLimit());

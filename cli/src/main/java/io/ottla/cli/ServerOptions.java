@@ -3,11 +3,13 @@ package io.ottla.cli;
 import io.ottla.cli.client.ActiveController;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.Security;
 import io.ottla.cli.local.ClusterSpec;
 import io.ottla.cli.local.DataDirectory;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.RunningSettings;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +33,9 @@ final class ServerOptions {
   @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds = 30;
 
+  @Option(names = "--connect-timeout", paramLabel = "SECONDS", description = "How long to wait for a connection, including its TLS handshake, before trying the next broker (default: 3, with TLS 15).")
+  private @Nullable Integer connectTimeoutSeconds;
+
   @Mixin
   private LoginOptions login = new LoginOptions();
 
@@ -46,7 +51,18 @@ final class ServerOptions {
   }
 
   ClusterClient client(Context context) {
-    return new ClusterClient(urls(context), timeout(), context.console()::say, login.login(context));
+    List<URI> urls = urls(context);
+    return new ClusterClient(new HttpTransport(login.login(context), connectTimeout(urls)), urls, timeout(),
+        context.console()::say);
+  }
+
+  private Duration connectTimeout(List<URI> urls) {
+    Integer seconds = connectTimeoutSeconds;
+    if (seconds == null)
+      return HttpTransport.defaultConnectTimeout(urls.stream().anyMatch(url -> "https".equals(url.getScheme())));
+    if (seconds < 1)
+      throw new IllegalArgumentException("--connect-timeout must be at least 1");
+    return Duration.ofSeconds(seconds);
   }
 
   Security security(Context context) {
@@ -104,7 +120,7 @@ final class ServerOptions {
     List<URI> urls = new ArrayList<>();
     for (boolean running : new boolean[] {true, false}) {
       spec.brokers().stream().filter(node -> stopped.contains(node) != running)
-          .forEach(node -> urls.add(URI.create(spec.clientUrl(node))));
+          .forEach(node -> urls.add(URI.create(new RunningSettings(cluster, node).clientUrl())));
     }
     return urls;
   }

@@ -3,11 +3,16 @@ package io.ottla.cli;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeProbe.Seen;
 import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,12 +64,22 @@ final class StatusCommand implements Callable<Integer> {
     Console console = context.console();
     console.print("data in " + cluster.directory().root());
     Table table = new Table("ID", "ROLES", "STATE", "PID", "CLIENT", "INTERNAL", "MANAGEMENT");
+    Map<String, List<Integer>> notes = new LinkedHashMap<>();
     for (Seen seen : cluster.look()) {
       NodeSpec node = seen.node();
+      RunningSettings settings = new RunningSettings(cluster, node);
+      List<String> lines = new ArrayList<>();
+      if (seen.process().isPresent()) {
+        settings.printable().forEach((name, value) -> lines.add("started with " + name + "=" + value));
+      }
+      settings.pending().forEach(name -> lines.add("restart needed to apply the change of " + name));
+      lines.forEach(line -> notes.computeIfAbsent(line, _ -> new ArrayList<>()).add(node.id()));
       table.row(node.id(), String.join(",", node.app().roles()), seen.state().word(),
           seen.process().map(process -> Long.toString(process.pid())).orElse("-"),
-          node.clientPort() == 0 ? "-" : cluster.spec().clientUrl(node), node.internalUrl(), node.managementUrl());
+          node.clientPort() == 0 ? "-" : settings.clientUrl(), node.internalUrl(), node.managementUrl());
     }
     table.printTo(console);
+    notes.forEach((line, nodes) -> console
+        .print(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
   }
 }

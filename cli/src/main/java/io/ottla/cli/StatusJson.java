@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeProbe.Seen;
 import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Json;
 
 /** The stable JSON of {@code status --json}; {@code up --json} and {@code dev --json} print the same. */
@@ -29,10 +30,13 @@ final class StatusJson {
     spec.app().roles().forEach(roles::add);
     node.put("state", seen.state().word());
     seen.process().ifPresentOrElse(process -> node.put("pid", process.pid()), () -> node.putNull("pid"));
+    RunningSettings settings = new RunningSettings(cluster, spec);
+    settings.printable().forEach(node.putObject("settings")::put);
+    settings.pending().forEach(node.putArray("pendingSettings")::add);
     if (spec.clientPort() == 0) {
       node.putNull("clientUrl");
     } else {
-      node.put("clientUrl", cluster.spec().clientUrl(spec));
+      node.put("clientUrl", settings.clientUrl());
     }
     return node.put("internalUrl", spec.internalUrl()).put("managementUrl", spec.managementUrl())
         .put("dataDir", cluster.directory().nodeData(spec).toString())

@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     "Examples:",
     "  ottla up", "  ottla up --brokers 4    # one more broker, if there are three",
     "  ottla up --set durability=os",
+    "  ottla up --unset http.max.records --restart    # change a cluster that is running",
     "  ottla up --data-dir /tmp/second --base-port 20000    # beside the first"})
 final class UpCommand implements Callable<Integer> {
   private static final int DEFAULT_NODES = 3;
@@ -42,7 +43,7 @@ final class UpCommand implements Callable<Integer> {
     DataDirectory directory = new DataDirectory(chosen == null ? context.defaultClusterDirectory() : chosen);
     ClusterStart starter = new ClusterStart(context);
     directory.exclusively(() -> {
-      LocalCluster cluster = starter.adopt(directory, wanted(directory.load()));
+      LocalCluster cluster = starter.adopt(directory, wanted(directory.load()), options);
       List<NodeSpec> missing = cluster.stopped();
       if (missing.isEmpty()) {
         context.console().say("already running");

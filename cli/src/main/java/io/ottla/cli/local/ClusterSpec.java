@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +93,13 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     Map<String, String> merged = new java.util.TreeMap<>(settings);
     merged.putAll(changed);
     return new ClusterSpec(version, basePort, merged, nodes);
+  }
+
+  /** The same layout without these settings. */
+  public ClusterSpec withoutSettings(Collection<String> names) {
+    Map<String, String> kept = new java.util.TreeMap<>(settings);
+    names.forEach(kept::remove);
+    return new ClusterSpec(version, basePort, kept, nodes);
   }
 
   /** Whether these are the other's nodes, and nothing more than further brokers. */

@@ -14,7 +14,9 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -48,6 +50,29 @@ public final class NodeProcess {
   /** The running process, or empty: no pid file, no such process, or a stranger under a reused pid. */
   public Optional<ProcessHandle> running() {
     return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
+  }
+
+  /** The settings on the command line of the running process; empty if the node is stopped or its arguments cannot be read. */
+  Optional<Map<String, String>> settings() {
+    return running().flatMap(NodeProcess::arguments).map(arguments -> {
+      Map<String, String> settings = new HashMap<>();
+      // The JVM's own options, some of which also start with two dashes, come before the first setting.
+      int first = arguments.size();
+      while (first > 0 && arguments.get(first - 1).matches("(?s)--[^=]+=.*")) {
+        first--;
+      }
+      for (String argument : arguments.subList(first, arguments.size())) {
+        int equals = argument.indexOf('=');
+        settings.put(argument.substring(2, equals), argument.substring(equals + 1));
+      }
+      return settings;
+    });
+  }
+
+  /** Prefers {@code /proc}, because the JDK truncates long command lines on Linux. */
+  private static Optional<List<String>> arguments(ProcessHandle process) {
+    String text = text(PROC.resolve(process.pid() + "/cmdline"));
+    return text.isEmpty() ? process.info().arguments().map(List::of) : Optional.of(List.of(text.split("\0")));
   }
 
   private Optional<Long> pid() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.cli.Cli;
 import io.ottla.cli.Cli.Outcome;
 import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.Cli;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -92,6 +93,27 @@ class LocalClusterTest {
     NodeCommandLine.settings(cluster.directory(), cluster.spec(), node)
         .forEach((key, value) -> command.add("--" + key + "=" + value));
     return command;
+  }
+
+  @Test
+  void aChangedSettingIsPendingUntilTheNodeIsRestarted() {
+    use(Map.of("old.setting", "a=b", "admin.password", "hunter2"));
+    NodeSpec broker = cluster.spec().brokers().getFirst();
+    cluster.start(List.of(broker), this::command, heard);
+    assertThat(new RunningSettings(cluster, broker).pending()).isEmpty();
+
+    Cli.Outcome up = new Cli(root).run("up", "--data-dir", root.toString(), "--set", "ssl.bundle.client=tls", "--unset",
+        "old.setting");
+    assertThat(up.exitCode()).isEqualTo(ExitCode.CONFLICT);
+    assertThat(up.out()).isEmpty();
+    assertThat(up.err()).contains("old.setting, ssl.bundle.client is stored but not in effect", "--restart");
+    assertThat(cluster.directory().require().settings()).containsOnlyKeys("ssl.bundle.client", "admin.password");
+    assertThat(cluster.stopped()).hasSize(2).doesNotContain(broker);
+
+    assertThat(new Cli(root).run("status", "--data-dir", root.toString()).out())
+        .contains(broker.clientUrl(), "started with old.setting=a=b (nodes 101)", "admin.password=***",
+            "restart needed to apply the change of ssl.bundle.client (nodes 101)")
+        .doesNotContain("hunter2");
   }
 
   private static Path classes() {

@@ -1,0 +1,64 @@
+package io.ottla.cli.local;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Compares the settings that a node's process was started with to the settings that its cluster remembers. They differ after {@code up --set}
+ * until the node is restarted.
+ */
+public final class RunningSettings {
+  private final LocalCluster cluster;
+  private final NodeSpec node;
+  private final Optional<Map<String, String>> started;
+
+  public RunningSettings(LocalCluster cluster, NodeSpec node) {
+    this.cluster = cluster;
+    this.node = node;
+    this.started = cluster.process(node).settings();
+  }
+
+  /** The names of the settings that a restart would change; empty if the node is stopped. */
+  public List<String> pending() {
+    if (started.isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> wanted = NodeCommandLine.settings(cluster.directory(), cluster.spec(), node);
+    TreeSet<String> names = new TreeSet<>(wanted.keySet());
+    names.addAll(started.get().keySet());
+    names.removeIf(name -> Objects.equals(wanted.get(name), started.get().get(name)));
+    return new ArrayList<>(names);
+  }
+
+  /** The {@code --set} settings that the process has, or the remembered ones if the node is stopped. */
+  public NavigableMap<String, String> effective() {
+    if (started.isEmpty()) {
+      return new TreeMap<>(cluster.spec().settings());
+    }
+    ClusterSpec plain = cluster.spec().withoutSettings(cluster.spec().settings().keySet());
+    NavigableMap<String, String> settings = new TreeMap<>(started.get());
+    NodeCommandLine.settings(cluster.directory(), plain, node).forEach(settings::remove);
+    return settings;
+  }
+
+  /** As {@link #effective}, with the values of passwords and secrets masked. */
+  public NavigableMap<String, String> printable() {
+    NavigableMap<String, String> settings = effective();
+    settings.replaceAll(
+        (name, value) -> name.matches("(?i).*(password|secret|token|private-?key)") || value.contains("-----BEGIN")
+            ? "***" : value);
+    return settings;
+  }
+
+  /** The URL at which clients reach the node now. */
+  public String clientUrl() {
+    ClusterSpec spec = cluster.spec();
+    return new ClusterSpec(spec.version(), spec.basePort(), effective(), spec.nodes()).clientUrl(node);
+  }
+}
