@@ -161,12 +161,17 @@ public final class Distribution {
     }
   }
 
-  /** A name for an archive's application: its cache is good for one place and one set of libraries, by name, size and date. */
-  private static String stamp(Path jar) {
+  /**
+   * A name for an archive's application. Every archive has the same modification dates, and the JVM validates an AOT cache only by sizes and
+   * those dates, so the name also covers each file's inode and change time, which differ whenever an archive is unpacked.
+   */
+  static String stamp(Path jar) {
     try (Stream<Path> files = Files.walk(jar.getParent())) {
       StringBuilder seen = new StringBuilder();
       for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
-        seen.append(file).append(' ').append(Files.size(file)).append(' ').append(modified(file)).append('\n');
+        seen.append(file).append(' ').append(Files.size(file)).append(' ').append(modified(file)).append(' ')
+            .append(Files.getAttribute(file, "unix:ino")).append(' ').append(Files.getAttribute(file, "unix:ctime"))
+            .append('\n');
       }
       MessageDigest digest = sha256();
       digest.update(seen.toString().getBytes(StandardCharsets.UTF_8));

@@ -1,0 +1,65 @@
+package io.ottla.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code ottla} script in an archive, with a {@code java} that prints its AOT cache and its jar instead of running them. */
+class LauncherTest {
+  @TempDir
+  private Path place;
+
+  @BeforeEach
+  void java() throws IOException {
+    Path java = Files.createDirectories(place.resolve("jdk/bin")).resolve("java");
+    Files.writeString(place.resolve("jdk/release"), "JAVA_VERSION=\"25\"\n");
+    Files.writeString(java, """
+        #!/bin/sh
+        output=/dev/stdout
+        while [ "$1" != -jar ]; do
+          case $1 in
+            -XX:AOTCacheOutput=*) output=${1#*=} ;;
+            -XX:AOTCache=*) cat "${1#*=}" ;;
+          esac
+          shift
+        done
+        if [ "$output" = /dev/stdout ]; then cat "$2"; else cat "$2" >"$output"; fi
+        """);
+    Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  /** As every archive does, gives the jar the same size and date. */
+  private Path unpack(String name, String version) throws IOException {
+    Path apps = Files.createDirectories(place.resolve(name).resolve("apps"));
+    Files.writeString(apps.resolveSibling("ottla"), Files.readString(Path.of("..", "ottla")));
+    Files.setLastModifiedTime(Files.writeString(apps.resolve("cli.jar"), version), FileTime.fromMillis(86_400_000));
+    return apps.resolveSibling("ottla");
+  }
+
+  private String run(Path launcher) throws IOException, InterruptedException {
+    ProcessBuilder command = new ProcessBuilder("bash", launcher.toString(), "status").redirectErrorStream(true);
+    command.environment().put("HOME", place.toString());
+    command.environment().put("OTTLA_JAVA_HOME", place.resolve("jdk").toString());
+    Process process = command.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  @Test
+  void eachArchiveRunsItsOwnJarWithItsOwnCache() throws IOException, InterruptedException {
+    Path first = unpack("first one", "v1");
+    assertThat(run(first)).isEqualTo("v1v1");
+    assertThat(run(unpack("second", "v2"))).isEqualTo("v2v2");
+    assertThat(run(first)).isEqualTo("v1v1");
+    assertThat(run(unpack("first one", "v3"))).isEqualTo("v3v3");
+  }
+}
