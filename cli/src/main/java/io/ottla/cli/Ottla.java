@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
 import org.jspecify.annotations.Nullable;
 
 /** The root command. It does nothing itself; each subcommand is a class of its own. */
-@Command(name = "ottla", description = "A log cluster that you talk to with curl.", synopsisSubcommandLabel = "COMMAND", subcommands = {
+@Command(name = "ottla", description = "A log cluster that you talk to with curl.", synopsisSubcommandLabel = "COMMAND", versionProvider = Version.class, subcommands = {
     UpCommand.class, DevCommand.class, StatusCommand.class, NodeCommand.class, DownCommand.class, TopicsCommand.class,
     PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class, ConsumeCommand.class, GroupsCommand.class,
     ConfigsCommand.class, UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class,
@@ -35,6 +35,8 @@ public final class Ottla implements Runnable {
   @Option(names = {"-h",
       "--help"}, usageHelp = true, scope = CommandLine.ScopeType.INHERIT, description = "Show this help.")
   private boolean help;
+  @Option(names = {"-V", "--version"}, versionHelp = true, description = "Print the version of this command.")
+  private boolean version;
   @Option(names = "--debug", scope = CommandLine.ScopeType.INHERIT, description = "Print the stack trace of a failure.")
   private boolean debug;
 

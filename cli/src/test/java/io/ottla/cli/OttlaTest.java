@@ -52,6 +52,13 @@ class OttlaTest {
         .hasSizeGreaterThan(1);
   }
 
+  @Test
+  void theVersionIsPrinted() {
+    Outcome outcome = cli().run("--version");
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.lines()).singleElement().asString().startsWith("ottla ");
+  }
+
   /** Every example that the help shows is at least a command line that parses. */
   @ParameterizedTest
   @MethodSource("everyCommand")
