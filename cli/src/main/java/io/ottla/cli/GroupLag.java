@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * How many records a group is behind in all.
  *
  * @param known   the sum over the partitions whose lag is known
- * @param unknown how many others have records: the group has committed nothing there, or they have no leader
+ * @param unknown how many others have records: the group has no commit or start position there, or they have no leader
  */
 record GroupLag(long known, int partitions, int unknown) {
   static final GroupLag UNKNOWN = new GroupLag(0, 0, 0);

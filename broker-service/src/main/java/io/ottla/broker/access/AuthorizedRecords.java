@@ -140,9 +140,9 @@ final class AuthorizedRecords implements RecordGateway {
   }
 
   @Override
-  public Map<Integer, Long> ends(String topic, List<Integer> partitions, HeldMemory memory) {
+  public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory) {
     require(DESCRIBE, topic);
-    return context.forwarding(() -> records.ends(topic, partitions, memory));
+    return context.forwarding(() -> records.ranges(topic, partitions, memory));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.ottla.broker.gateway;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
+import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -195,6 +196,17 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
     return partitions(command, memory).run(0, 0);
+  }
+
+  /** Sends one request to each leader. */
+  @Override
+  public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> numbers, HeldMemory memory) {
+    List<ReadPosition> latest = numbers.stream().map(one -> new ReadPosition(one, OffsetSpec.latest())).toList();
+    try {
+      return partitions(new TopicReadCommand(topic, latest, OffsetSpec.latest(), 1, 1, 1, 0, null), memory).ranges();
+    } catch (OttlaException e) {
+      return Map.of(); // no leader responds, or the topic is gone
+    }
   }
 
   @Override

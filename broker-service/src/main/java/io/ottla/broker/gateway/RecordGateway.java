@@ -1,8 +1,6 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
-import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import java.util.HashMap;
@@ -74,20 +72,17 @@ public interface RecordGateway {
     return false;
   }
 
-  /** Where partitions of a topic end, as far as their leaders answer: a look for records behind the last ones, one call per leader. */
-  default Map<Integer, Long> ends(String topic, List<Integer> partitions, HeldMemory memory) {
-    List<ReadPosition> latest = partitions.stream().map(one -> new ReadPosition(one, OffsetSpec.latest())).toList();
-    Map<Integer, Long> ends = new HashMap<>();
-    try {
-      look(new TopicReadCommand(topic, latest, OffsetSpec.latest(), 1, 1, 1, 0, null), memory).next().forEach(next -> {
-        if (next.from() instanceof OffsetSpec.At(long end)) {
-          ends.put(next.partition(), end);
-        }
-      });
-    } catch (OttlaException e) {
-      // none of them can be asked
+  /** Returns the readable ranges of partitions of a topic. A partition whose leader does not respond is left out. */
+  default Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory) {
+    Map<Integer, PartitionOffsets> ranges = new HashMap<>();
+    for (int partition : partitions) {
+      try {
+        ranges.put(partition, offsets(topic, partition));
+      } catch (OttlaException e) {
+        // left out
+      }
     }
-    return ends;
+    return ranges;
   }
 
   /** The readable range of a partition, as its leader knows it. */

@@ -54,6 +54,7 @@ final class TopicRead {
     private final int partition;
     private OffsetSpec next;
     private long highWatermark;
+    private @Nullable PartitionOffsets range;
     private boolean served;
     private boolean hasMore;
     private ReadOutcome.@Nullable Failed failure;
@@ -138,6 +139,18 @@ final class TopicRead {
       awaitNews(command.check().untilNextMs(leftMs), Math.min(MAX_RETRY_MS, FIRST_RETRY_MS << Math.min(tries, 10)));
       command.check().run();
     }
+  }
+
+  /** Reads without waiting, and returns the readable range of each partition whose leader responded. */
+  Map<Integer, PartitionOffsets> ranges() {
+    run(0, 0);
+    Map<Integer, PartitionOffsets> ranges = new HashMap<>();
+    for (Turn turn : turns) {
+      if (turn.range != null) {
+        ranges.put(turn.partition, turn.range);
+      }
+    }
+    return ranges;
   }
 
   /** Asks the leaders of these partitions once; returns what to say when a position is not in its log any more. */
@@ -255,6 +268,7 @@ final class TopicRead {
     long next = cut[0] >= 0 ? cut[0] : added > 0 ? page.lastOffset() + 1 : behind(found);
     turn.next = new OffsetSpec.At(next);
     turn.highWatermark = found.highWatermark();
+    turn.range = new PartitionOffsets(found.logStartOffset(), found.highWatermark());
     turn.hasMore = next < found.highWatermark() && found.batches().hasRemaining();
   }
 

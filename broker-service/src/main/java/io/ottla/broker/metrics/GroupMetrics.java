@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MultiGauge.Row;
 import io.micrometer.core.instrument.Tags;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCalls;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.GroupDescription.Summary;
 import io.ottla.broker.group.OffsetCommit;
@@ -89,17 +90,17 @@ public final class GroupMetrics implements AutoCloseable {
     GroupCalls coordinators = groups.get();
     List<Figure> present = new ArrayList<>();
     List<Figure> behind = new ArrayList<>();
-    Map<String, Map<Integer, Long>> ends = new HashMap<>();
+    Map<String, Map<Integer, PartitionOffsets>> ranges = new HashMap<>();
     for (String group : coordinators == null ? List.<String>of() : coordinated(coordinators)) {
       try {
         present.add(new Figure(Tags.of("group", group), ask(coordinators, new GroupCall.DescribeGroup(group)).members()
             .stream().filter(member -> !member.fenced()).count()));
         SortedMap<String, Long> lags = new TreeMap<>();
-        for (OffsetCommit one : ask(coordinators, new GroupCall.Committed(group))) {
+        for (OffsetCommit one : ask(coordinators, new GroupCall.Committed(group, true))) {
           String topic = one.partition().topic();
-          Long end = ends.computeIfAbsent(topic, this::ends).get(one.partition().partition());
-          if (end != null) {
-            lags.merge(topic, Math.max(0, end - one.position().offset()), Long::sum);
+          PartitionOffsets range = ranges.computeIfAbsent(topic, this::ranges).get(one.partition().partition());
+          if (range != null) {
+            lags.merge(topic, range.lag(one.position().offset()), Long::sum);
           }
         }
         lags.forEach((topic, lag) -> behind.add(new Figure(Tags.of("group", group, "topic", topic), lag)));
@@ -148,11 +149,11 @@ public final class GroupMetrics implements AutoCloseable {
     }
   }
 
-  private Map<Integer, Long> ends(String topic) {
+  private Map<Integer, PartitionOffsets> ranges(String topic) {
     int partitions = view.image().topic(topic).map(known -> known.partitions().size()).orElse(0);
     return partitions == 0
         ? Map.of()
-        : records.ends(topic, IntStream.range(0, partitions).boxed().toList(), HeldMemory.unlimited());
+        : records.ranges(topic, IntStream.range(0, partitions).boxed().toList(), HeldMemory.unlimited());
   }
 
   @Override

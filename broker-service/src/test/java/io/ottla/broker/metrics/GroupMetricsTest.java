@@ -7,6 +7,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCalls;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
@@ -28,7 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Broker 1 coordinates all groups; partition 0 of topic "orders" ends at 100, partition 1 has no leader. */
+/** Broker 1 coordinates all groups; partition 0 of topic "orders" has the offsets 20 to 99, partition 1 has no leader. */
 class GroupMetricsTest {
   private static final UUID ORDERS = new UUID(7, 1);
   private static final UUID OFFSETS = new UUID(7, 2);
@@ -49,7 +50,7 @@ class GroupMetricsTest {
         public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
           return groups.begin(call);
         }
-      }, fake(RecordGateway.class, (_, _, _) -> Map.of(0, 100L)));
+      }, fake(RecordGateway.class, (_, _, _) -> Map.of(0, new PartitionOffsets(20, 100))));
 
   private static <T> T fake(Class<T> type, InvocationHandler answers) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, answers));
@@ -86,5 +87,15 @@ class GroupMetricsTest {
     assertThat(registry.scrape().lines().filter(line -> line.startsWith("ottla_group_lag_records{")))
         .hasSize(GroupMetrics.MAX_SERIES + 1)
         .contains("ottla_group_lag_records{group=\"_other\",topic=\"_other\"} 500.0");
+  }
+
+  @Test
+  void theLagCountsFromAStartPositionAndLeavesOutDeletedRecords() {
+    commit("trimmed", 0, 5);
+    groups.call(new GroupCall.CommitForGroup("started",
+        List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(90, 0), "", true))));
+    metrics.look();
+    assertThat(registry.scrape()).contains("ottla_group_lag_records{group=\"trimmed\",topic=\"orders\"} 80.0",
+        "ottla_group_lag_records{group=\"started\",topic=\"orders\"} 10.0");
   }
 }

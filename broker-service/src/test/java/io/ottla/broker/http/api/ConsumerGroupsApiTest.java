@@ -25,9 +25,11 @@ class ConsumerGroupsApiTest {
   private static final String GROUPS = "/v3/clusters/c1/consumer-groups";
   private static final String C1 = "/consumers/g/instances/c1";
 
+  private FakeCluster cluster = ApiServer.freshCluster();
+
   @BeforeEach
   void begin() throws Exception {
-    FakeCluster cluster = ApiServer.freshCluster();
+    cluster = ApiServer.freshCluster();
     for (int i = 0; i < 5; i++) {
       cluster.log.add(new Record(i, FakeCluster.ARRIVAL, null, null, List.of()));
     }
@@ -59,8 +61,17 @@ class ConsumerGroupsApiTest {
     assertThat(get("/g/consumers/c1/assignments")).contains("\"topic_name\":\"orders\",\"partition_id\":0");
   }
 
+  /** Replaces the consumer with one that gets no start position. */
+  private static void withoutAStartPosition() throws Exception {
+    expect(204, "DELETE", C1, "");
+    expect(204, "DELETE", GROUPS + "/g", "");
+    expect(200, "POST", "/consumers/g", "{\"name\":\"c1\",\"auto.offset.reset\":\"none\"}");
+    expect(204, "POST", C1 + "/assignments", "{\"partitions\":[{\"topic\":\"orders\",\"partition\":0}]}");
+  }
+
   @Test
-  void withoutACommitTheLagIsNotKnown() throws Exception {
+  void withoutACommitOrAStartPositionTheLagIsNotKnown() throws Exception {
+    withoutAStartPosition();
     assertThat(get("/g/lags"))
         .contains("\"current_offset\":null,\"log_end_offset\":5,\"lag\":null,\"consumer_id\":\"c1\"");
     assertThat(get("/g/lag-summary")).contains("\"max_lag_topic_name\":null", "\"max_lag\":null",
@@ -69,6 +80,46 @@ class ConsumerGroupsApiTest {
     assertThat(get("/g/lags")).contains("\"current_offset\":2,\"log_end_offset\":5,\"lag\":3,\"consumer_id\":\"c1\"");
     assertThat(get("/g/lag-summary")).contains("\"max_lag_consumer_id\":\"c1\"", "\"max_lag_topic_name\":\"orders\"",
         "\"max_lag\":3,\"total_lag\":3");
+  }
+
+  @Test
+  void deletedRecordsDoNotCountAsLag() throws Exception {
+    commit();
+    cluster.logStart = 4;
+    assertThat(get("/g/lags")).contains("\"current_offset\":2,\"log_end_offset\":5,\"lag\":1,");
+    cluster.logStart = 5;
+    assertThat(get("/g/lag-summary")).contains("\"max_lag\":0,\"total_lag\":0");
+  }
+
+  @Test
+  void withoutACommitTheLagCountsFromTheStartPositionAlsoAfterTheConsumerHasLeft() throws Exception {
+    expect(200, "GET", C1 + "/records?timeout=0", "");
+    cluster.log.add(new Record(5, FakeCluster.ARRIVAL, null, null, List.of()));
+    assertThat(get("/g/lags")).contains("\"current_offset\":5,\"log_end_offset\":6,\"lag\":1,");
+    expect(204, "DELETE", C1, "");
+    assertThat(get("/g/lag-summary")).contains("\"max_lag\":1,\"total_lag\":1");
+  }
+
+  private static String confluent(int status, String path) throws Exception {
+    HttpResponse<String> response = ApiServer
+        .send(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ApiServer.CONFLUENT_PORT + GROUPS + path)).build());
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+    return response.body().replaceAll("(instance_id|next)\":null", ""); // the only fields that Confluent's schema lets be null
+  }
+
+  @Test
+  void theNamedConfluentDialectReturnsNoNullNumbersOrLinks() throws Exception {
+    withoutAStartPosition();
+    assertThat(confluent(200, "/g/lags")).contains("\"data\":[]");
+    confluent(404, "/g/lags/orders/partitions/0");
+    assertThat(confluent(200, "/g/lag-summary")).contains("\"max_lag\":0,\"total_lag\":0").doesNotContain("null");
+    commit();
+    expect(204, "DELETE", C1, "");
+    assertThat(confluent(200, "/g/lags")).contains("\"lag\":3").doesNotContain("null");
+    assertThat(confluent(200, "/g/lag-summary")).contains("\"max_lag\":3,\"total_lag\":3").doesNotContain("null");
+    expect(204, "PUT", "/consumers/g/offsets", "{\"offsets\":[{\"topic\":\"orders\",\"partition\":1,\"offset\":7}]}");
+    assertThat(confluent(503, "/g/lags")).contains("Partition 1 of topic orders");
   }
 
   @Test

@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * How far a group is behind in all.
  *
- * @param maxLagTopicName where it is furthest behind; null when it has committed nothing
+ * @param maxLagTopicName where it is furthest behind; null if it has no commit and no start position
  */
 public record ConsumerGroupLagSummaryResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
     @Schema(description = "Who reads the partition with the largest lag; empty when no consumer does.") String maxLagConsumerId,
     @Schema(description = "Always null.") @Nullable String maxLagInstanceId, String maxLagClientId,
-    @Schema(description = "Null when the group has committed nothing.") @Nullable String maxLagTopicName,
-    @Schema(description = "Null when the group has committed nothing.") @Nullable Integer maxLagPartitionId,
-    @Schema(description = "Null when the group has committed nothing.") @Nullable Long maxLag,
-    @Schema(description = "Null while a partition that the group reads has no commit.") @Nullable Long totalLag,
+    @Schema(description = "Null if the group has no commit and no start position.") @Nullable String maxLagTopicName,
+    @Schema(description = "Null if the group has no commit and no start position.") @Nullable Integer maxLagPartitionId,
+    @Schema(description = "Null if the group has no commit and no start position.") @Nullable Long maxLag,
+    @Schema(description = "Null while a partition that the group reads has no commit and no start position.") @Nullable Long totalLag,
     @Nullable Link maxLagConsumer, @Nullable Link maxLagPartition) {}

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.OffsetCommit;
@@ -15,6 +16,9 @@ import org.springframework.web.util.UriUtils;
 
 /** Turns what is known of one consumer group into resources. */
 final class ConsumerGroupMaker {
+  private static final Integer NO_PARTITION = -1;
+  private static final Long NO_LAG = 0L;
+
   private final Resources at;
   private final String group;
   private final String path;
@@ -63,46 +67,48 @@ final class ConsumerGroupMaker {
   ConsumerGroupOffsetsResource offsets(List<OffsetCommit> offsets) {
     return new ConsumerGroupOffsetsResource("KafkaConsumerGroupOffsets",
         at.metadata(path + "/offsets", name + "/offsets"), at.clusterId(), group,
-        offsets.stream().map(one -> new ConsumerGroupOffsetResource(one.partition().topic(),
-            one.partition().partition(), one.position().offset(), one.metadata(), one.start())).toList());
+        new MappedList<>(offsets, one -> new ConsumerGroupOffsetResource(one.partition().topic(),
+            one.partition().partition(), one.position().offset(), one.metadata(), one.start())));
   }
 
   private static String pathOf(TopicPartition partition) {
     return "/" + partition.topic() + "/partitions/" + partition.partition();
   }
 
-  /**
-   * The lag in a partition.
-   *
-   * @param consumer who reads it, empty for nobody
-   */
-  ConsumerLagResource lag(TopicPartition partition, @Nullable Long current, @Nullable Long end, String consumer) {
+  ConsumerLagResource lag(PartitionLag lag) {
+    TopicPartition partition = lag.partition();
+    PartitionOffsets range = lag.range();
     return new ConsumerLagResource("KafkaConsumerLag",
         at.metadata(path + "/lags" + pathOf(partition),
             name + "/lag=" + partition.topic() + "/partition=" + partition.partition()),
-        at.clusterId(), group, partition.topic(), partition.partition(), current, end,
-        current == null || end == null ? null : Math.max(0, end - current), consumer, null, consumer);
+        at.clusterId(), group, partition.topic(), partition.partition(), lag.position(),
+        range == null ? null : range.end(), lag.lag(), lag.consumer(), null, lag.consumer());
   }
 
-  /** @param lags of all partitions, none unknown for want of a leader */
-  ConsumerGroupLagSummaryResource summary(List<ConsumerLagResource> lags) {
-    Optional<ConsumerLagResource> largest = lags.stream().filter(one -> one.lag() != null)
+  /**
+   * Sums the lags of all partitions.
+   *
+   * @param withoutNulls whether to fill the fields that have no value, as Confluent's schema requires; a link then leads to the collection
+   */
+  ConsumerGroupLagSummaryResource summary(List<PartitionLag> lags, boolean withoutNulls) {
+    Optional<PartitionLag> largest = lags.stream().filter(one -> one.lag() != null)
         .max(Comparator.comparingLong(one -> Objects.requireNonNullElse(one.lag(), 0L)));
-    String consumer = largest.map(ConsumerLagResource::consumerId).orElse("");
+    Optional<TopicPartition> where = largest.map(PartitionLag::partition);
+    String consumer = largest.map(PartitionLag::consumer).orElse("");
+    Link noConsumer = withoutNulls ? at.link(path + "/consumers") : null;
     return new ConsumerGroupLagSummaryResource("KafkaConsumerGroupLagSummary",
         at.metadata(path + "/lag-summary", name + "/lag-summary"), at.clusterId(), group, consumer, null, consumer,
-        largest.map(ConsumerLagResource::topicName).orElse(null),
-        largest.map(ConsumerLagResource::partitionId).orElse(null), largest.map(ConsumerLagResource::lag).orElse(null),
-        total(lags),
-        consumer.isEmpty() ? null : at.link(consumerPath(consumer)),
-        largest.map(one -> at.link("/topics" + pathOf(new TopicPartition(one.topicName(), one.partitionId()))))
-            .orElse(null));
+        where.map(TopicPartition::topic).orElse(withoutNulls ? "" : null),
+        where.map(TopicPartition::partition).orElse(withoutNulls ? NO_PARTITION : null),
+        largest.map(PartitionLag::lag).orElse(withoutNulls ? NO_LAG : null), total(lags),
+        consumer.isEmpty() ? noConsumer : at.link(consumerPath(consumer)),
+        where.map(one -> at.link("/topics" + pathOf(one))).orElse(withoutNulls ? at.link("/topics") : null));
   }
 
   /** Null while the lag of any partition is unknown. */
-  private static @Nullable Long total(List<ConsumerLagResource> lags) {
+  private static @Nullable Long total(List<PartitionLag> lags) {
     long total = 0;
-    for (ConsumerLagResource one : lags) {
+    for (PartitionLag one : lags) {
       Long lag = one.lag();
       if (lag == null) {
         return null;

@@ -51,7 +51,7 @@ public final class ConsumerGroupsController {
     List<GroupDescription.Summary> found = groups.of(request).groups();
     MetadataImage image = view.of(request).image();
     return Collection.of("KafkaConsumerGroupList", at.url("/consumer-groups"),
-        found.stream().map(one -> new ConsumerGroupMaker(at, one.group()).group(one, image)).toList());
+        new MappedList<>(found, one -> new ConsumerGroupMaker(at, one.group()).group(one, image)));
   }
 
   /** A group. */
@@ -139,8 +139,8 @@ public final class ConsumerGroupsController {
     ConsumerGroupMaker make = maker(cluster, group, request);
     return make.list("KafkaConsumerAssignmentList",
         "/consumers/" + ConsumerGroupMaker.encoded(consumer) + "/assignments",
-        member(group, consumer, request).assigned().stream().map(partition -> make.assignment(consumer, partition))
-            .toList());
+        new MappedList<>(member(group, consumer, request).assigned(),
+            partition -> make.assignment(consumer, partition)));
   }
 
   /** One of these partitions. */

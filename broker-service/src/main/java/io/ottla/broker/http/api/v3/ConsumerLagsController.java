@@ -2,12 +2,14 @@ package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -21,6 +23,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -34,6 +37,9 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/consumer-groups/{group}", produces = MediaTypes.JSON)
 public final class ConsumerLagsController {
+  /** The memory that a request takes for each partition. */
+  private static final long PARTITION_BYTES = 400;
+
   private final PerRequest<GroupGateway> groups;
   private final PerRequest<RecordGateway> records;
 
@@ -49,56 +55,68 @@ public final class ConsumerLagsController {
   @GetMapping("/lag-summary")
   public ConsumerGroupLagSummaryResource summary(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
-    ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    List<ConsumerLagResource> lags = lags(make, group, _ -> true, ApiFilter.memory(request), request);
-    lags.stream().filter(one -> one.logEndOffset() == null).findFirst().ifPresent(one -> {
+    List<PartitionLag> lags = lags(group, _ -> true, request);
+    requireLeaders(lags);
+    return new ConsumerGroupMaker(Resources.of(request, cluster), group).summary(lags,
+        ClientListener.namesConfluent(request));
+  }
+
+  private static void requireLeaders(List<PartitionLag> lags) {
+    lags.stream().filter(one -> one.range() == null).findFirst().map(PartitionLag::partition).ifPresent(one -> {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
-          "Partition " + one.partitionId() + " of topic " + one.topicName() + " has no leader at the moment.");
+          "Partition " + one.partition() + " of topic " + one.topic() + " has no leader at the moment.");
     });
-    return make.summary(lags);
   }
 
   /** The lag of a group in each partition. */
   @Operation(operationId = "listLags", tags = "Consumers", summary = "How far a group is behind in each partition")
-  @ApiResponse(responseCode = "200", description = "Each partition that has a consumer or a committed offset, by topic and number.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Each partition that has a consumer, a commit or a start position, by topic and number.", useReturnTypeSchema = true)
   @GetMapping("/lags")
   public Collection<ConsumerLagResource> lags(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    return make.list("KafkaConsumerLagList", "/lags", lags(make, group, _ -> true, ApiFilter.memory(request), request));
+    return make.list("KafkaConsumerLagList", "/lags", new MappedList<>(lags(group, _ -> true, request), make::lag));
   }
 
   /** The lag of a group in one partition. */
   @Operation(operationId = "describeLag", tags = "Consumers", summary = "How far a group is behind in a partition")
-  @ApiResponse(responseCode = "200", description = "The lag; 404 when the partition has neither a consumer nor a committed offset.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The lag; 404 when the partition has no consumer, commit or start position.", useReturnTypeSchema = true)
   @GetMapping("/lags/{topic}/partitions/{partition}")
   public ConsumerLagResource lag(@PathVariable String cluster, @PathVariable String group, @PathVariable String topic,
       @PathVariable String partition, HttpServletRequest request) {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
-    return lags(make, group, wanted::equals, ApiFilter.memory(request), request).stream().findFirst().orElseThrow(
+    return lags(group, wanted::equals, request).stream().findFirst().map(make::lag).orElseThrow(
         () -> ApiException
             .notFound("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
   }
 
-  private List<ConsumerLagResource> lags(ConsumerGroupMaker make, String group, Predicate<TopicPartition> wanted,
-      HeldMemory memory, HttpServletRequest request) {
+  /** Confluent's schema has no unknown lag. In that dialect a partition without a position is left out, and a missing leader fails the request. */
+  private List<PartitionLag> lags(String group, Predicate<TopicPartition> wanted, HttpServletRequest request) {
+    boolean confluent = ClientListener.namesConfluent(request);
+    HeldMemory memory = ApiFilter.memory(request);
     Map<TopicPartition, String> consumers = new HashMap<>();
     groups.of(request).call(new GroupCall.DescribeGroup(group)).members().stream()
         .sorted(Comparator.comparing((MemberDescription member) -> !member.subscription().isShared()))
         .forEach(member -> member.assigned().forEach(partition -> consumers.putIfAbsent(partition, member.id())));
-    Map<TopicPartition, Long> committed = groups.of(request).call(new GroupCall.Committed(group)).stream()
+    memory.addUpToAll(consumers.size() * PARTITION_BYTES);
+    Map<TopicPartition, Long> positions = groups.of(request).call(new GroupCall.Committed(group, true)).stream()
         .collect(Collectors.toMap(OffsetCommit::partition, one -> one.position().offset()));
-    SortedSet<TopicPartition> partitions = new TreeSet<>(consumers.keySet());
-    partitions.addAll(committed.keySet());
+    memory.addUpToAll(positions.size() * PARTITION_BYTES);
+    SortedSet<TopicPartition> partitions = new TreeSet<>(positions.keySet());
+    partitions.addAll(confluent ? Set.of() : consumers.keySet());
     partitions.removeIf(wanted.negate());
-    Map<TopicPartition, Long> ends = new HashMap<>();
+    Map<TopicPartition, PartitionOffsets> ranges = new HashMap<>();
     partitions.stream()
         .collect(Collectors.groupingBy(TopicPartition::topic,
             Collectors.mapping(TopicPartition::partition, Collectors.toList())))
-        .forEach((topic, some) -> records.of(request).ends(topic, some, memory)
-            .forEach((partition, end) -> ends.put(new TopicPartition(topic, partition), end)));
-    return partitions.stream().map(partition -> make.lag(partition, committed.get(partition), ends.get(partition),
-        consumers.getOrDefault(partition, ""))).toList();
+        .forEach((topic, some) -> records.of(request).ranges(topic, some, memory)
+            .forEach((partition, range) -> ranges.put(new TopicPartition(topic, partition), range)));
+    List<PartitionLag> lags = partitions.stream().map(partition -> new PartitionLag(partition, positions.get(partition),
+        ranges.get(partition), consumers.getOrDefault(partition, ""))).toList();
+    if (confluent) {
+      requireLeaders(lags);
+    }
+    return lags;
   }
 }
