@@ -9,6 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code ottla groups}. */
 @Command(name = "groups", description = "Look at consumer groups, move them to other offsets, delete them.", synopsisSubcommandLabel = "COMMAND", subcommands = {
     GroupsListCommand.class, GroupsDescribeCommand.class, GroupsResetOffsetsCommand.class,
+    GroupsDeleteOffsetsCommand.class,
     GroupsDeleteCommand.class}, footer = {"", "Examples:", "  ottla groups list", "  ottla groups describe billing", "",
         "`ottla consume TOPIC --group GROUP` reads as a member of one."})
 final class GroupsCommand implements Runnable {
@@ -18,7 +19,8 @@ final class GroupsCommand implements Runnable {
   @Override
   public void run() {
     if (command != null) {
-      throw new ParameterException(command.commandLine(), "which of list, describe, reset-offsets, delete?");
+      throw new ParameterException(command.commandLine(),
+          "which of list, describe, reset-offsets, delete-offsets, delete?");
     }
   }
 }

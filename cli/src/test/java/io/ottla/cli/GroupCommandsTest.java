@@ -157,4 +157,24 @@ class GroupCommandsTest {
     assertThat(run(new Cli(home).onTerminal().input("g\n"), "delete g").out()).isEqualTo("deleted g\n");
     assertThat(run("delete nobody --yes").exitCode()).isEqualTo(ExitCode.NOT_FOUND);
   }
+
+  @Test
+  void offsetsInOneTopicAreDeletedOnceItsNameIsTyped() {
+    SERVER.stubFor(delete(urlPathEqualTo(GROUPS + "/g/offsets/t")).willReturn(noContent()));
+    assertThat(run("delete-offsets g --yes").exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run("delete-offsets g --topic t").exitCode()).isEqualTo(ExitCode.USAGE);
+    assertThat(run(new Cli(home).onTerminal().input("t\n"), "delete-offsets g --topic t").out())
+        .isEqualTo("deleted the offsets of g in t\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"409,40903,consumer m1 reads that topic", "404,40403,topic t does not exist",
+      "404,40405,group g does not exist"})
+  void aRejectedDeletionOfOffsetsNamesItsCause(int status, int code, String cause) {
+    SERVER.stubFor(delete(urlPathEqualTo(GROUPS + "/g/offsets/t")).willReturn(
+        jsonResponse("{\"error_code\":" + code + ",\"message\":\"consumer m1 reads that topic\"}", status)));
+    Outcome outcome = run("delete-offsets g --topic t --yes");
+    assertThat(outcome.exitCode()).isEqualTo(status == 409 ? ExitCode.CONFLICT : ExitCode.NOT_FOUND);
+    assertThat(outcome.err()).contains(cause);
+  }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 /** Consumer groups over the REST API. */
 public final class Groups {
   private static final int NOT_FOUND_CODE = 40_405;
+  private static final int UNKNOWN_TOPIC_CODE = 40_403;
   private final ClusterClient client;
 
   public Groups(ClusterClient client) {
@@ -64,6 +65,19 @@ public final class Groups {
   /** Deletes it with its offsets; refused while members read. */
   public void delete(String group) {
     checked(client.write("DELETE", path(group), ""), group);
+  }
+
+  /** Deletes the group's offsets in one topic. Fails while a member reads that topic. */
+  public void deleteOffsets(String group, String topic) {
+    Reply reply = client.write("DELETE", path(group) + "/offsets/" + ClusterClient.segment(topic), "");
+    if (reply.status() == 404 && reply.errorCode() == UNKNOWN_TOPIC_CODE) {
+      throw new CommandFailure(ExitCode.NOT_FOUND, "topic " + topic + " does not exist",
+          "the offsets of a deleted topic are removed automatically");
+    }
+    if (reply.status() == 404 && reply.errorCode() == NOT_FOUND_CODE) {
+      throw notFound(group);
+    }
+    ClusterClient.checked(reply);
   }
 
   private static void checked(Reply reply, String group) {
