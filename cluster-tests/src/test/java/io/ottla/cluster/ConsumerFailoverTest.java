@@ -7,6 +7,7 @@ import io.ottla.broker.gateway.Acks;
 import io.ottla.broker.gateway.ConsumerPoll;
 import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.OffsetReset;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.ProduceCommand;
 import io.ottla.broker.gateway.ProducerRecord;
@@ -86,6 +87,12 @@ class ConsumerFailoverTest {
       assertThat(all).allSatisfy(front -> assertThat(front.groups().groups())
           .containsExactly(new GroupDescription.Summary(GROUP, GroupDescription.State.STABLE, false)));
       pollUntil(seen, 100, settings, all);
+      first.records().deleteRecords("orders", 1, 10);
+      for (BrokerFront front : all) {
+        Waiting.until("the readable ranges are known", InProcessCluster.PATIENCE,
+            () -> front.records().ranges("orders", List.of(0, 1), HeldMemory.unlimited())
+                .equals(Map.of(0, new PartitionOffsets(0, 25), 1, new PartitionOffsets(10, 25))));
+      }
 
       int coordinator = coordinator(cluster.broker(101).view());
       cluster.stopBroker(coordinator);

@@ -94,6 +94,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   final List<String> deleted = new CopyOnWriteArrayList<>();
   /** Other changes than creations and deletions of topics. */
   final List<AdminRequest<?>> changes = new CopyOnWriteArrayList<>();
+  final List<GroupCall.CommitForGroup> commits = new CopyOnWriteArrayList<>();
   final List<Record> log = new CopyOnWriteArrayList<>();
   volatile long logStart;
   volatile boolean stopping;
@@ -128,6 +129,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     created.clear();
     deleted.clear();
     changes.clear();
+    commits.clear();
     refusal = null;
     log.clear();
     logStart = 0;
@@ -324,6 +326,9 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   @Override
   public <A> A call(GroupCall<A> call) {
     failIfAsked();
+    if (call instanceof GroupCall.CommitForGroup commit) {
+      commits.add(commit);
+    }
     return groups.call(call);
   }
 
