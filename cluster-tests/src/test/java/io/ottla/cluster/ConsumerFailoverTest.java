@@ -55,7 +55,7 @@ class ConsumerFailoverTest {
   private static void poll(BrokerFront front, ConsumerSettings settings, SortedSet<Integer> seen) {
     OffsetReset reset = new OffsetReset(front.groups(), front.records(), System::currentTimeMillis);
     try (ConsumerPoll poll = new ConsumerPoll(front.groups(), front.records(), reset, MonotonicClock.system(),
-        new ConsumerPoll.Request(GROUP, MEMBER, settings, 1_000, Integer.MAX_VALUE, 1_000, () -> true))) {
+        new ConsumerPoll.Request(GROUP, MEMBER, settings, 1_000, Integer.MAX_VALUE, 1_000, null, () -> true))) {
       poll.read(HeldMemory.unlimited());
       poll.deliver(Integer.MAX_VALUE);
       for (TopicRecords topic : poll.given()) {

@@ -361,7 +361,7 @@ final class CoordinatorShard {
       case Subscribe to -> groups.members().subscribe(to.group(), to.member(), to.subscription(), now);
       case AwaitAssignment of -> groups.members().assignment(of.group(), of.member(), now);
       case BeginPoll poll -> groups.polls().poll(poll.group(), poll.member(), poll.poll(), poll.server(),
-          poll.withinMs(), now);
+          poll.withinMs(), poll.received(), now);
       case AwaitChange of -> groups.polls().resumePoll(of.group(), of.member(), of.poll(), now);
       case Deliver deliver -> deliver(deliver, now);
       case Confirm confirm -> confirm(confirm);

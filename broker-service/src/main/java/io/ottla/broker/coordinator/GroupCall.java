@@ -82,8 +82,16 @@ public sealed interface GroupCall<A> {
    * @param poll its name, chosen at random: the same again is the same poll
    * @param server the epoch of the broker that serves it, whose polls end with it
    * @param withinMs when it must have ended; the member's session goes on meanwhile
+   * @param received the last poll whose response the client has, if the client names it; see {@link Poll#checksReceipt}
    */
-  record BeginPoll(String group, String member, long poll, long server, long withinMs) implements OfMember<Poll> {}
+  record BeginPoll(String group, String member, long poll, long server, long withinMs, @Nullable Long received)
+      implements
+        OfMember<Poll> {
+    /** A poll of a client that is assumed to have received every response. */
+    public BeginPoll(String group, String member, long poll, long server, long withinMs) {
+      this(group, member, poll, server, withinMs, null);
+    }
+  }
 
   /**
    * A poll waits for another assignment than it has.

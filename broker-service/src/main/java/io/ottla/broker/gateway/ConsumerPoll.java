@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -66,6 +67,7 @@ public final class ConsumerPoll implements AutoCloseable {
   private List<TopicRecords> found = List.of();
   private final List<PositionReset> resets = new ArrayList<>();
   private boolean incomplete;
+  private boolean checksReceipt;
   private @Nullable CompletableFuture<Poll> change;
   private @Nullable Poll unconfirmed;
 
@@ -75,11 +77,12 @@ public final class ConsumerPoll implements AutoCloseable {
    * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
    * @param maxRecords bound on the number of records
    * @param timeoutMs how long to wait for records
+   * @param received the {@link #receiptId} of the last response that the client has, 0 for none, or null if it does not name one
    * @param connected whether the client still waits for the answer
    */
   public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int maxRecords,
       int timeoutMs,
-      BooleanSupplier connected) {}
+      @Nullable Long received, BooleanSupplier connected) {}
 
   /** Where it reads in a partition. */
   private static final class Place {
@@ -143,7 +146,7 @@ public final class ConsumerPoll implements AutoCloseable {
       try {
         long withinMs = Math.max(0, endMs - clock.millis()) + WORK_MS;
         take(groups.call(new GroupCall.BeginPoll(request.group(), request.member(), id, groups.brokerEpoch(),
-            withinMs)));
+            withinMs, request.received())));
         return;
       } catch (OttlaException e) {
         if (e.code() != ErrorCode.CONCURRENT_POLL || clock.millis() >= turnMs) {
@@ -156,6 +159,7 @@ public final class ConsumerPoll implements AutoCloseable {
 
   private void take(Poll next) {
     poll = next;
+    checksReceipt = next.checksReceipt();
     take(reset.begin(request.group(), request.member(), request.settings(), next.assignment()));
   }
 
@@ -418,6 +422,11 @@ public final class ConsumerPoll implements AutoCloseable {
       found = select(found, (id, all) -> allowed.contains(id) ? all.size() : 0);
     }
     return whole;
+  }
+
+  /** The id by which the client's next poll can confirm this response; empty if the coordinator is too old to check it. */
+  public OptionalLong receiptId() {
+    return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
   }
 
   /** Which assignment of partitions the consumer has. */

@@ -14,6 +14,10 @@ final class Member {
 
   private final Map<TopicIdPartition, Position> positions = new HashMap<>();
   private Map<TopicIdPartition, Delivery> delivered = new HashMap<>();
+  /** The positions before the last poll, in the partitions where that poll has moved them. */
+  private Map<TopicIdPartition, Position> beforeLastPoll = new HashMap<>();
+  /** The last poll whose response the client had received when the last poll began. */
+  private long received;
   private MemberState state;
   private long heardAtMs = NOT_YET;
   private long poll;
@@ -33,6 +37,7 @@ final class Member {
     state = next;
     positions.keySet().retainAll(next.owned());
     delivered.keySet().retainAll(next.owned());
+    beforeLastPoll.keySet().retainAll(next.owned());
   }
 
   // ---- session
@@ -61,6 +66,32 @@ final class Member {
   void moveTo(TopicIdPartition partition, Position position) {
     positions.put(partition, position);
     delivered.remove(partition);
+    beforeLastPoll.remove(partition);
+  }
+
+  /** Moves a position on behalf of the last poll. The move is undone if the client did not receive that poll's response. */
+  void moveByPoll(TopicIdPartition partition, Position from, Position to) {
+    Position first = beforeLastPoll.getOrDefault(partition, from);
+    moveTo(partition, to);
+    beforeLastPoll.put(partition, first);
+  }
+
+  /**
+   * Sets the positions to what the client has received. To be called before a poll begins.
+   *
+   * @param lastReceived the last poll whose response the client has, or null if the client is assumed to have every response
+   */
+  void acknowledge(@Nullable Long lastReceived) {
+    long named = lastReceived == null ? poll : lastReceived;
+    if (named != poll) {
+      if (named == received) {
+        positions.putAll(beforeLastPoll);
+      } else {
+        positions.clear(); // an unknown poll: only the committed offsets and the seeks are certain
+      }
+    }
+    received = named;
+    beforeLastPoll = new HashMap<>();
   }
 
   // ---- polls

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Members read. Part of a {@link GroupCoordinator}; its rules of use hold here.
@@ -43,6 +44,16 @@ public final class MemberPolls {
    * @param waitMs how long it may take until {@link #deliver}; the session goes on meanwhile
    */
   public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, Now now) {
+    return poll(groupId, memberId, id, server, waitMs, null, now);
+  }
+
+  /**
+   * Begins a poll that may name the last response that the client received. The records of a later response are delivered again, not committed.
+   *
+   * @param received the id of that response's poll, 0 for none, or null if the client does not name it
+   */
+  public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
+      Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
@@ -57,6 +68,7 @@ public final class MemberPolls {
         throw new RefusedException(GroupError.CONCURRENT_POLL, "Another poll of this consumer is under way.");
       }
       newPartitions.tryRecord(group, now);
+      member.acknowledge(received);
       List<OfOffset> commits = offsets.autoCommit(group, memberId, now);
       MemberState state = GroupOffsets.withoutSeeks(member.state().unfenced(), commits);
       ownership.change(group, memberId, ownership.reconciled(group, memberId, state, true), commits, now);
@@ -103,7 +115,7 @@ public final class MemberPolls {
     if (group != null && member != null) {
       member.takeDelivered(poll).forEach((partition, delivery) -> {
         if (isAt(group, member, partition, delivery.from())) {
-          member.moveTo(partition, delivery.next());
+          member.moveByPoll(partition, delivery.from(), delivery.next());
         }
       });
     }
@@ -124,7 +136,9 @@ public final class MemberPolls {
         }
         seeks.put(id, CoordinatorContext.requireOffset(position));
       });
-      return moveTo(group, memberId, joined, seeks, List.of(), now);
+      store(group, memberId, joined, seeks, List.of(), now);
+      seeks.forEach(Ownership.member(group, memberId)::moveTo);
+      return ownership.assignment(group, memberId);
     });
   }
 
@@ -143,6 +157,7 @@ public final class MemberPolls {
       }
       List<OfOffset> begins = new ArrayList<>();
       SortedMap<TopicIdPartition, Position> seeks = new TreeMap<>();
+      Map<TopicIdPartition, Position> lost = new TreeMap<>();
       starts.forEach((part, position) -> {
         CoordinatorContext.requireOffset(position);
         if (member.state().owned().contains(part.id())
@@ -152,22 +167,23 @@ public final class MemberPolls {
                 new CommittedOffset(position, "", now.epochMs(), true, context.metadataIndex())));
           } else {
             seeks.put(part.id(), position);
+            lost.put(part.id(), part.position());
           }
         }
       });
-      return moveTo(group, memberId, member.state(), seeks, begins, now);
+      store(group, memberId, member.state(), seeks, begins, now);
+      lost.forEach(
+          (partition, from) -> member.moveByPoll(partition, from, Objects.requireNonNull(seeks.get(partition))));
+      return ownership.assignment(group, memberId);
     });
   }
 
-  private Assignment moveTo(Group group, String memberId, MemberState state,
+  private void store(Group group, String memberId, MemberState state,
       SortedMap<TopicIdPartition, Position> seeks, List<OfOffset> starts, Now now) {
     SortedMap<TopicIdPartition, Position> all = new TreeMap<>(state.seeks());
     all.putAll(seeks);
     ownership.change(group, memberId, state.seeking(all), starts, now);
-    Member member = Ownership.member(group, memberId);
-    member.heard(now.monotonicMs());
-    seeks.forEach(member::moveTo);
-    return ownership.assignment(group, memberId);
+    Ownership.member(group, memberId).heard(now.monotonicMs());
   }
 
   private boolean isAt(Group group, Member member, TopicIdPartition partition, Position position) {

@@ -42,7 +42,7 @@ class GroupCallJsonTest {
         new GroupCall.Subscribe("g", "m", new Subscription.Pattern("a.*")),
         new GroupCall.Subscribe("g", "m", new Subscription.Partitions(new TreeSet<>(List.of(ORDERS)))),
         new GroupCall.AwaitAssignment("g", "m", 5), new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5),
-        new GroupCall.AwaitChange("g", "m", 1, 2, 3),
+        new GroupCall.BeginPoll("g", "m", 2, 7, 5, 1L << 60), new GroupCall.AwaitChange("g", "m", 1, 2, 3),
         new GroupCall.Deliver("g", "m", 1, List.of(new GroupCall.Read(ID, AT, AT))),
         new GroupCall.Confirm("g", "m", 1, true),
         new GroupCall.Seek("g", "m", List.of(new GroupCall.Target(ORDERS, AT))),
@@ -94,7 +94,7 @@ class GroupCallJsonTest {
         .hasToString(
             "{\"id\":4,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[{\"id\":{\"topicId\":"
                 + "\"00000000-0000-0001-0000-000000000002\",\"partition\":1},\"topic\":\"orders\","
-                + "\"position\":{\"offset\":7,\"leaderEpoch\":3}}]}}");
+                + "\"position\":{\"offset\":7,\"leaderEpoch\":3}}]},\"checksReceipt\":true}");
   }
 
   @Test
@@ -105,5 +105,16 @@ class GroupCallJsonTest {
         {"call":"commit-for-group","group":"g","offsets":[{"partition":{"topic":"orders","partition":1},
         "position":{"offset":7,"leaderEpoch":3},"metadata":""}]}""")))
         .isEqualTo(new GroupCall.CommitForGroup("g", List.of(new OffsetCommit(ORDERS, AT, "", false))));
+  }
+
+  @Test
+  void thePollsOfAnOlderBrokerNeitherNameNorCheckReceipts() throws Exception {
+    GroupCall.BeginPoll call = new GroupCall.BeginPoll("g", "m", 1, 7, 5);
+    assertThat(GroupCallJson.readCall(
+        MAPPER.readTree("{\"call\":\"poll\",\"group\":\"g\",\"member\":\"m\",\"poll\":1,\"server\":7,\"withinMs\":5}")))
+        .isEqualTo(call);
+    assertThat(GroupCallJson
+        .readAnswer(call, MAPPER.readTree("{\"id\":1,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[]}}"))
+        .checksReceipt()).isFalse();
   }
 }

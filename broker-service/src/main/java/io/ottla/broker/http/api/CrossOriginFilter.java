@@ -17,7 +17,7 @@ public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> ANSWERED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
-      "Unavailable-Partitions", "Group-Generation", "Offset-Reset");
+      "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id");
 
   private final IntFunction<List<String>> origins;
 

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
@@ -40,7 +41,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ConsumerRecordsController {
   private static final int SOON_MS = 100;
   private static final int DEFAULT_MAX_BYTES = 1024 * 1024;
-  private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records");
+  private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
 
   private final PerRequest<GroupGateway> groups;
   private final PerRequest<RecordGateway> records;
@@ -85,7 +86,8 @@ public final class ConsumerRecordsController {
     HeldMemory memory = ApiFilter.memory(request);
     try (ConsumerPoll poll = new ConsumerPoll(groups.of(request), records.of(request), reset.of(request), clock,
         new ConsumerPoll.Request(group, instance,
-            settings, maxBytes, maxRecords, timeoutMs, () -> AnyHostProtocol.isConnected(request)))) {
+            settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
+            () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = read(poll, memory, response);
       RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
       String problem = answer.problem();
@@ -100,6 +102,7 @@ public final class ConsumerRecordsController {
         answer = RecordsAnswer.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
+      poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
       warnOfOtherParameters(request, response);
       answer.writeTo(request, response);
       response.flushBuffer();
@@ -116,6 +119,16 @@ public final class ConsumerRecordsController {
         response.setHeader("Offset-Reset",
             poll.resets().stream().map(PositionReset::text).collect(Collectors.joining(", ")));
       }
+    }
+  }
+
+  private static @Nullable Long lastPollId(HttpServletRequest request) {
+    String text = QueryParameters.text(request, "last_poll_id");
+    try {
+      return text == null ? null : Long.parseUnsignedLong(text, 16);
+    } catch (NumberFormatException e) {
+      throw ApiException.badQuery("Query parameter 'last_poll_id' must be the Poll-Id header of the last response "
+          + "that the client received, or 0 before the first one.");
     }
   }
 

@@ -161,6 +161,7 @@ components:
     TopicId: {description: 'The topic''s id. One that is deleted and made again has another id, and offsets of its own.', required: true, schema: {type: string, format: uuid}}
     ConsumerWarning: {description: 'A part of the request that has no effect or matches nothing yet, or a session that expired.', schema: {type: string}}
     OffsetReset: {description: 'The positions that were outside their logs and that this poll has reset, such as `orders-0;from=2;to=10`, separated by commas.', schema: {type: string}}
+    PollId: {description: 'Identifies this response, for the parameter `last_poll_id` of the next poll. Absent while a broker of an earlier release coordinates the group.', schema: {type: string}}
     GroupGeneration: {description: 'Which assignment of partitions the consumer had; it grows with each change.', required: true, schema: {type: integer, format: int64}}
     Warning: {description: 'For each setting given that is stored and has no effect, why.', schema: {type: string}}
     Link: {description: 'The URL to read on at, with `rel="next"`.', required: true, schema: {type: string}}
@@ -777,12 +778,17 @@ paths:
           in: query
           description: 'Bound on the number of records. The default is the consumer''s `max.poll.records`.'
           schema: {type: integer, format: int32, minimum: 1}
+        - name: last_poll_id
+          in: query
+          description: 'The `Poll-Id` header of the last response that the client received, or `0` before the first one. The records of a later response are delivered again.'
+          schema: {type: string}
       responses:
         '200':
           description: 'Records of all partitions of the consumer, those of each in offset order; an empty array when there is nothing.'
           headers:
             Group-Generation: {$ref: '#/components/headers/GroupGeneration'}
             Offset-Reset: {$ref: '#/components/headers/OffsetReset'}
+            Poll-Id: {$ref: '#/components/headers/PollId'}
             Warning: {$ref: '#/components/headers/ConsumerWarning'}
           content:
             application/vnd.kafka.json.v2+json:
