@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 public final class GroupCoordinator {
   private final CoordinatorContext context;
   private final Ownership ownership;
+  private final MemberSessions sessions;
   private final GroupOffsets offsets;
   private final GroupMembers members;
   private final MemberPolls polls;
@@ -57,10 +58,11 @@ public final class GroupCoordinator {
   GroupCoordinator(CoordinatorContext context) {
     this.context = context;
     this.ownership = new Ownership(context);
-    this.offsets = new GroupOffsets(context, ownership);
+    this.sessions = new MemberSessions(context, ownership);
+    this.offsets = new GroupOffsets(context, ownership, sessions);
     this.newPartitions = new NewPartitions(context);
     this.members = new GroupMembers(context, ownership, offsets, newPartitions);
-    this.polls = new MemberPolls(context, ownership, offsets, newPartitions);
+    this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
 
@@ -189,8 +191,8 @@ public final class GroupCoordinator {
       long silentMs = member.silentMs(now.monotonicMs());
       if (silentMs > context.settings().memberTimeoutMs()) {
         ends.add(() -> ownership.expire(group, id, null, now));
-      } else if (silentMs > context.settings().sessionTimeoutMs() && member.state().isActive()) {
-        ends.add(() -> ownership.expire(group, id, member.state().fencedAt(context.nextEpoch()), now));
+      } else if (silentMs > sessions.timeoutMs(member) && member.state().isActive()) {
+        ends.add(() -> sessions.fence(group, id, now));
       }
     });
     ends.forEach(Runnable::run);

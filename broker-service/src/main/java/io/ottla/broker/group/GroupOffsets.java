@@ -17,10 +17,12 @@ public final class GroupOffsets {
 
   private final CoordinatorContext context;
   private final Ownership ownership;
+  private final MemberSessions sessions;
 
-  GroupOffsets(CoordinatorContext context, Ownership ownership) {
+  GroupOffsets(CoordinatorContext context, Ownership ownership, MemberSessions sessions) {
     this.context = context;
     this.ownership = ownership;
+    this.sessions = sessions;
   }
 
   /**
@@ -174,6 +176,7 @@ public final class GroupOffsets {
   private MemberState current(Group group, String memberId, OptionalLong epoch, Now now) {
     Member member = Ownership.member(group, memberId);
     member.heard(now.monotonicMs());
+    sessions.resume(group, memberId, now);
     MemberState state = member.state();
     if (epoch.isPresent() && epoch.getAsLong() != state.epoch()) {
       throw new RefusedException(GroupError.STALE_MEMBER_EPOCH,

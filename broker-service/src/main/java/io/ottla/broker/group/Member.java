@@ -18,6 +18,7 @@ final class Member {
   private Map<TopicIdPartition, Position> beforeLastPoll = new HashMap<>();
   /** The last poll whose response the client had received when the last poll began. */
   private long received;
+  private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
   private long heardAtMs = NOT_YET;
   private long poll;
@@ -35,6 +36,9 @@ final class Member {
 
   void update(MemberState next) {
     state = next;
+    if (!next.fenced()) {
+      suspended = null;
+    }
     positions.keySet().retainAll(next.owned());
     delivered.keySet().retainAll(next.owned());
     beforeLastPoll.keySet().retainAll(next.owned());
@@ -52,6 +56,25 @@ final class Member {
       heardAtMs = nowMs;
     }
     return Math.max(0, nowMs - heardAtMs);
+  }
+
+  /** Captures what fencing takes away. */
+  MemberSessions.Expired snapshot(long offsets) {
+    return new MemberSessions.Expired(state.owned(), offsets, Map.copyOf(positions), Map.copyOf(beforeLastPoll));
+  }
+
+  void suspend(MemberSessions.Expired expired) {
+    suspended = expired;
+  }
+
+  /** What the member had when it was fenced; null if it is not fenced or another coordinator fenced it. */
+  MemberSessions.@Nullable Expired suspended() {
+    return suspended;
+  }
+
+  void restore(MemberSessions.Expired expired) {
+    positions.putAll(expired.positions());
+    beforeLastPoll.putAll(expired.beforeLastPoll());
   }
 
   // ---- positions

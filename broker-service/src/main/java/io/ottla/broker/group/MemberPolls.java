@@ -27,12 +27,15 @@ public final class MemberPolls {
   private final Ownership ownership;
   private final GroupOffsets offsets;
   private final NewPartitions newPartitions;
+  private final MemberSessions sessions;
 
-  MemberPolls(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions) {
+  MemberPolls(CoordinatorContext context, Ownership ownership, GroupOffsets offsets, NewPartitions newPartitions,
+      MemberSessions sessions) {
     this.context = context;
     this.ownership = ownership;
     this.offsets = offsets;
     this.newPartitions = newPartitions;
+    this.sessions = sessions;
   }
 
   /**
@@ -68,6 +71,7 @@ public final class MemberPolls {
         throw new RefusedException(GroupError.CONCURRENT_POLL, "Another poll of this consumer is under way.");
       }
       newPartitions.tryRecord(group, now);
+      sessions.resume(group, memberId, now);
       member.acknowledge(received);
       List<OfOffset> commits = offsets.autoCommit(group, memberId, now);
       MemberState state = GroupOffsets.withoutSeeks(member.state().unfenced(), commits);

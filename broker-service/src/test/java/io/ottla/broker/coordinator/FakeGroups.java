@@ -12,13 +12,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** One coordinator for all groups, without a cluster around it. */
 public final class FakeGroups implements GroupGateway {
+  private final AtomicLong skippedMs = new AtomicLong();
   private volatile KnownTopics known;
   private final CoordinatorShard shard = new CoordinatorShard(new FakeLeadership(1, List.of()), GroupSettings.DEFAULT,
-      () -> new Now(System.nanoTime() / 1_000_000, System.currentTimeMillis()), new LongAdder());
+      () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), new LongAdder());
 
   /** With the topics of an image, which all may read. */
   public FakeGroups(MetadataImage image) {
@@ -29,6 +31,12 @@ public final class FakeGroups implements GroupGateway {
   public FakeGroups(MetadataImage image, ReadRights rights) {
     known = KnownTopics.none(rights).after(MetadataDelta.between(MetadataImage.EMPTY, image));
     shard.load();
+  }
+
+  /** Advances the coordinator's monotonic clock and runs its timer. */
+  public void skip(long ms) {
+    skippedMs.addAndGet(ms);
+    shard.update(known, true);
   }
 
   /** The metadata have changed. */

@@ -40,6 +40,7 @@ class GroupOffsetsTest extends GroupFixture {
     pass(2_000);
     poll("b");
     pass(1_500);
+    poll("b");
     assertThat(refused(commit("a", orders(0), 5))).isEqualTo(GroupError.FENCED_MEMBER);
     assertThat(refused(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.empty(), now())))
         .isEqualTo(GroupError.FENCED_MEMBER);

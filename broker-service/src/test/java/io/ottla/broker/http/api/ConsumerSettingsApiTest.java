@@ -118,4 +118,19 @@ class ConsumerSettingsApiTest extends ConsumerCalls {
         "{'topic_pattern':'" + pattern + "'}");
     assertThat(response.body()).contains("[^_]", "{2,5}", "not supported");
   }
+
+  @Test
+  void aPollReportsASessionThatExpiredAndContinues() throws Exception {
+    write(3);
+    create(EARLIEST + ",'max.poll.records':1,'max.poll.interval.ms':120000");
+    expect(204, "POST", CONSUMER + "/subscription", "{'topics':['orders']}");
+    poll("");
+    cluster.skip(50_000);
+    assertThat(warnings(poll(""))).isEmpty();
+    cluster.skip(121_000);
+    HttpResponse<String> rejoined = poll("");
+    assertThat(warnings(rejoined)).contains("session had expired");
+    assertThat(offsets(rejoined)).containsExactly(2L);
+    assertThat(committed()).containsExactly(2L);
+  }
 }

@@ -148,6 +148,11 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     groups.learn(delta);
   }
 
+  /** Lets time pass at the groups' coordinator. */
+  void skip(long ms) {
+    groups.skip(ms);
+  }
+
   /** Whether no call that could change or read anything has arrived. */
   boolean untouched() {
     return produced.isEmpty() && reads.isEmpty() && created.isEmpty() && deleted.isEmpty()

@@ -103,6 +103,10 @@ public final class ConsumerRecordsController {
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
+      if (consumer.fenced()) {
+        Warnings.add(response, "The consumer's session had expired, and this poll rejoined the group. Records may be "
+            + "delivered again. Poll more often, or raise 'session.timeout.ms'.");
+      }
       warnOfOtherParameters(request, response);
       answer.writeTo(request, response);
       response.flushBuffer();
