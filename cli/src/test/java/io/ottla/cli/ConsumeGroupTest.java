@@ -178,4 +178,37 @@ class ConsumeGroupTest {
     assertThat(two.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(two.err()).contains("--group");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostResponseIsRepeatedWithoutRejoiningUnlessAnOlderBrokerServesTheRetry(boolean upgraded) {
+    broker.group().checkReceipts(true);
+    Outcome outcome = consume(after(at -> {
+      at.group().checkReceipts(upgraded);
+      at.group().loseAnswers(1);
+    }), "--from-beginning");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(numbers(outcome)).isEqualTo(numbers(0, COUNT));
+    assertThat(broker.group().created()).hasSize(upgraded ? 1 : 2);
+  }
+
+  @Test
+  void aGroupWhoseRecordsWereDeletedContinuesWithTheOldestAndReportsTheGap() {
+    consume("--from-beginning", "--max", "2");
+    broker.trim(4);
+    Outcome outcome = consume("--max", "1");
+    assertThat(outcome.err()).contains("t-0: offsets 2 to 3 were deleted before the group read them; continuing at 4");
+    assertThat(outcome.lines()).hasSize(1);
+    assertThat(broker.group().committed()).containsEntry(0, 5L);
+  }
+
+  @Test
+  void theGapIsReportedOnceEvenIfNoRecordIsLeft() {
+    consume("--from-beginning", "--max", "2");
+    broker.trim(COUNT);
+    Outcome outcome = consume("--from-beginning");
+    assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
+    assertThat(outcome.err()).contains("t-0: offsets 2 to " + (broker.partition(0).size() - 1) + " were deleted");
+    assertThat(consume("--from-beginning").err()).isEmpty();
+  }
 }

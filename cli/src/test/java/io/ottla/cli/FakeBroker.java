@@ -32,6 +32,7 @@ final class FakeBroker implements AutoCloseable {
   private final List<String> faults = new ArrayList<>();
   private final Random random = new Random(42);
   private int requests;
+  private volatile long logStart;
   private volatile String topicId = "first";
 
   FakeBroker(int partitionCount) throws IOException {
@@ -58,6 +59,15 @@ final class FakeBroker implements AutoCloseable {
 
   private static String url(HttpServer one) {
     return "http://127.0.0.1:" + one.getAddress().getPort();
+  }
+
+  /** Deletes the records before an offset in all partitions, for the consumer group. */
+  void trim(long before) {
+    logStart = before;
+  }
+
+  long logStart() {
+    return logStart;
   }
 
   /** The consumer group that reads the topic. */
@@ -119,7 +129,7 @@ final class FakeBroker implements AutoCloseable {
       answer = produce(Json.parse(body).path("records"));
     } else if (path.endsWith("/offsets")) {
       int end = partition(partitionOf(path)).size();
-      answer = Json.object().put("beginning_offset", 0).put("end_offset", end);
+      answer = Json.object().put("beginning_offset", Math.min(logStart, end)).put("end_offset", end);
     } else if (path.endsWith("/records")) {
       String query = exchange.getRequestURI().getQuery();
       if (query.contains("topic_id=") && !query.contains("topic_id=" + topicId)) {

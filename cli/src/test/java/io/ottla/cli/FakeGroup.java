@@ -23,6 +23,9 @@ final class FakeGroup {
   private @Nullable String member;
   private int answersToLose;
   private int polls;
+  private Map<Integer, Long> beforeLastPoll = Map.of();
+  private boolean checksReceipts;
+  private boolean continuesWithOldest;
 
   FakeGroup(FakeBroker broker) {
     this.broker = broker;
@@ -52,6 +55,11 @@ final class FakeGroup {
     answersToLose = count;
   }
 
+  /** Whether the brokers evaluate {@code last_poll_id}, which those of an earlier release do not. */
+  synchronized void checkReceipts(boolean checks) {
+    checksReceipts = checks;
+  }
+
   synchronized int polls() {
     return polls;
   }
@@ -61,7 +69,7 @@ final class FakeGroup {
     String path = exchange.getRequestURI().getPath().replaceFirst("/consumers/g", "");
     String call = exchange.getRequestMethod() + " " + path.replaceFirst("/instances/[^/]*", "...");
     ObjectNode answer = Json.object();
-    int status = decide(call, path.replaceFirst("/instances/([^/]*).*", "$1"), body, answer);
+    int status = decide(call, path.replaceFirst("/instances/([^/]*).*", "$1"), body, answer, exchange);
     if (status < 0) {
       exchange.close();
     } else {
@@ -69,7 +77,8 @@ final class FakeGroup {
     }
   }
 
-  private synchronized int decide(String call, String instance, JsonNode body, ObjectNode answer) {
+  private synchronized int decide(String call, String instance, JsonNode body, ObjectNode answer,
+      HttpExchange exchange) {
     if (call.contains("...") && !instance.equals(member)) {
       answer.put("error_code", 40_403).put("message", "Consumer instance not found.");
       return 404;
@@ -79,11 +88,22 @@ final class FakeGroup {
         member = body.path("name").asText();
         created.add(member);
         positions.clear();
+        beforeLastPoll = Map.of();
+        continuesWithOldest = body.path("trimmed.offset.reset").asText(body.path("auto.offset.reset").asText())
+            .equals("earliest");
       }
       case "DELETE ..." -> member = null;
       case "GET .../records" -> {
+        if (checksReceipts && !exchange.getRequestURI().getQuery().endsWith("last_poll_id=" + polls)) {
+          positions.clear();
+          positions.putAll(beforeLastPoll);
+        }
+        beforeLastPoll = Map.copyOf(positions);
         polls++;
-        records(answer.putArray("records"));
+        if (checksReceipts) {
+          exchange.getResponseHeaders().set("Poll-Id", Integer.toString(polls));
+        }
+        records(answer.putArray("records"), exchange);
         return answersToLose-- > 0 ? -1 : 200;
       }
       case "POST .../offsets" -> body.path("offsets")
@@ -106,10 +126,16 @@ final class FakeGroup {
     return 200;
   }
 
-  private void records(ArrayNode answer) {
+  private void records(ArrayNode answer, HttpExchange exchange) {
     for (int i = 0; i < broker.partitions(); i++) {
       List<JsonNode> log = broker.partition(i);
       long from = positions.getOrDefault(i, committed.getOrDefault(i, 0L));
+      long start = Math.min(broker.logStart(), log.size());
+      if (from < start) {
+        long reset = continuesWithOldest ? start : log.size();
+        exchange.getResponseHeaders().add("Offset-Reset", "t-" + i + ";from=" + from + ";to=" + reset);
+        from = reset;
+      }
       long to = Math.min(log.size(), from + PAGE);
       log.subList((int) from, (int) to).forEach(answer::add);
       positions.put(i, to);

@@ -18,11 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer of a group. It lives with the group's coordinator, so every call goes to whichever broker answers, again and again until one does.
- * All of them may be repeated but for a poll: records whose answer was lost may count as delivered. Then the consumer begins anew, which reads
- * on from what is committed. Safe for use by many threads, but for polls.
+ * Every request can be retried. A poll names the last response that arrived, so the broker repeats the records of a lost one. If a broker is too
+ * old for that, the consumer is re-created and continues from the committed offsets. Thread-safe, except for polls.
  */
 final class GroupConsumer {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
@@ -37,6 +38,15 @@ final class GroupConsumer {
   private final String group;
   private final String instance;
   private final String name = "ottla-" + UUID.randomUUID();
+  /** The id of the last response; null before the first one, and if the broker was too old to send an id. */
+  private @Nullable String lastPollId;
+
+  /**
+   * The result of a poll.
+   *
+   * @param answered false if the poll failed, so that the absence of records proves nothing
+   */
+  record Page(JsonNode records, List<OffsetReset> resets, boolean answered) {}
 
   /**
    * What it reads.
@@ -58,8 +68,10 @@ final class GroupConsumer {
   /** Becomes a member of the group; one that it is already ends first. */
   void join() throws InterruptedException {
     leave(settings.patience());
+    lastPollId = null;
     Reply created = post(group, Json.object().put("name", name).put("format", "binary")
-        .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest").put("auto.commit.enable", false));
+        .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest")
+        .put("trimmed.offset.reset", "earliest").put("auto.commit.enable", false));
     if (created.errorCode() != EXISTS_CODE) { // else by a call whose answer was lost
       ClusterClient.checked(created);
     }
@@ -68,16 +80,27 @@ final class GroupConsumer {
     ClusterClient.checked(post(instance + "/subscription", subscription));
   }
 
-  /** The next records, none if there are none for so long. */
-  JsonNode poll(int maxBytes, long waitMs) throws InterruptedException {
-    Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes, BINARY).once();
+  /** Returns the next records, or none after {@code waitMs}. */
+  Page poll(int maxBytes, long waitMs) throws InterruptedException {
+    String receipt = lastPollId == null ? "" : "&last_poll_id=" + lastPollId;
+    Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes + receipt, BINARY).once();
     Optional<Reply> reply = call(call, MARGIN.plusMillis(waitMs), settings.patience(), false);
-    if (reply.isPresent() && !isOver(reply.get())) {
-      return ClusterClient.checked(reply.get()).json();
+    boolean retried = reply.isEmpty() && lastPollId != null;
+    if (retried) {
+      reply = call(call, MARGIN.plusMillis(waitMs), settings.patience(), false);
     }
-    reply.ifPresent(told -> troubles.accept(told.errorMessage()));
+    if (reply.isPresent() && !isOver(reply.get())) {
+      Reply page = ClusterClient.checked(reply.get());
+      Optional<String> id = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}"));
+      if (id.isPresent() || !retried) { // otherwise an older broker served the retry and has skipped the lost records
+        lastPollId = id.orElse(null);
+        return new Page(page.json(), OffsetReset.of(page), true);
+      }
+    } else {
+      reply.ifPresent(told -> troubles.accept(told.errorMessage()));
+    }
     join();
-    return Json.mapper().createArrayNode();
+    return new Page(Json.mapper().createArrayNode(), List.of(), false);
   }
 
   /** Whether an answer means that the consumer is gone, or not in a state to go on. */

@@ -154,15 +154,24 @@ public final class GroupRun {
       noteEnds();
     }
     while (!output.isOver() && (request.follow() || !ends.isEmpty())) {
-      JsonNode page = consumer.poll(pageBytes, request.follow() ? POLL_MS : LAST_POLL_MS);
+      GroupConsumer.Page page = consumer.poll(pageBytes, request.follow() ? POLL_MS : LAST_POLL_MS);
+      page.resets().forEach(this::report);
       printing = true;
-      boolean wanted = print(page);
+      boolean wanted = print(page.records());
       printing = false;
       commit(patience);
-      if (!request.follow() && !wanted && isAtEnd(page.isEmpty())) {
+      if (!request.follow() && !wanted
+          && isAtEnd(page.answered() && page.resets().isEmpty() && page.records().isEmpty())) {
         output.end();
       }
     }
+  }
+
+  /** The new position is committed, so that the next run does not report the same records again. */
+  private void report(OffsetReset reset) {
+    console.say(reset.describe());
+    written.put(reset.partition(), reset.to());
+    ends.computeIfPresent(reset.partition(), (partition, end) -> reset.to() >= end ? null : end);
   }
 
   /** Prints a page as far as it is wanted, and notes what the output has taken. Whether anything was wanted. */
@@ -239,21 +248,22 @@ public final class GroupRun {
 
   // ---- the end of what was there
 
+  /** A partition whose committed offset is outside its log is polled even if it is empty, so that the reset is reported. */
   private void noteEnds() throws InterruptedException {
+    Map<Partition, Long> committed = new HashMap<>();
+    for (JsonNode one : consumer.committed()) {
+      committed.put(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
+          one.path("offset").asLong());
+    }
     Topics topics = new Topics(client);
     for (String topic : request.topics()) {
       for (JsonNode described : topics.describe(topic).path("partitions")) {
-        int number = described.path("partition").asInt();
-        Topics.Offsets offsets = topics.offsets(topic, number);
-        if (offsets.end() > offsets.beginning()) {
-          ends.put(new Partition(topic, number), offsets.end());
+        Partition partition = new Partition(topic, described.path("partition").asInt());
+        Topics.Offsets offsets = topics.offsets(topic, partition.number());
+        if (committed.getOrDefault(partition, offsets.beginning()) != offsets.end()) {
+          ends.put(partition, offsets.end());
         }
       }
-    }
-    for (JsonNode one : consumer.committed()) {
-      long next = one.path("offset").asLong();
-      ends.computeIfPresent(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
-          (partition, end) -> next >= end ? null : end);
     }
   }
 
