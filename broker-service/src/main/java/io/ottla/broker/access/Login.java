@@ -37,7 +37,9 @@ record Login(String name, Set<String> groups, @Nullable User user, @Nullable Api
   /** An external identity needs no user in the metadata, but a disabled user of the same name blocks it. */
   boolean isValid(SecurityImage now, long wallMs) {
     User current = now.users().get(name);
-    boolean userValid = user == null ? current == null || current.enabled() : user.equals(current);
+    boolean enabled = current != null && current.enabled();
+    // An API key does not depend on its user's password.
+    boolean userValid = user == null ? current == null || enabled : key == null ? user.equals(current) : enabled;
     return wallMs < endMs && userValid && (key == null || key.equals(now.keys().get(key.id())));
   }
 }

@@ -141,6 +141,15 @@ class LoginsTest {
   }
 
   @Test
+  void aRequestWithAnApiKeySurvivesAPasswordChangeButNotADisabledUser() throws Exception {
+    Authentication byKey = logins.authenticate("Bearer k1.secret", HOST, null, new Object());
+    put(alice("another password", true));
+    byKey.revalidate();
+    put(alice("another password", false));
+    assertThatThrownBy(byKey::revalidate).hasMessageContaining("expired or were revoked");
+  }
+
+  @Test
   void revalidationFailsAfterAPasswordChangesOrAKeyExpires() throws Exception {
     Authentication byPassword = logins.authenticate(basic("alice", PASSWORD), HOST, null, new Object());
     Authentication byKey = logins.authenticate("Bearer k1.secret", HOST, null, new Object());
