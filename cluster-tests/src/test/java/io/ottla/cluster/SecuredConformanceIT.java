@@ -1,0 +1,170 @@
+package io.ottla.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.http.api.Conformance.Scenario;
+import io.ottla.broker.http.api.Conformance;
+import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.SharedCluster;
+import io.ottla.cluster.kit.TopicOutcome;
+import io.ottla.common.config.Dialect;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The conformance table and waiting requests on three brokers with authentication and ACLs. The client is an ordinary user, so leaders, coordinators and
+ * controllers authorize its forwarded requests as well. The test harness is the anonymous super user.
+ */
+class SecuredConformanceIT {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String PASSWORD = "correct horse battery";
+  private static final String RECORDS = "application/vnd.kafka.json.v2+json";
+  private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @RegisterExtension
+  static final SharedCluster SHARED = new SharedCluster(
+      ClusterHarness.combined(3).with("authentication.mechanisms", "basic").with("allow.anonymous", "true")
+          .with("authorizer", "acl").with("super.users", "User:ANONYMOUS"));
+
+  private static String clusterPath = "";
+  private static int names;
+  private static int requests;
+
+  @BeforeAll
+  static void createUser() throws Exception {
+    clusterPath = "/v3/clusters/" + new ObjectMapper()
+        .readTree(asSuperUser("GET", "/v3/clusters", "application/json", "")).at("/data/0/cluster_id").asText();
+    createUser("app");
+  }
+
+  private static void createUser(String user) throws Exception {
+    asSuperUser("POST", clusterPath + "/users", "application/json",
+        "{\"user_name\":\"" + user + "\",\"password\":\"" + PASSWORD + "\"}");
+    for (var resource : Map.of("TOPIC", "*", "GROUP", "*", "CLUSTER", "kafka-cluster").entrySet()) {
+      asSuperUser("POST", clusterPath + "/acls", "application/json", """
+          {"resource_type":"%s","resource_name":"%s","pattern_type":"LITERAL","principal":"User:%s","host":"*",
+           "operation":"ALL","permission":"ALLOW"}""".formatted(resource.getKey(), resource.getValue(), user));
+    }
+  }
+
+  private static Node nextBroker() {
+    List<Node> brokers = SHARED.cluster().brokers();
+    return brokers.get(requests++ % brokers.size());
+  }
+
+  private static String asSuperUser(String method, String path, String type, String body) throws Exception {
+    HttpResponse<String> response = CLIENT.send(HttpRequest.newBuilder(URI.create(nextBroker().clientUrl() + path))
+        .header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofString(body)).build(),
+        HttpResponse.BodyHandlers.ofString());
+    assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+    return response.body();
+  }
+
+  private static HttpRequest as(String user, HttpRequest request) {
+    return HttpRequest.newBuilder(request, (_, _) -> true).header("Authorization",
+        "Basic " + Base64.getEncoder().encodeToString((user + ":" + PASSWORD).getBytes(StandardCharsets.UTF_8)))
+        .build();
+  }
+
+  static List<Scenario> scenarios() {
+    return Conformance.scenarios();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("scenarios")
+  void anAuthorizedUserGetsTheSameResponsesAsOnAnOpenCluster(Scenario scenario) throws Exception {
+    scenario.run(new AnyBroker(), Dialect.CONFLUENT);
+  }
+
+  @Test
+  void aReadFromTheEndKeepsARecordThatIsSmallerThanMinBytes() throws Exception {
+    String topic = new AnyBroker().newTopic();
+    List<CompletableFuture<HttpResponse<String>>> reads = startReads("app", topic, 6_000);
+    produce(topic);
+    assertThat(reads).allSatisfy(read -> assertThat(read.join().body()).contains("\"value\":\"later\""));
+  }
+
+  @Test
+  void theReadsOfADeletedUserEndWithoutLaterRecords() throws Exception {
+    createUser("leaver");
+    String topic = new AnyBroker().newTopic();
+    List<CompletableFuture<HttpResponse<String>>> reads = startReads("leaver", topic, 60_000);
+    asSuperUser("DELETE", clusterPath + "/users/leaver", "application/json", "");
+    produce(topic);
+    assertThat(reads).allSatisfy(read -> assertThat(read.get(30, TimeUnit.SECONDS).statusCode()).isEqualTo(401));
+  }
+
+  private static void produce(String topic) throws Exception {
+    asSuperUser("POST", "/topics/" + topic + "/partitions/0", RECORDS, "{\"records\":[{\"value\":\"later\"}]}");
+  }
+
+  /** Starts a partition read and a topic read on each broker, and gives them time to resolve {@code latest}. */
+  private static List<CompletableFuture<HttpResponse<String>>> startReads(String user, String topic, int timeoutMs)
+      throws Exception {
+    List<String> urls = SHARED.cluster().brokers().stream().<String>mapMulti((broker, each) -> {
+      each.accept(broker.clientUrl() + "/topics/" + topic + "/partitions/0/records?offset=latest&min_bytes=100000");
+      each.accept(broker.clientUrl() + "/topics/" + topic + "/records?offset=latest&min_bytes=100000");
+    }).toList();
+    for (String url : urls) { // each broker verifies the password now, which is slow
+      assertThat(get(user, url).join().statusCode()).isEqualTo(200);
+    }
+    List<CompletableFuture<HttpResponse<String>>> reads = new ArrayList<>();
+    urls.forEach(url -> reads.add(get(user, url + "&timeout=" + timeoutMs)));
+    Thread.sleep(2_500);
+    return reads;
+  }
+
+  private static CompletableFuture<HttpResponse<String>> get(String user, String url) {
+    return CLIENT.sendAsync(as(user, HttpRequest.newBuilder(URI.create(url)).header("Accept", RECORDS).build()),
+        HttpResponse.BodyHandlers.ofString());
+  }
+
+  private record AnyBroker() implements Conformance.Server {
+    @Override
+    public String url() {
+      return nextBroker().clientUrl();
+    }
+
+    @Override
+    public String newTopic() {
+      String topic = "topic-" + ++names;
+      assertThat(
+          SHARED.cluster().api(nextBroker()).createTopic(topic, 2, 3, Map.of("retention.ms", "-1"), LIMIT).kind())
+          .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
+      return topic;
+    }
+
+    @Override
+    public String newGroup() {
+      return "group-" + names;
+    }
+
+    @Override
+    public HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
+      return CLIENT.send(as("app", request), HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Override
+    public boolean isCluster() {
+      return true;
+    }
+  }
+}
