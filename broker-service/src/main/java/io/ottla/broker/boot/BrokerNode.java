@@ -26,6 +26,7 @@ import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.lifecycle.HeartbeatLoop;
 import io.ottla.broker.lifecycle.ProducerCounts;
 import io.ottla.broker.lifecycle.Registrar;
+import io.ottla.broker.log.LogBudget;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.partition.LogDir;
@@ -155,7 +156,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     requireConfiguredCluster(clusterId);
     server.credentials().belongTo(clusterId);
     LogConfig logConfig = new LogConfig(config.broker().segmentBytes(), config.broker().indexIntervalBytes(),
-        AppendLimits.DEFAULT);
+        AppendLimits.DEFAULT).within(LogBudget.of(Runtime.getRuntime().maxMemory(), clock::millis));
     LogDirectories directories = new LogDirectories(clusterId, config.nodeId(), random, logConfig,
         config.broker().durability(), faults);
     directories.open(config.logDirs());

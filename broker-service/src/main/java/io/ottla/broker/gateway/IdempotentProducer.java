@@ -60,6 +60,13 @@ final class IdempotentProducer {
     }
   }
 
+  /** The leader does not accept this producer id any more; the next batch gets a new one. */
+  void fenced() {
+    ids.rejected(producerId);
+    producerId = NO_ID;
+    open = false;
+  }
+
   /** The last batch is written, with so many records. */
   void acknowledged(int records) {
     open = false;

@@ -24,6 +24,8 @@ final class InFlightBatch {
   private static final Logger LOG = LoggerFactory.getLogger(InFlightBatch.class);
   /** A request whose deadline is at most so much before the batch's waits for the batch's outcome, which may be a certain one. */
   private static final long NEARLY_MS = 500;
+  /** The first new id can come from an old block and be rejected too; the next one comes from a new block. */
+  private static final int MAX_NEW_IDS = 3;
 
   private final LeaderRouter router;
   private final TopicIdPartition partition;
@@ -139,12 +141,23 @@ final class InFlightBatch {
     }
   }
 
-  /** A leader may remember another past of this producer, after an unclean election say: nothing was written, and a new epoch begins anew. */
-  private AppendOutcome conclude(Sent sent) {
-    AppendOutcome outcome = retry(sent);
-    boolean forgotten = sent.idempotent() && outcome instanceof AppendOutcome.Failed failed
-        && (failed.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE || failed.code() == ErrorCode.INVALID_PRODUCER_EPOCH);
-    return forgotten ? retry(send(sent.batch())) : outcome;
+  /**
+   * Sends a batch under a new identity if the leader has rejected its identity and the batch was certainly not written. A leader may remember
+   * another history of this producer after an unclean election, which a new epoch resolves. It may also have evicted the producer, which needs
+   * a new producer id.
+   */
+  private AppendOutcome conclude(Sent first) {
+    Sent sent = first;
+    for (int renewals = 0;; renewals++) {
+      AppendOutcome outcome = retry(sent);
+      ErrorCode code = sent.idempotent() && outcome instanceof AppendOutcome.Failed failed ? failed.code() : null;
+      if (code == ErrorCode.INVALID_PRODUCER_EPOCH && renewals < MAX_NEW_IDS) {
+        producer.fenced();
+      } else if (code != ErrorCode.OUT_OF_ORDER_SEQUENCE || renewals > 0) {
+        return outcome;
+      }
+      sent = send(sent.batch());
+    }
   }
 
   private AppendOutcome retry(Sent sent) {

@@ -35,6 +35,7 @@ public final class ProducerIdManager implements ProducerIdSource {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition answered = lock.newCondition();
+  private long blockStart = Long.MAX_VALUE;
   private long next;
   private long end;
   /** The block that follows; empty if both are equal. */
@@ -59,6 +60,7 @@ public final class ProducerIdManager implements ProducerIdSource {
       while (true) {
         askIfLow();
         if (next == end) {
+          blockStart = spareFrom < spareEnd ? spareFrom : Long.MAX_VALUE;
           next = spareFrom;
           end = spareEnd;
           spareFrom = spareEnd;
@@ -76,6 +78,21 @@ public final class ProducerIdManager implements ProducerIdSource {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return OptionalLong.empty();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Discards the blocks at hand if the id is from the current one. A new block is above every id that any broker has used. */
+  @Override
+  public void rejected(long id) {
+    lock.lock();
+    try {
+      if (id >= blockStart) {
+        blockStart = Long.MAX_VALUE;
+        next = end;
+        spareFrom = spareEnd;
+      }
     } finally {
       lock.unlock();
     }

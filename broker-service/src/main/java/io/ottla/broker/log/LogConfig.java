@@ -23,10 +23,11 @@ import io.ottla.common.record.LeaderTime;
  * @param compaction how the log is cleaned, null if it is not
  * @param segmentJitterMs by up to how much less time than {@code segmentMs} each segment may span
  * @param flushing when appends are forced that no ack waits for
+ * @param budget the limits shared with the broker's other logs; a log keeps the budget that it was opened with
  */
 public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs,
     int segmentIndexBytes, Retention retention, @Nullable Compression compression,
-    @Nullable Compaction compaction, long segmentJitterMs, Flushing flushing) {
+    @Nullable Compaction compaction, long segmentJitterMs, Flushing flushing, LogBudget budget) {
   private static final int DEFAULT_INDEX_BYTES = 10 * 1024 * 1024;
 
   /** A gibibyte per segment, an index entry per 4 KiB. */
@@ -51,11 +52,25 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     }
   }
 
+  /** Settings without a budget. */
+  public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs, int segmentIndexBytes,
+      Retention retention, @Nullable Compression compression, @Nullable Compaction compaction, long segmentJitterMs,
+      Flushing flushing) {
+    this(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression, compaction,
+        segmentJitterMs, flushing, LogBudget.UNLIMITED);
+  }
+
   /** Segments are rolled by size only, and nothing goes by itself. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits) {
     this(segmentBytes, indexIntervalBytes, limits, Long.MAX_VALUE, DEFAULT_INDEX_BYTES, Retention.KEEP_ALL, null, null,
         0,
         Flushing.NEVER);
+  }
+
+  /** These settings for logs that are opened under the given budget. */
+  public LogConfig within(LogBudget shared) {
+    return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
+        compaction, segmentJitterMs, flushing, shared);
   }
 
   /**

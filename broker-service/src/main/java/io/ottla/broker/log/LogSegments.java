@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * mean, {@link PartitionLog} knows; its thread rule holds here too.
  */
 final class LogSegments {
+  private static final long LIMITED_DELETE_DELAY_MS = 60_000;
+
   private final PartitionDirectory directory;
   private final Journal journal;
   private final RetiredSegments retired = new RetiredSegments();
+  private final RollLimiter limiter;
   private volatile LogConfig config;
 
   /** Guards changes of {@link #view} and of the offsets together; never held across I/O. */
@@ -38,6 +41,7 @@ final class LogSegments {
     this.journal = journal;
     this.directory = directory;
     this.config = config;
+    this.limiter = new RollLimiter(directory.metadata().id(), config.budget(), view.segments().length);
     this.view = view;
     this.durableOffset = view.logEndOffset();
     this.durableSize = view.activeSize();
@@ -189,7 +193,7 @@ final class LogSegments {
 
   /** Begins an append; readers see nothing of it until {@link #publish}. */
   Writing write() {
-    return new Writing(directory, config, view);
+    return new Writing(directory, config, view, limiter, retired.count());
   }
 
   void publish(LogView before, Writing writing) {
@@ -324,10 +328,16 @@ final class LogSegments {
   void removeRetired(long nowMs) {
     checkUsable();
     try {
-      retired.removeOld(directory, config.retention().deleteDelayMs(), nowMs);
+      // Over its share, a log keeps retired segments no longer than the default delay.
+      long delayMs = config.retention().deleteDelayMs();
+      retired.removeOld(directory, isOverShare() ? Math.min(delayMs, LIMITED_DELETE_DELAY_MS) : delayMs, nowMs);
     } catch (IOException e) {
       throw failed("cannot remove old segments", e);
     }
+  }
+
+  private boolean isOverShare() {
+    return limiter.isOverShare(view.segments().length + retired.count());
   }
 
   boolean isClosed() {
@@ -340,6 +350,7 @@ final class LogSegments {
       return;
     }
     closed = true;
+    limiter.close();
     IOException first = null;
     try {
       retired.close();

@@ -4,22 +4,57 @@ import io.ottla.broker.log.port.SegmentFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /**
  * Sparse index of one segment: for some batches, the last offset and the position. Not relied on: a reader that follows an entry checks the batch
  * it points to. In the file an entry is the offset relative to the segment's base and the position, both i32, as the field's tools expect.
  *
- * <p>The index of the active segment is kept in memory as well; a sealed one is searched in its file. One thread changes it, any read: an
+ * <p>The newest entries of the active segment are kept in memory as well; all others are searched in the file. One thread changes it, any read: an
  * entry is visible once {@code count} covers it.
  */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
-  private static final long[] NONE = {};
+  /** The most entries in memory. Without a limit, {@code index.interval.bytes=0} would let one segment take over 100 MiB of heap. */
+  static final int MAX_CACHED = 256;
+  private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
 
   private final SegmentFile file;
-  private volatile long[] entries = NONE;
+  private volatile Tail tail = Tail.EMPTY;
   private volatile int count;
-  private volatile boolean inMemory;
+
+  /** Consecutive entries from number {@code first} on. Slots at and beyond the index's count hold nothing. */
+  private static final class Tail {
+    static final Tail EMPTY = new Tail(0, new long[0]);
+
+    private final int first;
+    private final long[] entries;
+
+    Tail(int first, long[] entries) {
+      this.first = first;
+      this.entries = entries;
+    }
+
+    boolean holds(int number) {
+      return number >= first && number - first < entries.length;
+    }
+
+    /** Stores the index's next entry, in this tail or in a new one. A full tail drops its older half. */
+    Tail with(int number, long entry) {
+      Tail next;
+      if (holds(number)) {
+        next = this;
+      } else if (entries.length == 0 || number != first + entries.length) {
+        next = new Tail(number, new long[16]);
+      } else if (entries.length < MAX_CACHED) {
+        next = new Tail(first, Arrays.copyOf(entries, entries.length * 2));
+      } else {
+        next = new Tail(first + MAX_CACHED / 2, Arrays.copyOfRange(entries, MAX_CACHED / 2, MAX_CACHED / 2 * 3));
+      }
+      next.entries[number - next.first] = entry;
+      return next;
+    }
+  }
 
   /** An index over a file of which nothing is trusted yet; follow with {@link #load} or {@link #clear}. */
   OffsetIndex(SegmentFile file) {
@@ -46,31 +81,32 @@ final class OffsetIndex {
   }
 
   /**
-   * Reads the file into memory as far as its entries ascend and lie within {@code segmentSize}; cuts the rest off.
+   * Accepts the file as far as its entries ascend and lie within {@code segmentSize}; cuts the rest off.
    *
    * @return whether all of the file made sense
    */
   boolean load(int segmentSize) throws IOException {
     int size = (int) file.size();
-    ByteBuffer bytes = ByteBuffer.allocate(size - size % ENTRY_BYTES);
-    file.read(bytes, 0);
-    bytes.flip();
-    long[] loaded = new long[bytes.limit() / ENTRY_BYTES];
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
+    Tail loaded = Tail.EMPTY;
     int sound = 0;
     long previous = -1;
-    while (sound < loaded.length) {
-      long entry = bytes.getLong(sound * ENTRY_BYTES);
+    while (sound < size / ENTRY_BYTES) {
+      if (!bytes.hasRemaining()) {
+        file.read(bytes.clear(), (long) sound * ENTRY_BYTES);
+        bytes.flip();
+      }
+      long entry = bytes.remaining() < ENTRY_BYTES ? -1 : bytes.getLong();
       boolean ascends = relativeOffset(entry) >= 0 && position(entry) >= 0 && position(entry) < segmentSize
           && (previous < 0 || follows(entry, previous));
       if (!ascends) {
         break;
       }
-      loaded[sound++] = entry;
+      loaded = loaded.with(sound++, entry);
       previous = entry;
     }
-    entries = loaded;
     count = sound;
-    inMemory = true;
+    tail = loaded;
     boolean whole = sound * ENTRY_BYTES == size;
     if (!whole) {
       file.truncate((long) sound * ENTRY_BYTES);
@@ -86,27 +122,21 @@ final class OffsetIndex {
   boolean attach() throws IOException {
     long size = file.size();
     count = (int) (size / ENTRY_BYTES);
-    inMemory = false;
+    tail = Tail.EMPTY;
     return size % ENTRY_BYTES == 0;
   }
 
   /** Empties memory and file. */
   void clear() throws IOException {
     file.truncate(0);
-    entries = NONE;
+    tail = Tail.EMPTY;
     count = 0;
-    inMemory = true;
   }
 
   void append(int relativeOffset, int position) throws IOException {
     long entry = (long) relativeOffset << 32 | position;
-    long[] current = entries;
     int used = count;
-    if (used == current.length) {
-      current = Arrays.copyOf(current, Math.max(16, current.length * 2));
-    }
-    current[used] = entry;
-    entries = current;
+    tail = tail.with(used, entry);
     file.append(ByteBuffer.allocate(ENTRY_BYTES).putLong(entry).flip());
     count = used + 1;
   }
@@ -122,8 +152,7 @@ final class OffsetIndex {
   /** Makes the file durable and forgets the copy in memory: the segment is rolled. */
   void seal() throws IOException {
     file.force();
-    inMemory = false;
-    entries = NONE;
+    tail = Tail.EMPTY;
   }
 
   void force() throws IOException {
@@ -136,26 +165,23 @@ final class OffsetIndex {
 
   /** Number of entries of batches whose last offset is at most {@code relativeOffset}. */
   int countUpToOffset(long relativeOffset) throws IOException {
-    int low = 0;
-    int high = count;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (relativeOffset(entry(middle)) <= relativeOffset) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    return countWhile(entry -> relativeOffset(entry) <= relativeOffset);
   }
 
   /** Number of entries of batches that begin at or before {@code position}. */
   int countUpToPosition(long position) throws IOException {
-    int low = 0;
+    return countWhile(entry -> position(entry) <= position);
+  }
+
+  /** A binary search that tries the entries in memory first, so that a read near the end of the log needs no index I/O. */
+  private int countWhile(LongPredicate matches) throws IOException {
     int high = count;
+    Tail cached = tail;
+    boolean inTail = cached.first < high && cached.holds(cached.first) && matches.test(cached.entries[0]);
+    int low = inTail ? cached.first + 1 : 0;
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (position(entry(middle)) <= position) {
+      if (matches.test(entry(middle))) {
         low = middle + 1;
       } else {
         high = middle;
@@ -166,9 +192,9 @@ final class OffsetIndex {
 
   /** The i-th entry; take it apart with {@link #relativeOffset} and {@link #position}. */
   long entry(int i) throws IOException {
-    long[] snapshot = entries;
-    if (inMemory && i < snapshot.length) {
-      return snapshot[i];
+    Tail cached = tail;
+    if (cached.holds(i)) {
+      return cached.entries[i - cached.first];
     }
     ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES);
     file.read(bytes, (long) i * ENTRY_BYTES);

@@ -471,11 +471,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Removes the files of segments that left the log long enough ago. Any thread, one at a time.
+   * Removes the files of segments that left the log long enough ago, and producer state beyond its share. Any thread, one at a time.
    *
    * @param nowMs any clock that does not jump
    */
   public void removeRetired(long nowMs) {
+    producers.trim();
     segments.removeRetired(nowMs);
   }
 

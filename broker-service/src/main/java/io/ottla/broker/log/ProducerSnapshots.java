@@ -53,7 +53,10 @@ final class ProducerSnapshots {
 
   private static List<String> lines(Snapshot snapshot) {
     List<String> lines = new ArrayList<>();
-    lines.add(snapshot.offset() + " " + snapshot.epochBefore() + " " + snapshot.states().clock());
+    // Versions without eviction ignore a snapshot with the fourth field, and rebuild the full state from the log.
+    long evicted = snapshot.states().highestEvictedId();
+    lines.add(snapshot.offset() + " " + snapshot.epochBefore() + " " + snapshot.states().clock()
+        + (evicted == ProducerStates.NONE_EVICTED ? "" : " " + evicted));
     snapshot.states().entries().forEach((id, entry) -> {
       StringBuilder line = new StringBuilder().append(id).append(' ').append(entry.epoch());
       for (ProducerBatch batch : entry.batches()) {
@@ -65,10 +68,13 @@ final class ProducerSnapshots {
     return lines;
   }
 
-  /** The snapshot at an offset, or null if it is not whole. */
-  static @Nullable Snapshot read(PartitionDirectory directory, long offset) throws IOException {
+  /** The snapshot at an offset, or null if it is not whole or has more than {@code maxBytes}. */
+  static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxBytes) throws IOException {
     byte[] content;
     try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {
+      if (file.size() > maxBytes) {
+        return null;
+      }
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
       file.read(bytes, 0);
       content = bytes.array();
@@ -79,7 +85,7 @@ final class ProducerSnapshots {
 
   private static @Nullable Snapshot parse(List<String> lines, long offset) {
     String[] head = lines.getFirst().split(" ", -1);
-    if (head.length != 3 || Long.parseLong(head[0]) != offset) {
+    if (head.length < 3 || head.length > 4 || Long.parseLong(head[0]) != offset) {
       return null;
     }
     Map<Long, ProducerEntry> entries = new HashMap<>();
@@ -92,7 +98,8 @@ final class ProducerSnapshots {
       }
       entries.put(Long.parseLong(fields[0]), new ProducerEntry(Short.parseShort(fields[1]), batches));
     }
-    return new Snapshot(offset, Integer.parseInt(head[1]), ProducerStates.of(entries, Long.parseLong(head[2])));
+    long evicted = head.length == 4 ? Long.parseLong(head[3]) : ProducerStates.NONE_EVICTED;
+    return new Snapshot(offset, Integer.parseInt(head[1]), ProducerStates.of(entries, Long.parseLong(head[2]), evicted));
   }
 
   /** Removes snapshots beyond an offset; durable on return, so that none of them comes back when the log has grown past them again. */

@@ -6,6 +6,7 @@ import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,12 +24,17 @@ import org.pcollections.HashTreePMap;
  * <p>A producer is forgotten when it has been idle for {@link #EXPIRY_MS} by the timestamps in the log: a clock that stands at the largest
  * timestamp written by any idempotent producer so far. It never goes back, so records of the past do not look like an idle producer's. And of a
  * leap only {@link #LEAP_MS} count, or a record from the future, or a leader's clock that jumps, would have all of them forgotten at once.
+ *
+ * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which producers they remember. It
+ * then cannot tell a retry of an evicted producer from a new batch, and rejects every unknown producer whose id is not above the evicted ones.
  */
 public final class ProducerStates {
   /** How long an idle producer is remembered. */
   public static final long EXPIRY_MS = TimeUnit.HOURS.toMillis(24);
+  /** The value of {@link #highestEvictedId} before the first eviction. */
+  static final long NONE_EVICTED = -1;
   /** A log without idempotent producers. */
-  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE);
+  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE, NONE_EVICTED);
   private static final long SWEEP_MS = EXPIRY_MS / 24;
   /** A day has at least 1,440 batches. */
   static final long LEAP_MS = 60_000;
@@ -37,16 +43,36 @@ public final class ProducerStates {
   private final long clock;
   /** When those that had expired were last removed. */
   private final long sweptAt;
+  private final long highestEvictedId;
 
-  private ProducerStates(HashPMap<Long, ProducerEntry> producers, long clock, long sweptAt) {
+  private ProducerStates(HashPMap<Long, ProducerEntry> producers, long clock, long sweptAt, long highestEvictedId) {
+    this.highestEvictedId = highestEvictedId;
     this.producers = producers;
     this.clock = clock;
     this.sweptAt = sweptAt;
   }
 
   /** States with these entries, at this time of the log's clock. */
-  static ProducerStates of(Map<Long, ProducerEntry> entries, long clock) {
-    return new ProducerStates(HashTreePMap.from(entries), clock, clock);
+  static ProducerStates of(Map<Long, ProducerEntry> entries, long clock, long highestEvictedId) {
+    return new ProducerStates(HashTreePMap.from(entries), clock, clock, highestEvictedId);
+  }
+
+  /** The highest id of any producer that was evicted. */
+  long highestEvictedId() {
+    return highestEvictedId;
+  }
+
+  /** These states with at most {@code max} producers. Evicts the least recently active ones, an eighth more than needed to amortize the sort. */
+  ProducerStates limitedTo(int max) {
+    if (producers.size() <= max) {
+      return this;
+    }
+    List<Map.Entry<Long, ProducerEntry>> victims = producers.entrySet().stream()
+        .sorted(Comparator.comparingLong(one -> one.getValue().last().lastOffset()))
+        .limit(producers.size() - (max - max / 8)).toList();
+    long highest = victims.stream().mapToLong(Map.Entry::getKey).reduce(highestEvictedId, Math::max);
+    return new ProducerStates(producers.minusAll(victims.stream().map(Map.Entry::getKey).toList()), clock, sweptAt,
+        highest);
   }
 
   /** Producers held in memory; among them may be some that have expired. */
@@ -117,6 +143,9 @@ public final class ProducerStates {
         ProducerEntry known = entry(header.producerId());
         if (known != null) {
           known.check(header.producerId(), header);
+        } else if (header.producerId() <= highestEvictedId) {
+          throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "The leader may have evicted the state of producer "
+              + header.producerId() + " and cannot detect its retries. Use a producer id above " + highestEvictedId + ".");
         }
       }
     }
@@ -156,14 +185,14 @@ public final class ProducerStates {
     ProducerEntry next = known == null
         ? new ProducerEntry(header.epoch(), List.of(batch))
         : known.with(header.epoch(), batch);
-    return new ProducerStates(producers.plus(header.producerId(), next), now, sweptAt).swept();
+    return new ProducerStates(producers.plus(header.producerId(), next), now, sweptAt, highestEvictedId).swept();
   }
 
   /** These states on a clock that is ahead by so much: no producer has been idle for longer. */
   private ProducerStates later(long ms) {
     Map<Long, ProducerEntry> moved = new HashMap<>();
     producers.forEach((id, entry) -> moved.put(id, entry.later(ms)));
-    return new ProducerStates(HashTreePMap.from(moved), clock + ms, sweptAt + ms);
+    return new ProducerStates(HashTreePMap.from(moved), clock + ms, sweptAt + ms, highestEvictedId);
   }
 
   /** Without those that have expired, if it is time to look for them. */
@@ -177,7 +206,7 @@ public final class ProducerStates {
         expired.add(id);
       }
     });
-    return new ProducerStates(producers.minusAll(expired), clock, clock);
+    return new ProducerStates(producers.minusAll(expired), clock, clock, highestEvictedId);
   }
 
   @Override

@@ -13,23 +13,27 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps what a log knows of its producers in step with the log: on append, truncation, reset and start. Earlier states stay in memory for
  * the last stretch of the log, where truncations happen, and in snapshot files for starts; from the nearest one on, batch headers are read.
- * Changes on the log's appending thread only; {@link #states} on any.
+ * Changes on the log's appending thread only; {@link #states} and {@link #trim} on any. The monitor guards the states in memory and is never held during I/O.
  */
 final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
   private static final long CHECKPOINT_BYTES = 256 * 1024;
   private static final int CHECKPOINTS = 64;
+  /** An upper bound for one producer's line in a snapshot file. */
+  private static final int MAX_LINE_BYTES = 512;
   /** Headers of so many bytes of log are read at most at a start, after any kind of stop. */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
 
   private final PartitionDirectory directory;
   private final LeaderEpochCache epochs;
+  private final LogBudget budget;
   private final Deque<Snapshot> checkpoints = new ArrayDeque<>();
   private volatile ProducerStates states;
   private long sinceCheckpoint;
   private long sinceSnapshot;
 
-  ProducerTracker(PartitionDirectory directory, LeaderEpochCache epochs, ProducerStates states) {
+  ProducerTracker(PartitionDirectory directory, LeaderEpochCache epochs, ProducerStates states, LogBudget budget) {
+    this.budget = budget;
     this.directory = directory;
     this.epochs = epochs;
     this.states = states;
@@ -41,9 +45,9 @@ final class ProducerTracker {
   }
 
   /** Finds out what the recovered log knows, from the newest snapshot that is good and the headers behind it. */
-  static ProducerTracker recover(PartitionDirectory directory, LogView view, LeaderEpochCache epochs)
+  static ProducerTracker recover(PartitionDirectory directory, LogView view, LeaderEpochCache epochs, LogBudget budget)
       throws IOException {
-    ProducerTracker tracker = new ProducerTracker(directory, epochs, ProducerStates.EMPTY);
+    ProducerTracker tracker = new ProducerTracker(directory, epochs, ProducerStates.EMPTY, budget);
     ProducerSnapshots.deleteBeyond(directory, view.logEndOffset());
     tracker.sinceSnapshot = tracker.rebuild(view, view.logEndOffset());
     if (tracker.sinceSnapshot >= SNAPSHOT_BYTES) {
@@ -54,7 +58,7 @@ final class ProducerTracker {
 
   /** Batches were appended; {@code next} is what is known after them. */
   void appended(ProducerStates next, LogView before, LogView after, int bytes) throws IOException {
-    states = next;
+    publish(next);
     sinceCheckpoint += bytes;
     sinceSnapshot += bytes;
     if (sinceCheckpoint >= CHECKPOINT_BYTES) {
@@ -65,25 +69,48 @@ final class ProducerTracker {
     }
   }
 
-  private void checkpoint(long offset) {
-    checkpoints.addLast(new Snapshot(offset, epochs.epochOf(offset - 1), states));
-    if (checkpoints.size() > CHECKPOINTS) {
-      checkpoints.removeFirst();
+  private synchronized void publish(ProducerStates next) {
+    states = next.limitedTo(budget.producersPerLog());
+  }
+
+  /** Shrinks the state of an idle log to its share, which gets smaller when the broker hosts more logs. */
+  synchronized void trim() {
+    publish(states);
+    trimCheckpoints();
+  }
+
+  /** States usually share most of their entries, but a leap of the log's clock copies all of them. Each state therefore counts in full. */
+  private void trimCheckpoints() {
+    long max = 2L * budget.producersPerLog();
+    long held = checkpoints.stream().mapToLong(one -> one.states().size()).sum();
+    while (checkpoints.size() > CHECKPOINTS || held > max) {
+      held -= checkpoints.removeFirst().states().size();
     }
+  }
+
+  private synchronized @Nullable Snapshot lastCheckpoint() {
+    return checkpoints.peekLast();
+  }
+
+  private synchronized void dropCheckpointsBeyond(long offset) {
+    checkpoints.removeIf(one -> one.offset() > offset);
+  }
+
+  private synchronized void checkpoint(long offset) {
+    checkpoints.addLast(new Snapshot(offset, epochs.epochOf(offset - 1), states));
+    trimCheckpoints();
     sinceCheckpoint = 0;
   }
 
   /** The log ends earlier; its files may still be longer. */
   void truncated(LogView view) throws IOException {
     ProducerSnapshots.deleteBeyond(directory, view.logEndOffset());
-    while (!checkpoints.isEmpty() && checkpoints.getLast().offset() > view.logEndOffset()) {
-      checkpoints.removeLast();
-    }
+    dropCheckpointsBeyond(view.logEndOffset());
     sinceSnapshot += rebuild(view, view.logEndOffset());
   }
 
   /** The log is empty; the snapshot files are gone with the segments. */
-  void reset() {
+  synchronized void reset() {
     checkpoints.clear();
     states = ProducerStates.EMPTY;
     sinceCheckpoint = 0;
@@ -122,14 +149,15 @@ final class ProducerTracker {
         bytes += walk.endPosition() - from;
       }
     }
-    states = found;
+    publish(found);
     sinceCheckpoint = 0;
     return bytes;
   }
 
   private Snapshot nearest(LogView view, long end) throws IOException {
-    if (!checkpoints.isEmpty()) {
-      return checkpoints.getLast();
+    Snapshot checkpoint = lastCheckpoint();
+    if (checkpoint != null) {
+      return checkpoint;
     }
     long[] offsets = ProducerSnapshots.offsets(directory);
     for (int i = offsets.length - 1; i >= 0; i--) {
@@ -143,7 +171,9 @@ final class ProducerTracker {
 
   private @Nullable Snapshot read(long offset) {
     try {
-      return ProducerSnapshots.read(directory, offset);
+      // A snapshot from before the limit, or from a larger heap, may not fit; the batch headers are then read instead.
+      long producers = Math.clamp(budget.maxProducers(), LogBudget.MIN_PRODUCERS_PER_LOG, Integer.MAX_VALUE);
+      return ProducerSnapshots.read(directory, offset, producers * MAX_LINE_BYTES);
     } catch (IOException e) {
       LOG.warn("partition={} cannot read what it knew of producers at {}", directory.metadata().id(), offset, e);
       return null;
@@ -160,7 +190,7 @@ final class ProducerTracker {
     ProducerStates found = before;
     boolean more = walk.size() > 0 && walk.lastOffset() >= from;
     while (more) {
-      found = found.after(walk.producer());
+      found = found.after(walk.producer()).limitedTo(budget.producersPerLog());
       more = walk.next();
     }
     if (walk.problem() != null) {

@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
  */
 final class TimeIndex {
   static final int ENTRY_BYTES = 12;
+  private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
 
   /** One entry. */
   record Entry(long timestamp, int relativeOffset) {}
@@ -40,15 +41,20 @@ final class TimeIndex {
   /** Takes the file's entries as far as they ascend and lie below {@code endRelativeOffset}; cuts the rest off. */
   void load(long endRelativeOffset) throws IOException {
     int size = (int) file.size();
-    ByteBuffer bytes = ByteBuffer.allocate(size - size % ENTRY_BYTES);
-    file.read(bytes, 0);
-    bytes.flip();
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
     int kept = 0;
     long timestamp = -1;
     int offset = -1;
-    while ((kept + 1) * ENTRY_BYTES <= bytes.limit()) {
-      long nextTimestamp = bytes.getLong(kept * ENTRY_BYTES);
-      int nextOffset = bytes.getInt(kept * ENTRY_BYTES + Long.BYTES);
+    while (kept < size / ENTRY_BYTES) {
+      if (!bytes.hasRemaining()) {
+        file.read(bytes.clear(), (long) kept * ENTRY_BYTES);
+        bytes.flip();
+      }
+      if (bytes.remaining() < ENTRY_BYTES) {
+        break;
+      }
+      long nextTimestamp = bytes.getLong();
+      int nextOffset = bytes.getInt();
       if (nextTimestamp <= timestamp || nextOffset <= offset || nextOffset >= endRelativeOffset) {
         break;
       }

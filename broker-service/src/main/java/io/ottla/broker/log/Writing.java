@@ -11,10 +11,15 @@ import java.util.Arrays;
 final class Writing {
   private final PartitionDirectory directory;
   private final LogConfig config;
+  private final RollLimiter limiter;
+  /** The number of segments that have left the log but still take memory. */
+  private final int retired;
   private Segment[] segments;
   private long forcedOffset = -1;
 
-  Writing(PartitionDirectory directory, LogConfig config, LogView before) {
+  Writing(PartitionDirectory directory, LogConfig config, LogView before, RollLimiter limiter, int retired) {
+    this.limiter = limiter;
+    this.retired = retired;
     this.directory = directory;
     this.config = config;
     this.segments = before.segments();
@@ -38,7 +43,11 @@ final class Writing {
       Segment active = segments[segments.length - 1];
       int runEnd = runEnd(active, batches, at);
       if (runEnd == at) {
+        boolean byAge = BatchFormat.maxTimestamp(batches, at) - active.firstTimestamp() > allowedSpan(active);
         roll();
+        if (byAge) {
+          limiter.rolledByAge();
+        }
       } else {
         count += active.append(batches.duplicate().position(at).limit(runEnd), config.indexIntervalBytes());
         at = runEnd;
@@ -49,18 +58,26 @@ final class Writing {
 
   /** Where the batches end that still belong to the segment. An empty segment takes any one batch. */
   private int runEnd(Segment active, ByteBuffer batches, int from) throws IOException {
-    if (active.size() > 0 && active.hasFullIndex(config.segmentIndexBytes())) {
+    boolean limited = limiter.isOverShare(segments.length + retired);
+    if (!limited && active.size() > 0 && active.hasFullIndex(config.segmentIndexBytes())) {
       return from;
     }
     int runEnd = active.size() == 0 ? from + BatchFormat.sizeInBytes(batches, from) : from;
     long first = active.size() == 0 ? BatchFormat.maxTimestamp(batches, from) : active.firstTimestamp();
-    long span = config.spanOf(directory.metadata().id(), active.baseOffset());
+    long span = limited ? Long.MAX_VALUE : allowedSpan(active);
+    int maxBytes = limited ? Math.max(config.segmentBytes(), RollLimiter.LIMITED_SEGMENT_BYTES) : config.segmentBytes();
     while (runEnd < batches.limit() && BatchFormat.maxTimestamp(batches, runEnd) - first <= span
         && active.hasRoomFor((long) runEnd - from + BatchFormat.sizeInBytes(batches, runEnd),
-            BatchFormat.lastOffset(batches, runEnd), config.segmentBytes())) {
+            BatchFormat.lastOffset(batches, runEnd), maxBytes)) {
       runEnd += BatchFormat.sizeInBytes(batches, runEnd);
     }
     return runEnd;
+  }
+
+  /** Clients choose the timestamps of records, so the span applies only as often as the broker's own clock allows. */
+  private long allowedSpan(Segment active) {
+    long span = config.spanOf(directory.metadata().id(), active.baseOffset());
+    return limiter.mayRollByAge(span) ? span : Long.MAX_VALUE;
   }
 
   /** The full segment is durable, and so is the new one's existence, before the new one is used. */

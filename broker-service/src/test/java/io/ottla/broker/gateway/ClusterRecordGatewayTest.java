@@ -381,6 +381,24 @@ class ClusterRecordGatewayTest {
         lane -> assertThat(lane.epoch()).as("one epoch for each batch given up").isEqualTo((short) 2));
   }
 
+  @Test
+  void aProducerThatTheLeaderHasEvictedContinuesUnderNewIdsUntilOneIsAccepted() {
+    produce(5000, record(0, null, "a"));
+    local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
+    local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
+    assertThat(produce(5000, record(0, null, "b")).getFirst()).isEqualTo(new RecordResult.Written(0, 1, 1_000_000L));
+    assertThat(known(local).entries()).containsOnlyKeys(1_000L, 1_002L);
+  }
+
+  @Test
+  void aRetryOfAnEvictedProducerHasAnUnknownOutcomeAndIsNotSentUnderANewId() {
+    local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
+    view.onWait = () -> local.refusals.add(new AppendOutcome.Failed(ErrorCode.INVALID_PRODUCER_EPOCH, "evicted"));
+    assertThat(produce(5000, record(0, null, "a")).getFirst()).isInstanceOfSatisfying(RecordResult.Failed.class,
+        failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
+    assertThat(values(local, 0)).containsExactly("a");
+  }
+
   /** An unclean election may have taken what this producer wrote before. */
   @Test
   void aLeaderThatHasForgottenIsToldAnew() {

@@ -1,0 +1,77 @@
+package io.ottla.broker.log;
+
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The limits that all logs of one broker share, so that clients cannot fill the heap with segments or producer state. Each log is entitled to
+ * an equal share, whether it leads or follows. Thread-safe.
+ */
+public final class LogBudget {
+  /** No limits, and no clock to limit rolls by age. */
+  public static final LogBudget UNLIMITED = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE, null);
+  /** Time-based retention needs a few segments in every log, however many logs there are. */
+  static final int MIN_SEGMENTS_PER_LOG = 8;
+  /** Every broker writes to a partition as two producers; a smaller share would evict active ones all the time. */
+  static final int MIN_PRODUCERS_PER_LOG = 32;
+  /** An estimate for a segment, its two indexes and their three file handles. */
+  private static final int SEGMENT_HEAP_BYTES = 2 * 1024;
+  /** An estimate for a producer with five batches, including its copies in the states that are kept for truncation. */
+  private static final int PRODUCER_HEAP_BYTES = 1280;
+
+  private final long maxSegments;
+  private final long maxProducers;
+  private final @Nullable LongSupplier clockMs;
+  private final AtomicInteger logs = new AtomicInteger();
+  private final AtomicLong segments = new AtomicLong();
+
+  LogBudget(long maxSegments, long maxProducers, @Nullable LongSupplier clockMs) {
+    this.maxSegments = maxSegments;
+    this.maxProducers = maxProducers;
+    this.clockMs = clockMs;
+  }
+
+  /**
+   * Gives segments and producer state a sixteenth of the heap each.
+   *
+   * @param clockMs the broker's monotonic clock
+   */
+  public static LogBudget of(long heapBytes, LongSupplier clockMs) {
+    return new LogBudget(heapBytes / 16 / SEGMENT_HEAP_BYTES, heapBytes / 16 / PRODUCER_HEAP_BYTES, clockMs);
+  }
+
+  void addLogs(int count) {
+    logs.addAndGet(count);
+  }
+
+  void addSegments(int count) {
+    segments.addAndGet(count);
+  }
+
+  /** Whether the broker has reached its limit of segments, and a log with this many has used its share. */
+  boolean isOutOfSegments(int ofLog) {
+    return segments.get() >= maxSegments && ofLog >= share(maxSegments, MIN_SEGMENTS_PER_LOG);
+  }
+
+  /** The number of producers that one log may remember. */
+  int producersPerLog() {
+    return share(maxProducers, MIN_PRODUCERS_PER_LOG);
+  }
+
+  /** The number of producers that all logs together may remember. */
+  long maxProducers() {
+    return maxProducers;
+  }
+
+  private int share(long total, int min) {
+    return Math.clamp(total / Math.max(1, logs.get()), min, Integer.MAX_VALUE);
+  }
+
+  /** The broker's monotonic time; empty without a clock. */
+  OptionalLong nowMs() {
+    return clockMs == null ? OptionalLong.empty() : OptionalLong.of(clockMs.getAsLong());
+  }
+}
