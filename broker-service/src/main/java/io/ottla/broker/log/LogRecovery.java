@@ -305,7 +305,8 @@ final class LogRecovery {
     directory.force();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        ProducerTracker.recover(directory, view, epochs, config.budget()), recoveryPoint, CleanerPoint.load(directory, endOffset),
+        ProducerTracker.recover(directory, view, epochs, config.budget()), recoveryPoint,
+        CleanerPoint.load(directory, endOffset),
         margin);
   }
 

@@ -34,7 +34,8 @@ public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
     LogView view = new LogView(new Segment[] {Segment.first(directory)}, 0, 0, 0, 0);
     LeaderEpochCache epochs = new LeaderEpochCache(directory, epochs());
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
-        new ProducerTracker(directory, epochs, ProducerStates.EMPTY, config.budget()), recoveryPoint, new CleanerPoint(directory, 0),
+        new ProducerTracker(directory, epochs, ProducerStates.EMPTY, config.budget()), recoveryPoint,
+        new CleanerPoint(directory, 0),
         margin);
   }
 }

@@ -99,7 +99,8 @@ final class ProducerSnapshots {
       entries.put(Long.parseLong(fields[0]), new ProducerEntry(Short.parseShort(fields[1]), batches));
     }
     long evicted = head.length == 4 ? Long.parseLong(head[3]) : ProducerStates.NONE_EVICTED;
-    return new Snapshot(offset, Integer.parseInt(head[1]), ProducerStates.of(entries, Long.parseLong(head[2]), evicted));
+    return new Snapshot(offset, Integer.parseInt(head[1]),
+        ProducerStates.of(entries, Long.parseLong(head[2]), evicted));
   }
 
   /** Removes snapshots beyond an offset; durable on return, so that none of them comes back when the log has grown past them again. */

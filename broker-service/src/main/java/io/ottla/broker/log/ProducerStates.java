@@ -34,7 +34,8 @@ public final class ProducerStates {
   /** The value of {@link #highestEvictedId} before the first eviction. */
   static final long NONE_EVICTED = -1;
   /** A log without idempotent producers. */
-  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE, NONE_EVICTED);
+  public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE,
+      NONE_EVICTED);
   private static final long SWEEP_MS = EXPIRY_MS / 24;
   /** A day has at least 1,440 batches. */
   static final long LEAP_MS = 60_000;
@@ -144,8 +145,10 @@ public final class ProducerStates {
         if (known != null) {
           known.check(header.producerId(), header);
         } else if (header.producerId() <= highestEvictedId) {
-          throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "The leader may have evicted the state of producer "
-              + header.producerId() + " and cannot detect its retries. Use a producer id above " + highestEvictedId + ".");
+          throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH,
+              "The leader may have evicted the state of producer "
+                  + header.producerId() + " and cannot detect its retries. Use a producer id above " + highestEvictedId
+                  + ".");
         }
       }
     }

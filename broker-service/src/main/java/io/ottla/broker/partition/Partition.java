@@ -40,6 +40,7 @@ public final class Partition {
   private final DirectoryIo io;
   private final LocalReplica replica;
   private final PartitionContext context;
+  private final FetchRotation rotation = new FetchRotation();
 
   /** Answers from this replica. */
   public Partition(LocalReplica replica, PartitionContext context) {
@@ -374,6 +375,11 @@ public final class Partition {
     }, () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
   }
 
+  /** Where this partition stands among those that a follower fetches. */
+  public FetchRotation rotation() {
+    return rotation;
+  }
+
   /** Whether {@link #withRecords} would read the log. */
   public boolean hasRecords(FetchedPartition part, long fromOffset) {
     return part.error() == null && part.diverged() == null && log.logEndOffset() > fromOffset;
@@ -410,6 +416,7 @@ public final class Partition {
   }
 
   private FetchedPartition fetched(LeaderReplica leader, @Nullable ErrorCode error, @Nullable EpochEnd diverged) {
+    rotation.isr(leader.maximalIsr());
     return new FetchedPartition(id.topicId(), id.partition(), error, leader.leaderEpoch(), replica.highWatermark(),
         log.logStartOffset(), diverged, null);
   }

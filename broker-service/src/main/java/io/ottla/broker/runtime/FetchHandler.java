@@ -8,12 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Serves followers, each in its session. Any thread that may block. */
 final class FetchHandler {
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
+  private final AtomicLong served = new AtomicLong();
   private final Map<Integer, Session> sessions = new HashMap<>();
 
   private record Session(long id, FetchSession waits) {}
@@ -49,7 +51,7 @@ final class FetchHandler {
   }
 
   private FetchSession create() {
-    return new FetchSession(partitions, clock);
+    return new FetchSession(partitions, clock, served);
   }
 
   /** The session of a request; null when it goes on with one that is not here, or missed a request. */

@@ -1,6 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.broker.partition.DelayedFetch;
+import io.ottla.broker.partition.FetchRotation;
 import io.ottla.broker.partition.FetchedPartition;
 import io.ottla.broker.partition.FollowerNews;
 import io.ottla.broker.partition.Partition;
@@ -13,11 +14,13 @@ import io.ottla.common.process.Turns;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,7 @@ final class FetchSession {
 
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
+  private final AtomicLong served;
   private final Map<TopicIdPartition, DelayedFetch> waiting = new HashMap<>();
   private final FollowerNews news = new FollowerNews();
   private long refreshedMs;
@@ -39,7 +43,11 @@ final class FetchSession {
 
   private record Answer(FetchRequest.Partition asked, FetchedPartition part) {}
 
-  FetchSession(HostedPartitions partitions, MonotonicClock clock) {
+  private record Ranked(Answer answer, FetchRotation.Rank rank) {}
+
+  /** @param served numbers the partitions that are served with records, across all sessions */
+  FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served) {
+    this.served = served;
     this.partitions = partitions;
     this.clock = clock;
     this.refreshedMs = clock.millis();
@@ -182,7 +190,8 @@ final class FetchSession {
     int room = memory.page(request.maxBytes());
     long heldBefore = memory.bytes();
     int bytes = 0;
-    for (Answer answer : answers) {
+    List<Partition> withRecords = new ArrayList<>();
+    for (Answer answer : inRotation(request.brokerId(), answers)) {
       FetchRequest.Partition asked = answer.asked();
       FetchedPartition part = answer.part();
       Partition hosted = part.error() == null ? hosted(asked) : null;
@@ -195,10 +204,25 @@ final class FetchSession {
         }
         bytes += part.sizeInBytes();
         memory.holdAnyway(memory.bytes() + part.sizeInBytes());
+        if (part.sizeInBytes() > 0) {
+          withRecords.add(hosted);
+        }
       }
       parts.add(part);
     }
+    withRecords.forEach(one -> one.rotation().served(request.brokerId(), served.incrementAndGet()));
     return parts;
+  }
+
+  /** The order in which partitions get the limited space of a response; see {@link FetchRotation}. */
+  private List<Answer> inRotation(int follower, List<Answer> answers) {
+    if (answers.size() < 2) {
+      return answers;
+    }
+    return answers.stream().map(answer -> {
+      Partition hosted = answer.part().error() == null ? hosted(answer.asked()) : null;
+      return new Ranked(answer, hosted == null ? FetchRotation.Rank.NO_RECORDS : hosted.rotation().rank(follower));
+    }).sorted(Comparator.comparing(Ranked::rank)).map(Ranked::answer).toList();
   }
 
   /** Answers the request under way, or the next one, without waiting for news. Any thread. */

@@ -11,8 +11,11 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.process.Cork;
 import io.ottla.common.process.LoopTurns;
 import io.ottla.common.process.Turns;
@@ -119,6 +122,33 @@ class FetchSessionTest {
     assertThat(next).isNotDone();
   }
 
+  /** Starts a new session that names all partitions in ascending order, and returns those that got records. */
+  private List<Integer> servedInANewSession() {
+    return fetch(0, new FetchRequest.Session(seq.get() + 100, 0), 0, 1, 2, 3).partitions().stream()
+        .filter(part -> part.recordsLength() > 0).map(FetchResponse.Partition::partition).toList();
+  }
+
+  @Test
+  void partitionsWhoseBacklogsEachFillAResponseAreServedInRotation() {
+    IntStream.range(0, PARTITIONS).forEach(partition -> append(partition, MANY_BYTES));
+    assertThat(IntStream.range(0, 2 * PARTITIONS).boxed().flatMap(_ -> servedInANewSession().stream()))
+        .containsExactly(0, 1, 2, 3, 0, 1, 2, 3);
+  }
+
+  @Test
+  void aPartitionWhoseIsrHasTheFollowerIsServedBeforeAnyBacklog() {
+    MetadataImage before = log.image();
+    IntStream.range(0, PARTITIONS).forEach(partition -> append(partition, partition == 3 ? 1 : MANY_BYTES));
+    IntStream.range(0, 3).forEach(partition -> log.change(topic, partition, List.of(1), null));
+    log.add(new ConfigRecord(ConfigResource.CLUSTER, TopicConfigs.MIN_INSYNC_REPLICAS, "1"));
+    leader.manager.metadata().onDelta(MetadataDelta.between(before, log.image()));
+    IntStream.range(0, 3).forEach(partition -> append(partition, MANY_BYTES).join());
+
+    assertThat(servedInANewSession()).containsExactly(3, 0);
+    assertThat(servedInANewSession()).containsExactly(3, 1);
+    assertThat(servedInANewSession()).containsExactly(3, 2);
+  }
+
   @Test
   void whatIsWrittenWhileARequestWaitsEndsTheWait() throws Exception {
     assertThat(partitions(fetch(0, round(0), 0, 1, 2, 3))).isEmpty();
@@ -209,9 +239,9 @@ class FetchSessionTest {
     append(2, MANY_BYTES);
     assertThat(IntStream.range(0, 100).anyMatch(_ -> isAnsweredInTurn(0, 1))).isTrue();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    isAnsweredInTurn(1, 2); // loads classes
+    isAnsweredInTurn(2); // loads classes
     long before = threads.getCurrentThreadAllocatedBytes();
-    isAnsweredInTurn(1, 2);
+    isAnsweredInTurn(2);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MANY_BYTES);
   }
 

@@ -1,0 +1,45 @@
+package io.ottla.broker.partition;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * One partition's position in the round-robin by which a leader fills its followers' fetch responses, as in KIP-74. The leader keeps the order,
+ * so it outlasts fetch sessions and applies to followers of any version. Thread-safe.
+ */
+public final class FetchRotation {
+  private final Map<Integer, Long> lastServed = new ConcurrentHashMap<>();
+  private volatile Set<Integer> isr = Set.of();
+
+  /**
+   * Lower ranks are filled first. Partitions whose ISR contains the follower come first, because producers wait for them.
+   *
+   * @param lastServed the sequence number under which the follower last got records of the partition, 0 if never
+   */
+  public record Rank(boolean outsideIsr, long lastServed) implements Comparable<Rank> {
+    /** The rank of a partition that has no records to send. */
+    public static final Rank NO_RECORDS = new Rank(false, 0);
+
+    @Override
+    public int compareTo(Rank other) {
+      int byIsr = Boolean.compare(outsideIsr, other.outsideIsr);
+      return byIsr != 0 ? byIsr : Long.compare(lastServed, other.lastServed);
+    }
+  }
+
+  /** Records the replicas for which the high watermark waits. The set must not change afterwards. */
+  void isr(Set<Integer> members) {
+    isr = members;
+  }
+
+  /** The partition's rank in a response to this follower. */
+  public Rank rank(int follower) {
+    return new Rank(!isr.contains(follower), lastServed.getOrDefault(follower, 0L));
+  }
+
+  /** Moves the partition to the end of the follower's rotation. Sequence numbers increase across all partitions of the broker. */
+  public void served(int follower, long sequence) {
+    lastServed.put(follower, sequence);
+  }
+}
