@@ -444,4 +444,21 @@ class CompactionTest {
     }
     assertThat(steps).isGreaterThan(100);
   }
+
+  /** Segment files are reopened by name, and the second cleaning gives the name of the first retired segment to another one. */
+  @Test
+  void aReaderThatOutlastsTwoCleaningsOfItsSegmentIsToldThatItIsGone() {
+    append("k=1", "other=x");
+    append("k=2");
+    log.segments().roll();
+    LogSlice slice = log.read(0, 1_000, log.logEndOffset());
+    clean(log, NOW, UNLIMITED);
+    assertThat(slice.readFully().remaining()).isEqualTo(slice.sizeInBytes());
+
+    append("k=3");
+    log.segments().roll();
+    clean(log, NOW, UNLIMITED);
+    assertThatThrownBy(slice::readFully).isInstanceOf(SliceGoneException.class);
+    assertThat(state(records(log))).isEqualTo(Map.of("k", "3", "other", "x"));
+  }
 }
