@@ -54,6 +54,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +70,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import reactor.netty.resources.LoopResources;
 
 /** Nodes that show each other certificates, by requests and on the stream between brokers. */
+@Tag("tomcat")
 class NodeTlsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final int ECHO = 1;

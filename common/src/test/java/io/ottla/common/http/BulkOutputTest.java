@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A body that goes to the socket on two ways arrives whole, in order, and counted. */
+@Tag("tomcat")
 class BulkOutputTest {
   private final Random random = new Random(1);
   private final ByteArrayOutputStream wire = new ByteArrayOutputStream();

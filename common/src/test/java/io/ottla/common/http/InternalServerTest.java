@@ -7,9 +7,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What other nodes, or strangers, send that is no proper HTTP. */
+@Tag("tomcat")
 class InternalServerTest {
   @Test
   void aBodyWithTwoEndsIsRefusedAndNothingBehindItServed() throws Exception {

@@ -34,11 +34,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /** Calls over real sockets. */
+@Tag("tomcat")
 class StreamTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final int ECHO = 1;

@@ -15,11 +15,13 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How bodies travel: compressed, too large, refused while they are on their way, without memory for them. */
+@Tag("tomcat")
 class BodyReaderTest {
   private static final String JSON = "application/vnd.kafka.json.v2+json";
   private static final String ONE_RECORD = "{\"records\":[{\"value\":1}]}";

@@ -13,12 +13,14 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Consumers as clients of Kafka's REST proxies use them. Partition 0 of {@code orders} has the records, partition 1 no leader. */
+@Tag("tomcat")
 class ConsumersApiTest {
   private static final String V2 = "application/vnd.kafka.v2+json";
   private static final String GROUP = "/consumers/g";

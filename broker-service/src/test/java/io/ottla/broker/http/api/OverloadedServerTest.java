@@ -26,12 +26,14 @@ import org.apache.catalina.connector.Connector;
 import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A refused client at a real Tomcat. The test runs the requests that the queue lets in, and its timer. */
 @Timeout(60)
+@Tag("tomcat")
 final class OverloadedServerTest {
   private static final Pattern LENGTH = Pattern.compile("Content-Length: (\\d+)");
 

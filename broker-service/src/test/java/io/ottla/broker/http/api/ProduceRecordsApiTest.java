@@ -14,11 +14,13 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Writing records in the v3 dialect. */
+@Tag("tomcat")
 class ProduceRecordsApiTest {
   private static final String RECORDS = "/v3/clusters/c1/topics/orders/records";
 

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.function.Executable;
  * What a broker that is closed to strangers does with clients that are none of its friends, as numbered cases. Those that are tried elsewhere, or need what
  * does not exist, are listed with that.
  */
+@Tag("tomcat")
 class SecurityCasesTest {
   private static final String JSON = "application/json";
   private static final String V2 = "application/vnd.kafka.v2+json";

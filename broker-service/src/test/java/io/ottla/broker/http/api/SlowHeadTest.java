@@ -9,9 +9,11 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that never come to the end of a request's head. */
+@Tag("tomcat")
 class SlowHeadTest {
   private static final int CONNECTIONS = 100;
   private static final int HEAD_MS = 1_000;

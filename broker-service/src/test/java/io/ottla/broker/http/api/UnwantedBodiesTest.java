@@ -8,11 +8,13 @@ import jakarta.servlet.ServletInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
 /** How long clients may go on to send what is refused already. */
+@Tag("tomcat")
 class UnwantedBodiesTest {
   private static final long SECOND = 1_000_000_000L;
 
