@@ -1,9 +1,9 @@
 package io.ottla.common.config;
 
 import io.ottla.common.security.User;
+import io.ottla.formats.security.PasswordRules;
 import io.ottla.formats.security.PasswordVerifier;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +27,13 @@ public final class FirstAdministrator {
     }
     String password;
     try {
-      password = Files.readString(passwordFile).stripTrailing();
+      password = SecretFiles.value(passwordFile);
     } catch (IOException e) {
       throw new ConfigException("bootstrap.admin.password.file cannot be read: " + e);
     }
-    if (password.length() < PasswordVerifier.MIN_LENGTH || password.length() > PasswordVerifier.MAX_LENGTH) {
-      throw new ConfigException("bootstrap.admin.password.file must hold a password of " + PasswordVerifier.MIN_LENGTH
-          + " to " + PasswordVerifier.MAX_LENGTH + " characters");
-    }
+    PasswordRules.problem(password).ifPresent(problem -> {
+      throw new ConfigException("The password in bootstrap.admin.password.file " + problem);
+    });
     return new User(NAME, PasswordVerifier.of(password, new SecureRandom()), true);
   }
 }

@@ -4,6 +4,7 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.config.SecretFiles;
 import io.ottla.common.credential.CallerSession;
 import io.ottla.common.credential.NodeSecret;
 import io.ottla.common.credential.NodeSecrets;
@@ -128,7 +129,7 @@ public final class NodeCredentials implements AutoCloseable {
       return List.of();
     }
     try {
-      return NodeSecret.parse(Files.readString(file));
+      return NodeSecret.parse(SecretFiles.text(file));
     } catch (IOException e) {
       throw new ConfigException("cannot read the secret in " + file + ": " + e);
     } catch (IllegalArgumentException e) {

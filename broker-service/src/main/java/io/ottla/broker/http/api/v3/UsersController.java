@@ -10,6 +10,7 @@ import io.ottla.common.security.User;
 import io.ottla.common.wire.AlterSecurityRequest;
 import io.ottla.common.wire.AlterSecurityRequest.UserAction;
 import io.ottla.common.wire.AlterSecurityRequest.UserChange;
+import io.ottla.formats.security.PasswordRules;
 import io.ottla.formats.security.PasswordVerifier;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.headers.Header;
@@ -113,6 +114,9 @@ public final class UsersController {
   }
 
   private String verifier(String password) {
+    PasswordRules.problem(password).ifPresent(problem -> {
+      throw ApiException.malformed("'password' " + problem + ".");
+    });
     return PasswordVerifier.of(password, random);
   }
 
