@@ -6,6 +6,7 @@ import io.ottla.broker.access.AccessTokens;
 import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.access.Logins;
+import io.ottla.broker.access.SecurityWarnings;
 import io.ottla.broker.access.Throttle;
 import io.ottla.broker.access.UserLimits;
 import io.ottla.broker.gateway.AdminGateway;
@@ -53,6 +54,11 @@ class ClientAccessWiring {
   ClientGateways clientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
       AdminGateway admin) {
     return new ClientGateways(access, view, records, groups, admin);
+  }
+
+  @Bean
+  SecurityWarnings securityWarnings(NodeConfig config, BrokerView view) {
+    return new SecurityWarnings(config.security(), view);
   }
 
   @Bean

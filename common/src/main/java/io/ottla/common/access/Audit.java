@@ -110,7 +110,8 @@ public final class Audit {
     return clean(text, MAX_NAME);
   }
 
-  private static String whole(String text) {
+  /** As {@link #clean(String)}, without truncation. */
+  public static String whole(String text) {
     return clean(text, Integer.MAX_VALUE);
   }
 

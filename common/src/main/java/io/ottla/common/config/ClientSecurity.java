@@ -1,5 +1,6 @@
 package io.ottla.common.config;
 
+import io.ottla.common.security.Principals;
 import jakarta.validation.Valid;
 import java.net.URL;
 import java.util.Arrays;
@@ -113,8 +114,9 @@ public record ClientSecurity(
               + " is not the name of a listener for clients with :PLAINTEXT, such as CLIENT:PLAINTEXT");
     }
     for (String principal : superPrincipals()) {
-      require(principal.matches("(User|Group):.+"),
-          "super.users: " + principal + " is neither User:name nor Group:name");
+      Principals.problem(principal, "separate them with ';'").ifPresent(problem -> {
+        throw new ConfigException("super.users: " + principal + " " + problem);
+      });
     }
     require(!mechanisms.contains(Mechanism.BEARER)
         || (!issuer.name().isEmpty() && !issuer.audience().isEmpty() && issuer.keys() != null),

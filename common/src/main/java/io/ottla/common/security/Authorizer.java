@@ -106,8 +106,8 @@ public final class Authorizer {
   }
 
   private static boolean concerns(Acl acl, Caller caller) {
-    return (acl.principal().equals("User:*") || caller.is(acl.principal()))
-        && (acl.host().equals(Acl.ANY) || acl.host().equals(caller.host()));
+    return (acl.principal().equals(Principals.ALL) || caller.is(acl.principal()))
+        && (acl.host().equals(Acl.ANY) || Addresses.same(acl.host(), caller.host()));
   }
 
   /** The operations that are allowed only together with this one. */

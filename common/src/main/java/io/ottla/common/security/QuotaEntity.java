@@ -1,6 +1,7 @@
 package io.ottla.common.security;
 
 import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,19 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId,
   private static final Comparator<@Nullable String> ABSENT_FIRST = Comparator.nullsFirst(Comparator.naturalOrder());
   private static final Comparator<QuotaEntity> ORDER = Comparator.comparing(QuotaEntity::user, ABSENT_FIRST)
       .thenComparing(QuotaEntity::clientId, ABSENT_FIRST).thenComparing(QuotaEntity::ip, ABSENT_FIRST);
+
+  /** Returns a sentence that says why this entity matches no user and how to correct it, or empty if it can match one. */
+  public Optional<String> mistake() {
+    if (user == null) {
+      return Optional.empty();
+    }
+    String subject = "The user name '" + user + "' of a quota ";
+    if (user.startsWith("Group:") || user.equals("*") || user.equals(Principals.ALL)) {
+      return Optional.of(subject + "matches no user. Name one user, or " + DEFAULT
+          + " for each user without a quota of their own.");
+    }
+    return Principals.nameProblem(user).map(problem -> subject + problem + ".");
+  }
 
   @Override
   public int compareTo(QuotaEntity other) {

@@ -1,5 +1,6 @@
 package io.ottla.common.wire;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;
@@ -18,10 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param newAcls access control entries to make
  * @param removedAcls access control entries to remove
  * @param quotas quotas to set or remove
+ * @param restoring whether the entries come from a backup, which may hold ACLs and quotas that would be rejected as new ones
  */
 public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys,
     List<Acl> newAcls, List<Acl> removedAcls,
-    List<QuotaChange> quotas) implements AdminRequest<AlterTopicConfigsResponse> {
+    List<QuotaChange> quotas,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring)
+    implements
+      AdminRequest<AlterTopicConfigsResponse> {
   /** Copies the lists. */
   public AlterSecurityRequest {
     users = List.copyOf(users);
@@ -30,6 +35,17 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     newAcls = List.copyOf(newAcls);
     removedAcls = List.copyOf(removedAcls);
     quotas = List.copyOf(quotas);
+  }
+
+  /** A change that does not come from a backup. */
+  public AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys, List<Acl> newAcls,
+      List<Acl> removedAcls, List<QuotaChange> quotas) {
+    this(users, newKeys, removedKeys, newAcls, removedAcls, quotas, false);
+  }
+
+  /** The same change, as part of restoring a backup. */
+  public AlterSecurityRequest asRestore() {
+    return new AlterSecurityRequest(users, newKeys, removedKeys, newAcls, removedAcls, quotas, true);
   }
 
   /** A change of one user. */

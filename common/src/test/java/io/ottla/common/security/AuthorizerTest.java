@@ -62,6 +62,16 @@ class AuthorizerTest {
     assertThat(authorizer(acls).decide(ALICE, operation, ResourceType.TOPIC, topic).allowed()).isEqualTo(allowed);
   }
 
+  @ParameterizedTest
+  @CsvSource({"::1, 0:0:0:0:0:0:0:1, true", "2001:DB8::7, 2001:db8:0:0:0:0:0:7, true",
+      "::ffff:10.0.0.1, 10.0.0.1, true", "fe80::1, fe80:0:0:0:0:0:0:1%2, true", "::1, 127.0.0.1, false",
+      "::2, 0:0:0:0:0:0:0:1, false", ":::, unknown, false", "999.1.1.1, 0:0:0:0:0:0:0:1, false"})
+  void hostsAreComparedAsAddresses(String inAcl, String ofClient, boolean denied) {
+    assertThat(authorizer("+User:eve READ *; -User:eve READ * " + inAcl)
+        .decide(Caller.user("eve", ofClient), AclOperation.READ, ResourceType.TOPIC, "t").allowed())
+        .isEqualTo(!denied);
+  }
+
   @Test
   void nothingHoldsForAnotherTypeOfResource() {
     assertThat(

@@ -14,6 +14,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclMistakes;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.PatternType;
@@ -72,6 +73,9 @@ final class SecurityControl {
     }
     request.removedKeys().stream().filter(security.keys()::containsKey).map(RemoveApiKey::new).forEach(records::add);
     for (Acl acl : request.newAcls()) {
+      if (!request.restoring()) {
+        SecurityRules.requireNone(AclMistakes.of(acl));
+      }
       SecurityRules.check(acl);
       if (!security.acls().contains(acl)) {
         records.add(new AclRecord(acl));
@@ -80,6 +84,9 @@ final class SecurityControl {
     request.removedAcls().stream().filter(security.acls()::contains).map(RemoveAcl::new).forEach(records::add);
     for (QuotaChange quota : request.quotas()) {
       SecurityRules.check(quota);
+      if (!request.restoring() && quota.value() != null) {
+        SecurityRules.requireNone(quota.entity().mistake());
+      }
       records.add(new QuotaRecord(quota.entity(), quota.key(), quota.value()));
     }
     if (records.isEmpty()) {

@@ -6,6 +6,7 @@ import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
+import io.ottla.common.security.Principals;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
@@ -15,6 +16,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** What users, access control entries and quotas can be. Refusals have the number that those of Kafka have. */
@@ -80,7 +82,8 @@ final class SecurityRules {
   static boolean hasAdministrator(SecurityImage security) {
     List<Acl> changes = security.acls().stream().filter(acl -> acl.type() == ResourceType.CLUSTER
         && (acl.operation() == AclOperation.ALL || acl.operation() == AclOperation.ALTER)).toList();
-    return changes.stream().map(Acl::principal).filter(principal -> principal.startsWith("Group:"))
+    return changes.stream().map(Acl::principal)
+        .filter(principal -> principal.startsWith("Group:") && Principals.problem(principal, "").isEmpty())
         .anyMatch(group -> mayChange(changes, group))
         || security.users().values().stream().filter(User::enabled)
             .anyMatch(user -> mayChange(changes, "User:" + user.name()));
@@ -98,5 +101,9 @@ final class SecurityRules {
     if (!holds) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, rule);
     }
+  }
+
+  static void requireNone(Optional<String> mistake) {
+    require(mistake.isEmpty(), mistake.orElse(""));
   }
 }

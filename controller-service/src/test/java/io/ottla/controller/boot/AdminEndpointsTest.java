@@ -167,7 +167,7 @@ final class AdminEndpointsTest {
     AlterSecurityRequest all = new AlterSecurityRequest(
         List.of(new UserChange("alice", UserAction.CREATE, "pbkdf2-sha256$1$a$x", false)),
         List.of(new ApiKey("k1", "alice", "hash", "import", 7, ApiKey.NEVER)), List.of(),
-        List.of(new Acl(ResourceType.TOPIC, "a-", PatternType.PREFIXED, "User:alice", Acl.ANY, AclOperation.READ,
+        List.of(new Acl(ResourceType.TOPIC, "a-*", PatternType.PREFIXED, "User:alice", Acl.ANY, AclOperation.READ,
             Permission.DENY)),
         List.of(), List.of(new QuotaChange(new QuotaEntity("alice", null, null), "request_rate", 1e7)));
     ok(CREDENTIALS, all, AlterTopicConfigsResponse.class);

@@ -131,6 +131,34 @@ class SecurityControlTest {
   }
 
   @Test
+  void aclsAndQuotasWithMistakesAreRejectedButCanBeRestoredAndRemoved() {
+    List<Acl> mistaken = List.of(acl(ResourceType.TOPIC, "pay-*", "User:eve", "*", AclOperation.READ, Permission.DENY),
+        acl(ResourceType.TOPIC, "t", "User:eve,User:amy", "*", AclOperation.READ, Permission.DENY),
+        acl(ResourceType.TOPIC, "t", "User:eve", "999.1.1.1", AclOperation.READ, Permission.ALLOW));
+    for (Acl acl : mistaken) {
+      assertThat(acls(List.of(acl), List.of()).error()).contains(ErrorCode.INVALID_CONFIG);
+    }
+    QuotaEntity qa = new QuotaEntity("User:qa", null, null);
+    AlterSecurityRequest quota = AlterSecurityRequest.ofQuotas(List.of(new QuotaChange(qa, "request_rate", 1.0)));
+    assertThat(alter(quota).error()).contains(ErrorCode.INVALID_CONFIG);
+
+    alter(AlterSecurityRequest.ofAcls(mistaken, List.of()).asRestore());
+    alter(quota.asRestore());
+    assertThat(image().acls()).containsAll(mistaken);
+    assertThat(image().quotas()).containsOnlyKeys(qa);
+
+    acls(List.of(), mistaken);
+    alter(AlterSecurityRequest.ofQuotas(List.of(new QuotaChange(qa, "request_rate", null))));
+    assertThat(image().acls()).containsExactly(CHANGE_CLUSTER);
+    assertThat(image().quotas()).isEmpty();
+  }
+
+  @Test
+  void theFormatOfBackupsHasNoRestoreFlag() {
+    assertThat(WireJson.mapper().valueToTree(AlterSecurityRequest.making(image())).has("restoring")).isFalse();
+  }
+
+  @Test
   void quotasAreSetAndRemoved() {
     QuotaEntity all = new QuotaEntity(QuotaEntity.DEFAULT, null, null);
     alter(AlterSecurityRequest.ofQuotas(List.of(new QuotaChange(all, "request_rate", 5.5))));

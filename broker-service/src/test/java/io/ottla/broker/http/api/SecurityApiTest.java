@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
@@ -106,6 +107,30 @@ class SecurityApiTest {
         .isEqualTo(404);
     assertThat(cluster.untouched()).isTrue();
     assertThat(ApiServer.get(C + "users").body()).contains("alice").doesNotContain("verifier");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"with newline end\\n, line break", "\\ufeffbegins with a mark, byte order mark",
+      "half of a pair \\ud83d, surrogate"})
+  void aPasswordThatNoClientCanPresentIsRejected(String password, String cause) throws Exception {
+    String body = "\"password\":\"" + password + "\"}";
+    assertThat(json(ApiServer.post(C + "users", J, "{\"user_name\":\"bob\"," + body), 400).path("message").asText())
+        .contains(cause);
+    json(ApiServer.send("PUT", C + "users/alice/password", J, "{" + body), 400);
+    assertThat(cluster.untouched()).isTrue();
+  }
+
+  @Test
+  void aStoredAclWithAMistakeIsListedWithAWarningAndCanBeDeleted() throws Exception {
+    assertThat(ApiServer.get(C + "acls").headers().allValues("Warning")).isEmpty();
+    Acl stored = new Acl(ResourceType.TOPIC, "pay-\"\u20ac*", PatternType.LITERAL, "User:eve", "::1",
+        AclOperation.READ, Permission.DENY);
+    cluster.change(List.of(new MetadataRecord.AclRecord(stored)));
+    assertThat(ApiServer.get(C + "acls").headers().allValues("Warning")).singleElement().asString()
+        .startsWith("299 - \"1 of these ACLs have no effect").contains("use 'pay-??' with pattern type PREFIXED");
+    json(ApiServer.send("DELETE",
+        C + "acls?resource_type=ANY&pattern_type=ANY&operation=ANY&permission=ANY&host=0:0:0:0:0:0:0:1", J, ""), 200);
+    assertThat(onlyChange().removedAcls()).containsExactly(stored);
   }
 
   @Test

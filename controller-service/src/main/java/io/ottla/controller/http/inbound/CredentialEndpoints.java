@@ -38,6 +38,6 @@ final class CredentialEndpoints {
   private static Object change(HttpServletRequest in, Controller controller) throws IOException {
     AlterSecurityRequest request = InternalExchange.json(in, MAX_BODY_BYTES, AlterSecurityRequest.class);
     Audit.changedWithoutLogin(in.getRemoteAddr(), request);
-    return ControllerRoutes.await(controller.administer(request));
+    return ControllerRoutes.await(controller.administer(request.asRestore()));
   }
 }

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Addresses;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
@@ -43,7 +44,8 @@ record AclFilter(@Nullable ResourceType type, @Nullable String name, @Nullable P
 
   boolean fits(Acl acl) {
     return fits(type, acl.type()) && fitsName(acl) && fits(pattern, acl.pattern()) && fits(principal, acl.principal())
-        && fits(host, acl.host()) && fits(operation, acl.operation()) && fits(permission, acl.permission());
+        && (host == null || Addresses.same(host, acl.host())) && fits(operation, acl.operation())
+        && fits(permission, acl.permission());
   }
 
   private boolean fitsName(Acl acl) {

@@ -7,14 +7,17 @@ import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclMistakes;
 import io.ottla.common.wire.AlterSecurityRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import jakarta.validation.Valid;
 import java.net.URI;
 import java.util.List;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -41,9 +44,22 @@ public final class AclsController {
 
   /** The entries that fit the query. */
   @GetMapping("/acls")
-  public Collection<AclResource> list(@PathVariable String cluster, HttpServletRequest request) {
+  public Collection<AclResource> list(@PathVariable String cluster, HttpServletRequest request,
+      HttpServletResponse response) {
     Resources at = Resources.of(request, cluster);
-    return Collection.of("KafkaAclList", at.url("/acls"), resources(at, find(request)));
+    List<Acl> found = find(request);
+    warnOfMistakes(found, response);
+    return Collection.of("KafkaAclList", at.url("/acls"), resources(at, found));
+  }
+
+  /** One header for all entries keeps the response headers bounded. The broker's log names each entry. */
+  private static void warnOfMistakes(List<Acl> acls, HttpServletResponse response) {
+    List<String> mistakes = acls.stream().flatMap(acl -> AclMistakes.of(acl).stream()).toList();
+    if (!mistakes.isEmpty()) {
+      response.addHeader(HttpHeaders.WARNING, "299 - \"" + mistakes.size() + " of these ACLs have no effect; the"
+          + " broker's log lists them (event=acl_ineffective). The first: "
+          + mistakes.getFirst().replaceAll("[^ -~]|[\"\\\\]", "?") + '"');
+    }
   }
 
   /** Makes an entry. */

@@ -956,7 +956,7 @@ paths:
         - $ref: '#/components/parameters/aclOperation'
         - $ref: '#/components/parameters/aclPermission'
       responses:
-        '200': {description: 'Those that all parameters fit; without parameters all.'}
+        '200': {description: 'Those that all parameters fit; without parameters all.', headers: {Warning: {description: 'Present if a listed ACL has a mistake and therefore no effect.', schema: {type: string}}}}
     delete:
       operationId: deleteAcls
       tags: [Security]
