@@ -102,7 +102,7 @@ final class UsersCommand implements Runnable {
 
   @Command(name = "reset", description = "Make somebody an administrator with a new password when no administrator can log in.", footer = {
       "", "Examples:", "  ottla users reset admin", "  ottla users reset admin --controller controller-1:9090", "",
-      "Asks the controllers with the nodes' secret. The user is made if need be, and enabled; API keys that it had,",
+      "Needs the controllers' secret. The user is made if need be, and enabled; API keys that it had,",
       "and what denied changes of the cluster to it, are removed. The controllers' log says that it happened."})
   int reset(@Mixin QuorumCommand.ControllerOptions controllers, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)

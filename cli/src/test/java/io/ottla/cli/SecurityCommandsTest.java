@@ -3,6 +3,7 @@ package io.ottla.cli;
 import static com.github.tomakehurst.wiremock.client.WireMock.delete;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalTo;
 import static com.github.tomakehurst.wiremock.client.WireMock.equalToJson;
+import static com.github.tomakehurst.wiremock.client.WireMock.forbidden;
 import static com.github.tomakehurst.wiremock.client.WireMock.get;
 import static com.github.tomakehurst.wiremock.client.WireMock.jsonResponse;
 import static com.github.tomakehurst.wiremock.client.WireMock.noContent;
@@ -97,6 +98,11 @@ class SecurityCommandsTest {
     assertThat(bodies.getFirst()).contains("\"name\":\"admin\",\"action\":\"UPDATE\"").contains("User:admin")
         .contains("\"removedKeys\":[\"k1\"]");
     assertThat(bodies.getLast()).contains("\"name\":\"root\",\"action\":\"CREATE\"").contains("User:root");
+    SERVER.stubFor(post("/cluster/v1/credentials").willReturn(forbidden()));
+    assertThat(new Cli(home).run(reset).err()).contains("needs the controllers' secret",
+        "OTTLA_CONTROLLER_SECRET_FILE");
+    file("p", "a phrase of words\nand a second line");
+    assertThat(new Cli(home).run(reset).exitCode()).isEqualTo(ExitCode.USAGE);
     file("p", "too short");
     assertThat(new Cli(home).run(reset).exitCode()).isEqualTo(ExitCode.USAGE);
   }

@@ -98,6 +98,9 @@ public final class Restore {
   private ObjectNode restoreRights(JsonNode cluster) throws InterruptedException {
     try {
       ObjectNode missing = missingUsers(cluster);
+      if (!missing.isEmpty() && StoredCredentials.rights(missing).isEmpty()) {
+        credentials.requireWriteAccess(); // users are written last, when it is too late to fail cleanly
+      }
       credentials.make(StoredCredentials.rights(missing));
       return missing;
     } catch (CommandFailure failure) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.security.PasswordRules;
 import io.ottla.formats.security.PasswordVerifier;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -68,8 +69,23 @@ public final class Credentials {
       ObjectNode request = nothing();
       changes.subList(from, Math.min(changes.size(), from + CHANGES_AT_ONCE))
           .forEach(change -> list(request, change.getKey()).add(change.getValue()));
-      checked(controllers.get().post(PATH, request));
+      write(request);
     }
+  }
+
+  /** Fails unless this command may write credentials. It changes nothing. */
+  public void requireWriteAccess() throws InterruptedException {
+    write(nothing());
+  }
+
+  private void write(ObjectNode request) throws InterruptedException {
+    Reply reply = controllers.get().post(PATH, request);
+    if (reply.status() == 403) {
+      throw new CommandFailure(ExitCode.FAILED, "changing users and ACLs on the controllers needs the controllers'"
+          + " secret, but this command has only the brokers' secret",
+          "run it in a controller's container, or set OTTLA_CONTROLLER_SECRET_FILE");
+    }
+    checked(reply);
   }
 
   private static ObjectNode nothing() {
@@ -114,16 +130,15 @@ public final class Credentials {
         removed.add(acl);
       }
     }
-    checked(controllers.get().post(PATH, request));
+    write(request);
     return removed;
   }
 
   /** As brokers make it when they are given a new password. */
   private static String verifier(String password) {
-    if (password.length() < PasswordVerifier.MIN_LENGTH || password.length() > PasswordVerifier.MAX_LENGTH) {
-      throw new IllegalArgumentException(
-          "a password has " + PasswordVerifier.MIN_LENGTH + " to " + PasswordVerifier.MAX_LENGTH + " characters");
-    }
+    PasswordRules.problem(password).ifPresent(problem -> {
+      throw new IllegalArgumentException("the password " + problem);
+    });
     return PasswordVerifier.of(password, new SecureRandom());
   }
 }

@@ -26,6 +26,8 @@ final class CallerCheck {
   private static final String CHECK = "io.ottla.check";
   /** Between controllers; brokers and tools may only look there. */
   private static final String RAFT = "/raft/";
+  /** Backups read it with either secret. Resetting or restoring users needs the controllers' secret. */
+  private static final String CREDENTIALS = "/cluster/v1/credentials";
 
   private final NodeCredentials credentials;
   private final ServedSessions sessions = new ServedSessions(new SecureRandomSource());
@@ -71,12 +73,16 @@ final class CallerCheck {
     String query = request.getQueryString();
     ServedSessions.Call call = sessions.check(credentials.secrets(), request.getMethod(),
         request.getRequestURI() + (query == null ? "" : "?" + query), shown == null ? "" : shown, nowMs());
-    if (call.role() != Role.CONTROLLER && request.getRequestURI().startsWith(RAFT)
-        && !request.getMethod().equals("GET")) {
+    if (call.role() != Role.CONTROLLER && needsControllerSecret(request)) {
       throw new RefusedCallerException(Refusal.ROLE);
     }
     request.setAttribute(CALL, call);
     return new SignedResponse(response, call);
+  }
+
+  private static boolean needsControllerSecret(HttpServletRequest request) {
+    String path = request.getRequestURI();
+    return !request.getMethod().equals("GET") && (path.startsWith(RAFT) || path.equals(CREDENTIALS));
   }
 
   static boolean isSigned(HttpServletRequest request) {

@@ -130,6 +130,20 @@ class NodeCredentialsTest {
     }
   }
 
+  @Test
+  void writingCredentialsNeedsTheControllersSecretAndReadingThemDoesNot() throws Exception {
+    String path = "/cluster/v1/credentials";
+    InternalServer server = serve(0, node("controller", "c", "b"));
+    server.route("GET", path, (_, out) -> InternalExchange.reply(out, "hashes"));
+    server.route("POST", path,
+        (in, out) -> InternalExchange.reply(out, InternalExchange.json(in, 10_000, DeleteTopicRequest.class)));
+    PeerClient broker = client(server, node("broker", "", "b"));
+    assertThat(outcome(broker.get(path, PATIENCE))).isEqualTo("200");
+    assertThat(call(broker, path)).isEqualTo("refused");
+    assertThat(server.refused(Refusal.ROLE)).isPositive();
+    assertThat(call(client(server, node("controller", "c", "b")), path)).isEqualTo("200");
+  }
+
   /** Secrets of controllers and brokers here and there, and what becomes of a vote, a heartbeat, and a call on the stream. */
   @ParameterizedTest
   @CsvSource(textBlock = """

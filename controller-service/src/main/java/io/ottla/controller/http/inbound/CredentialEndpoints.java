@@ -10,8 +10,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 
 /**
- * What passwords and API keys are checked with, for backups, and changes of it by operators who cannot log in. Whoever is let in here knows a
- * secret of the nodes, and could read and write all of it as brokers do; here it is noted. Clients' listeners never hand it out.
+ * Exports password hashes and API key hashes for backups, and applies changes from operators who cannot authenticate. The internal server requires a node
+ * secret for reading and the controllers' secret for writing. Both are audited. Client listeners never expose the hashes.
  */
 final class CredentialEndpoints {
   private static final String PATH = "/cluster/v1/credentials";
