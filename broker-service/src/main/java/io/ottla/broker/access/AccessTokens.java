@@ -1,98 +1,129 @@
 package io.ottla.broker.access;
 
+import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSVerifier;
+import com.nimbusds.jose.KeySourceException;
+import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
+import com.nimbusds.jose.jwk.AsymmetricJWK;
+import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.JWKMatcher;
+import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.DefaultJOSEObjectTypeVerifier;
-import com.nimbusds.jose.proc.JWSVerificationKeySelector;
 import com.nimbusds.jose.proc.SecurityContext;
-import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import io.ottla.common.config.ClientSecurity.Issuer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URL;
-import java.time.Duration;
-import java.util.Collection;
-import java.util.HashSet;
+import io.ottla.common.time.MonotonicClock;
+import java.security.GeneralSecurityException;
+import java.security.Key;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.springframework.security.oauth2.core.DelegatingOAuth2TokenValidator;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.NestedExceptionUtils;
+import org.springframework.security.oauth2.core.OAuth2TokenValidatorResult;
 import org.springframework.security.oauth2.jwt.Jwt;
-import org.springframework.security.oauth2.jwt.JwtClaimValidator;
 import org.springframework.security.oauth2.jwt.JwtException;
-import org.springframework.security.oauth2.jwt.JwtIssuerValidator;
-import org.springframework.security.oauth2.jwt.JwtTimestampValidator;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
-/** Checks access tokens of one OIDC issuer, whose keys it fetches. What the token itself says about keys does not count. Any thread that may block. */
+/** Verifies the JWT access tokens of one issuer against its published keys. Keys or key URLs in a token are ignored. Thread-safe; callers may block. */
 public final class AccessTokens {
-  private static final Set<JWSAlgorithm> ALGORITHMS = new HashSet<>(
-      List.of(JWSAlgorithm.RS256, JWSAlgorithm.RS384, JWSAlgorithm.RS512, JWSAlgorithm.PS256, JWSAlgorithm.PS384,
-          JWSAlgorithm.PS512, JWSAlgorithm.ES256, JWSAlgorithm.ES384, JWSAlgorithm.ES512));
-  private static final Duration SKEW = Duration.ofSeconds(60);
-  private static final int CALL_MS = 10_000;
-  private static final int MAX_KEYS_BYTES = 256 * 1024;
-  private static final long KEYS_LIVE_MS = 300_000;
-  private static final long BETWEEN_FETCHES_MS = 30_000;
+  private static final Set<JWSAlgorithm> RSA_AND_ECDSA = Set.of(JWSAlgorithm.RS256, JWSAlgorithm.RS384,
+      JWSAlgorithm.RS512, JWSAlgorithm.PS256, JWSAlgorithm.PS384, JWSAlgorithm.PS512, JWSAlgorithm.ES256,
+      JWSAlgorithm.ES384, JWSAlgorithm.ES512);
+  private static final long KEYS_TTL_MS = 300_000;
 
   private final Issuer issuer;
+  private final IssuerKeys source;
+  private final JWKSource<SecurityContext> keys;
   private final NimbusJwtDecoder decoder;
 
-  /** Fetches keys when the first token comes. */
-  public AccessTokens(Issuer issuer) {
+  /** The keys are fetched when the first token arrives. */
+  public AccessTokens(Issuer issuer, SslBundles bundles, MonotonicClock clock) {
     this.issuer = issuer;
+    this.source = new IssuerKeys(issuer, bundles, clock);
+    this.keys = JWKSourceBuilder.create(source).cache(KEYS_TTL_MS, IssuerKeys.TIMEOUT_MS).rateLimited(false).build();
     DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
-    processor.setJWSTypeVerifier(
-        new DefaultJOSEObjectTypeVerifier<>(new JOSEObjectType("at+jwt"), JOSEObjectType.JWT, null));
-    processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, keys(issuer)));
+    processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(new JOSEObjectType("at+jwt"),
+        new JOSEObjectType("application/at+jwt"), JOSEObjectType.JWT, new JOSEObjectType("application/jwt"), null));
+    processor.setJWSKeySelector((header, _) -> keysFor(header));
+    processor.setJWSVerifierFactory(new DefaultJWSVerifierFactory() {
+      @Override
+      public JWSVerifier createJWSVerifier(JWSHeader header, Key key) throws JOSEException {
+        return EdDsa.ALGORITHMS.contains(header.getAlgorithm())
+            ? new EdDsa((PublicKey) key)
+            : super.createJWSVerifier(header, key);
+      }
+    });
     processor.setJWTClaimsSetVerifier((_, _) -> {
-      // by the validators below
+      // TokenClaims validates the claims, and can name the one that is wrong.
     });
     decoder = new NimbusJwtDecoder(processor);
-    decoder.setJwtValidator(new DelegatingOAuth2TokenValidator<>(new JwtTimestampValidator(SKEW),
-        new JwtClaimValidator<>("exp", Objects::nonNull),
-        // bound to a certificate of the client, of which there is none here
-        new JwtClaimValidator<>("cnf", Objects::isNull), new JwtIssuerValidator(issuer.name()),
-        new JwtClaimValidator<Collection<String>>("aud",
-            audience -> audience != null && audience.contains(issuer.audience()))));
+    decoder.setJwtValidator(_ -> OAuth2TokenValidatorResult.success());
   }
 
-  private static JWKSource<SecurityContext> keys(Issuer issuer) {
-    return JWKSourceBuilder.create(issuer.keys(), new DefaultResourceRetriever(CALL_MS, CALL_MS, MAX_KEYS_BYTES) {
-      @Override
-      protected HttpURLConnection openHTTPConnection(URL url) throws IOException {
-        HttpURLConnection connection = super.openHTTPConnection(url);
-        connection.setInstanceFollowRedirects(false);
-        return connection;
-      }
-    }).cache(KEYS_LIVE_MS, CALL_MS).rateLimited(BETWEEN_FETCHES_MS).outageTolerantForever().build();
-  }
-
-  /** Whose token it is. */
-  Login check(String token) {
-    Jwt jwt;
+  /**
+   * Verifies a token.
+   *
+   * @throws OttlaException AUTHENTICATION_FAILED, or BUSY if the token's key is unknown and the issuer's keys cannot be fetched
+   */
+  Login check(String token, long wallMs) {
+    Jwt verified;
     try {
-      jwt = decoder.decode(token);
+      verified = decoder.decode(token);
     } catch (JwtException e) {
-      throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "The access token is not valid here, or not any more.");
+      if (NestedExceptionUtils.getMostSpecificCause(e) instanceof OttlaException fromKeySelection) {
+        throw fromKeySelection;
+      }
+      throw new RejectedCredentials(TokenClaims.INVALID, "", String.valueOf(e.getMessage()));
     }
-    if (!(jwt.getClaim(issuer.principalClaim()) instanceof String name) || name.isBlank()) {
-      throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED,
-          "The access token has no claim '" + issuer.principalClaim() + "'.");
-    }
-    return Login.external(name, groups(jwt),
-        Objects.requireNonNull(jwt.getExpiresAt()).plus(SKEW).toEpochMilli());
+    return TokenClaims.login(verified, issuer, Instant.ofEpochMilli(wallMs));
   }
 
-  private Set<String> groups(Jwt jwt) {
-    Object claim = jwt.getClaim(issuer.groupsClaim());
-    Collection<?> names = claim instanceof Collection<?> several ? several : claim == null ? List.of() : List.of(claim);
-    return names.stream().map(name -> "Group:" + name).collect(Collectors.toUnmodifiableSet());
+  private List<PublicKey> keysFor(JWSHeader header) {
+    JWSAlgorithm algorithm = header.getAlgorithm();
+    boolean edDsa = EdDsa.ALGORITHMS.contains(algorithm);
+    if (!edDsa && !RSA_AND_ECDSA.contains(algorithm)) {
+      throw new RejectedCredentials(TokenClaims.INVALID, "", "the algorithm " + algorithm + " is not supported");
+    }
+    List<JWK> matching;
+    try {
+      matching = keys.get(new JWKSelector(edDsa ? EdDsa.matcher(header) : JWKMatcher.forJWSHeader(header)), null);
+    } catch (KeySourceException e) {
+      throw keysUnavailable();
+    }
+    if (matching.isEmpty()) {
+      throw source.isFailing() ? keysUnavailable()
+          : new RejectedCredentials(TokenClaims.INVALID, "",
+              "the key set at " + issuer.keys() + " has no " + algorithm + " key with id '" + header.getKeyID() + "'");
+    }
+    return publicKeys(matching);
+  }
+
+  private static List<PublicKey> publicKeys(List<JWK> matching) {
+    List<PublicKey> converted = new ArrayList<>();
+    for (JWK key : matching) {
+      try {
+        converted.add(key instanceof OctetKeyPair okp ? EdDsa.publicKey(okp) : ((AsymmetricJWK) key).toPublicKey());
+      } catch (GeneralSecurityException | JOSEException e) {
+        throw new RejectedCredentials(TokenClaims.INVALID, "",
+            "the issuer's key '" + key.getKeyID() + "' is malformed: " + e.getMessage());
+      }
+    }
+    return converted;
+  }
+
+  private static OttlaException keysUnavailable() {
+    return new OttlaException(ErrorCode.BUSY,
+        "Cannot verify the access token: the broker cannot fetch the issuer's signing keys. Retry the request.");
   }
 }

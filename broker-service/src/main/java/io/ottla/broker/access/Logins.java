@@ -221,7 +221,7 @@ public final class Logins implements AutoCloseable {
     if (tokens == null) {
       throw new RejectedCredentials("This is not a valid API key, and access tokens are not enabled on this broker.");
     }
-    return enabled(tokens.check(value));
+    return enabled(tokens.check(value, wallClock.getAsLong()));
   }
 
   private Login enabled(Login external) {

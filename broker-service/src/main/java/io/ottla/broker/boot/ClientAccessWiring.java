@@ -26,6 +26,7 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -62,11 +63,11 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Logins logins(NodeConfig config, BrokerView view, MeterRegistry meters) {
+  Logins logins(NodeConfig config, BrokerView view, SslBundles bundles, MeterRegistry meters) {
     ClientSecurity settings = config.security();
     warnOfOpenListeners(config);
     return new Logins(settings, () -> view.image().security(),
-        settings.mechanisms().contains(Mechanism.BEARER) ? new AccessTokens(settings.issuer()) : null,
+        settings.mechanisms().contains(Mechanism.BEARER) ? new AccessTokens(settings.issuer(), bundles, MonotonicClock.system()) : null,
         MonotonicClock.system(), System::currentTimeMillis, meters);
   }
 

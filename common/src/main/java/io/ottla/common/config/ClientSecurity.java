@@ -3,6 +3,7 @@ package io.ottla.common.config;
 import io.ottla.common.security.Principals;
 import jakarta.validation.Valid;
 import java.net.URL;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -56,10 +57,17 @@ public record ClientSecurity(
       @Doc("The audience that access tokens must be for.") String audience,
       @Name("sasl.oauthbearer.jwks.endpoint.url")
       @Doc("Where the issuer publishes its keys.") @Nullable URL keys,
+      @Name("sasl.oauthbearer.jwks.endpoint.ssl.bundle")
+      @Doc("The SSL bundle whose trust store verifies the key set's endpoint. By default, the JVM's trust store is used.")
+      @Nullable String sslBundle,
+      @Name("sasl.oauthbearer.jwks.endpoint.token.file")
+      @Doc("A file with a bearer token for the key set's endpoint. The broker reads it for each fetch.")
+      @Nullable Path tokenFile,
       @Name("sasl.oauthbearer.sub.claim.name") @DefaultValue("sub")
-      @Doc("The claim of a token that is the user's name.") String principalClaim,
+      @Doc("The claim that holds the user name: a claim name or a dotted path.") String principalClaim,
       @Name("sasl.oauthbearer.groups.claim.name") @DefaultValue("groups")
-      @Doc("The claim of a token that names the user's groups: `Group:name` in access control lists.")
+      @Doc("The claim that holds the user's groups (`Group:name` in ACLs): a claim name or a dotted path, such as "
+          + "`realm_access.roles`.")
       String groupsClaim) {}
 
   // @formatter:on
@@ -122,6 +130,10 @@ public record ClientSecurity(
         || (!issuer.name().isEmpty() && !issuer.audience().isEmpty() && issuer.keys() != null),
         "authentication.mechanisms=bearer needs sasl.oauthbearer.expected.issuer, .expected.audience and"
             + " .jwks.endpoint.url");
+    URL keys = issuer.keys();
+    require((issuer.tokenFile() == null && issuer.sslBundle() == null) || keys == null
+        || keys.getProtocol().equals("https"),
+        "sasl.oauthbearer.jwks.endpoint.token.file and .ssl.bundle need an https URL, but .url is " + keys);
     require(!mechanisms.contains(Mechanism.MTLS) || sslBundle != null,
         "authentication.mechanisms=mtls needs ssl.bundle.client");
     try {

@@ -67,6 +67,7 @@ class NodeConfigTest {
     Set<String> text = Set.of("cluster.id", "broker.rack", "management.server.address", "log.dir", "log.dirs",
         "metadata.log.dir", "ssl.bundle.client", "ssl.bundle.internal", "broker.secret.file", "controller.secret.file",
         "sasl.oauthbearer.expected.issuer", "sasl.oauthbearer.expected.audience", "sasl.oauthbearer.sub.claim.name",
+        "sasl.oauthbearer.jwks.endpoint.ssl.bundle", "sasl.oauthbearer.jwks.endpoint.token.file",
         "sasl.oauthbearer.groups.claim.name", "bootstrap.admin.password.file");
     Setting.all().stream().map(Setting::name).filter(name -> !text.contains(name)).forEach(
         name -> assertThatThrownBy(() -> read(with(name, "?"))).as(name).hasMessageStartingWith(name));

@@ -7,6 +7,8 @@ import java.util.Map;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ErrorReportValve;
+import org.apache.coyote.http11.Http11InputBuffer;
+import org.apache.tomcat.util.res.StringManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +16,19 @@ import org.jspecify.annotations.Nullable;
  * breaks outside every handler: the API's error shape instead of a page that names the server and prints a stack trace.
  */
 public final class JsonErrorReportValve extends ErrorReportValve {
+  /** Tomcat reports oversized headers as a 400 that only the exception's message distinguishes. */
+  private static final String HEADERS_TOO_LARGE = StringManager.getManager(Http11InputBuffer.class)
+      .getString("iib.requestheadertoolarge.error");
+
   @Override
   protected void report(Request request, Response response, @Nullable Throwable failure) {
     int status = response.getStatus();
     if (status < 400 || response.getContentWritten() > 0 || !response.setErrorReported()) {
       return;
+    }
+    if (status == 400 && failure != null && HEADERS_TOO_LARGE.equals(failure.getMessage())) {
+      status = 431;
+      response.setStatus(status);
     }
     try {
       String uri = request.getRequestURI();

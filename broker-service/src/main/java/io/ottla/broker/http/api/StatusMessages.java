@@ -16,7 +16,8 @@ final class StatusMessages {
       case 414 -> "The request target is too long.";
       case 415 -> "The content type is not supported here.";
       case 417 -> "The expectation cannot be met.";
-      case 431 -> "The request headers are too large.";
+      case 431 -> "The request line and headers exceed the limit of 16 KB. If the request has an access token,"
+          + " configure the issuer to put fewer groups or claims in it.";
       case 501 -> "This method is not implemented.";
       case 503 -> "The server cannot take the request now.";
       case 505 -> "This HTTP version is not supported.";

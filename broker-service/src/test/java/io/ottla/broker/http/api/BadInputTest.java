@@ -400,7 +400,7 @@ class BadInputTest {
   void badFramingIsRefusedInTheSameShape() throws Exception {
     assertRawRefusal(raw("GET /topics HTTP/1.1\r\nConnection: close\r\n\r\n"), 400);
     assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a b\r\nConnection: close\r\n\r\n"), 400);
-    assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a\r\nX-Long: " + "x".repeat(20_000) + "\r\n\r\n"), 400);
+    assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a\r\nX-Long: " + "x".repeat(20_000) + "\r\n\r\n"), 431);
     assertRawRefusal(raw("POST /topics/orders HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\n"
         + "Content-Length: 5\r\nContent-Length: 6\r\nConnection: close\r\n\r\n{}"), 400);
     assertRawRefusal(raw("GET /topics HTTP/1.1\r\nHost: a\r\n" + "X: y\r\n".repeat(101) + "\r\n"), 400);

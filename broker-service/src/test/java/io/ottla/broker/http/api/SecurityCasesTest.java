@@ -229,6 +229,7 @@ class SecurityCasesTest {
   private void tokens() {
     add(10, "tokens that have ended, or are not for this cluster", () -> {
       assertThat(authorized("Bearer " + issuer.token(claims -> claims)).body()).isEqualTo("[\"a-1\",\"a-2\"]");
+      ok(authorized("Bearer " + issuer.token(claims -> claims.claim("large", "x".repeat(11_000)))));
       for (String token : List.of(issuer.token(claims -> claims.expirationTime(TestIssuer.in(-120))),
           issuer.token(claims -> claims.notBeforeTime(TestIssuer.in(120))),
           issuer.token(claims -> claims.issuer("https://other.test")),
