@@ -27,6 +27,7 @@ import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
+import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
@@ -39,6 +40,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
@@ -58,9 +60,10 @@ public class BrokerWiring {
   }
 
   @Bean
-  InternalServer internalServer(NodeConfig config, SslBundles bundles) {
+  InternalServer internalServer(NodeConfig config, SslBundles bundles, Environment environment) {
     Listener internal = config.listener(Listener.INTERNAL);
-    return InternalServer.start(internal.host(), internal.port(), NodeCredentials.of(config, bundles));
+    return InternalServer.start(internal.host(), internal.port(),
+        NodeCredentials.of(config, new PemBundles(bundles, environment)));
   }
 
   @Bean

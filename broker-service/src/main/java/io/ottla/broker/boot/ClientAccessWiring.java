@@ -21,6 +21,7 @@ import io.ottla.common.config.Mechanism;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.PemBundles;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** Who clients are, and what of the cluster each of them gets to see. */
 @Configuration(proxyBeanMethods = false)
@@ -63,11 +65,12 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Logins logins(NodeConfig config, BrokerView view, SslBundles bundles, MeterRegistry meters) {
+  Logins logins(NodeConfig config, BrokerView view, SslBundles bundles, Environment environment, MeterRegistry meters) {
     ClientSecurity settings = config.security();
     warnOfOpenListeners(config);
     return new Logins(settings, () -> view.image().security(),
-        settings.mechanisms().contains(Mechanism.BEARER) ? new AccessTokens(settings.issuer(), bundles, MonotonicClock.system()) : null,
+        settings.mechanisms().contains(Mechanism.BEARER)
+            ? new AccessTokens(settings.issuer(), new PemBundles(bundles, environment), MonotonicClock.system()) : null,
         MonotonicClock.system(), System::currentTimeMillis, meters);
   }
 

@@ -51,6 +51,7 @@ import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.http.AnyHostProtocol;
+import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
@@ -72,6 +73,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -200,8 +202,8 @@ public class ClientApiWiring {
   }
 
   @Bean
-  ClientTls clientTls(NodeConfig config, SslBundles bundles) {
-    return new ClientTls(config.security(), bundles);
+  ClientTls clientTls(NodeConfig config, SslBundles bundles, Environment environment) {
+    return new ClientTls(config.security(), new PemBundles(bundles, environment));
   }
 
   @Bean

@@ -8,6 +8,7 @@ import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeSettings;
+import io.ottla.common.http.PemBundles;
 import io.ottla.common.http.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -99,7 +100,8 @@ class ClientTlsTest {
     Files.createSymbolicLink(directory.resolve("tls.crt"), Path.of("..data/tls.crt"));
     Files.createSymbolicLink(directory.resolve("tls.key"), Path.of("..data/tls.key"));
     try (ConfigurableApplicationContext context = bundles()) {
-      WebServer server = start(new ClientTls(settings("web"), context.getBean(SslBundles.class)));
+      WebServer server = start(
+          new ClientTls(settings("web"), new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
       try (LogLines log = new LogLines(Tls.class); SSLSocket early = connect(server.getPort(), first)) {
         for (int version = 2; version <= 3; version++) {
           TestCertificate next = TestCertificate.of("next");
@@ -134,7 +136,8 @@ class ClientTlsTest {
     TestCertificate certificate = TestCertificate.of("one");
     certificate.writeTo(directory);
     try (ConfigurableApplicationContext context = bundles()) {
-      WebServer server = start(new ClientTls(settings("web"), context.getBean(SslBundles.class)));
+      WebServer server = start(
+          new ClientTls(settings("web"), new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
       try (SSLSocket older = connect(server.getPort(), certificate, "TLSv1.2");
           SSLSocket newer = connect(server.getPort(), certificate, "TLSv1.3")) {
         assertThat(older.getSession().getCipherSuite()).startsWith("TLS_ECDHE_").contains("GCM");
@@ -151,7 +154,7 @@ class ClientTlsTest {
     TestCertificate.of("one").writeTo(directory);
     Files.writeString(directory.resolve("tls.crt"), "garbage");
     try (ConfigurableApplicationContext context = bundles()) {
-      SslBundles bundles = context.getBean(SslBundles.class);
+      SslBundles bundles = new PemBundles(context.getBean(SslBundles.class), context.getEnvironment());
       assertThatThrownBy(() -> new ClientTls(settings("web"), bundles))
           .isInstanceOf(ConfigException.class).hasMessageContaining("ssl.bundle.client=web");
       assertThatThrownBy(() -> new ClientTls(settings("wbe"), bundles))

@@ -14,11 +14,17 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.net.SSLHostConfig;
@@ -46,9 +52,14 @@ public final class Tls implements MeterBinder {
   private final String bundleName;
   private final CertificateVerification callers;
   private final List<AbstractHttp11Protocol<?>> servers = new CopyOnWriteArrayList<>();
+  private final InstantSource clock;
+  private final BiConsumer<Runnable, Duration> scheduler;
   private volatile Current current;
+  /** Counts the changes of the files, so that a deferred renewal can tell whether it is still the latest. */
+  private long updates;
 
-  private record Current(SslBundle bundle, X509Certificate certificate, SslContext calls) {}
+  /** @param chain leaf first */
+  private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext calls) {}
 
   /**
    * Loads the bundle.
@@ -58,11 +69,22 @@ public final class Tls implements MeterBinder {
    * @throws ConfigException when it cannot be used
    */
   public Tls(String setting, String bundleName, SslBundles bundles, CertificateVerification callers) {
+    this(setting, bundleName, bundles, callers, InstantSource.system(),
+        (task, delay) -> CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task));
+  }
+
+  Tls(String setting, String bundleName, SslBundles bundles, CertificateVerification callers, InstantSource clock,
+      BiConsumer<Runnable, Duration> scheduler) {
+    this.clock = clock;
+    this.scheduler = scheduler;
     this.bundleName = bundleName;
     this.callers = callers;
     try {
       current = checked(bundles.getBundle(bundleName));
-      bundles.addBundleUpdateHandler(bundleName, this::renew);
+      current.chain().stream().filter(one -> !isValid(one)).forEach(one -> LOG.warn(
+          "event=certificate_not_valid bundle={} reason=\"{}\" remedy=\"renew it, or correct the clock\"", bundleName,
+          validity(one)));
+      bundles.addBundleUpdateHandler(bundleName, this::update);
     } catch (NoSuchSslBundleException e) {
       throw new ConfigException(setting + "=" + bundleName + " does not exist; set spring.ssl.bundle.pem." + bundleName
           + ".keystore.certificate and .private-key to files");
@@ -88,7 +110,7 @@ public final class Tls implements MeterBinder {
   }
 
   private long expiry() {
-    return current.certificate().getNotAfter().toInstant().getEpochSecond();
+    return current.chain().getFirst().getNotAfter().toInstant().getEpochSecond();
   }
 
   @Override
@@ -97,9 +119,18 @@ public final class Tls implements MeterBinder {
         .description("When the certificate ends, in seconds since 1970").register(registry);
   }
 
-  private void renew(SslBundle bundle) {
+  private synchronized void update(SslBundle bundle) {
+    updates++;
+    renew(bundle, updates);
+  }
+
+  private synchronized void renew(SslBundle bundle, long update) {
+    if (update != updates) {
+      return;
+    }
     try {
       Current renewed = checked(bundle);
+      requireValid(renewed, () -> renew(bundle, update));
       servers.forEach(http -> http.addSslHostConfig(hostConfig(bundle), true));
       current = renewed;
       LOG.info("event=certificate_renewed bundle={} expires={}", bundleName, expiry());
@@ -109,6 +140,34 @@ public final class Tls implements MeterBinder {
               + "before is used until then\"",
           bundleName, e.getMessage());
     }
+  }
+
+  /**
+   * Rejects a chain with a certificate that is expired or not valid yet. A certificate that is already being served makes nothing worse, and passes.
+   *
+   * @param retry runs when a certificate that is not valid yet becomes valid, because the files will not change again
+   */
+  private void requireValid(Current renewed, Runnable retry) throws GeneralSecurityException {
+    for (X509Certificate certificate : renewed.chain()) {
+      if (!isValid(certificate) && !current.chain().contains(certificate)) {
+        Duration untilValid = Duration.between(clock.instant(), certificate.getNotBefore().toInstant());
+        if (clock.instant().isBefore(certificate.getNotAfter().toInstant())) {
+          scheduler.accept(retry, untilValid.plusSeconds(1));
+          throw new GeneralSecurityException(validity(certificate) + "; it will be served when it becomes valid");
+        }
+        throw new GeneralSecurityException(validity(certificate) + ", and has expired");
+      }
+    }
+  }
+
+  private boolean isValid(X509Certificate certificate) {
+    Instant now = clock.instant();
+    return !now.isBefore(certificate.getNotBefore().toInstant()) && !now.isAfter(certificate.getNotAfter().toInstant());
+  }
+
+  private static String validity(X509Certificate certificate) {
+    return "the certificate of " + certificate.getSubjectX500Principal() + " is valid from "
+        + certificate.getNotBefore().toInstant() + " to " + certificate.getNotAfter().toInstant();
   }
 
   /** Others would notice only during the handshake that a key belongs to another certificate. */
@@ -131,7 +190,8 @@ public final class Tls implements MeterBinder {
       throw new GeneralSecurityException("the certificate must be good for servers and for clients (extended key usage"
           + " serverAuth, clientAuth)");
     }
-    return new Current(bundle, certificate,
+    return new Current(bundle,
+        Arrays.stream(keys.getCertificateChain(alias)).map(X509Certificate.class::cast).toList(),
         new OffLoopSslContext(SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
             .protocols(PROTOCOLS).endpointIdentificationAlgorithm("HTTPS")
             .keyManager(bundle.getManagers().getKeyManagerFactory())

@@ -2,6 +2,7 @@ package io.ottla.controller.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.http.PemBundles;
 import io.ottla.controller.metrics.DefinedValuesRegistry;
 import io.ottla.controller.metrics.QuorumMetrics;
 import io.ottla.controller.runtime.FatalHandler;
@@ -39,6 +40,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /** The beans of a controller-only process, and the few parts of Spring Boot that serve its management endpoints. */
 @Configuration(proxyBeanMethods = false)
@@ -81,8 +83,9 @@ class ControllerWiring {
 
   @Bean
   ControllerProcess controllerProcess(NodeConfig config, ObjectProvider<SslBundles> bundles, QuorumMetrics metrics,
-      FatalHandler fatal) {
-    return new ControllerProcess(config, bundles.getIfAvailable(DefaultSslBundleRegistry::new), metrics, fatal);
+      FatalHandler fatal, Environment environment) {
+    return new ControllerProcess(config,
+        new PemBundles(bundles.getIfAvailable(DefaultSslBundleRegistry::new), environment), metrics, fatal);
   }
 
   @Bean
