@@ -70,6 +70,9 @@ public final class Access {
     context.authentication().revalidate();
     if (isLimited()) {
       rights.require(image.get(), context.caller(), request);
+      if (!context.authentication().byPassword()) {
+        rights.requireWithoutPassword(image.get(), context.caller(), request);
+      }
     }
   }
 }

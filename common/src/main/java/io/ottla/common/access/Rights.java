@@ -123,12 +123,27 @@ public final class Rights {
       case AlterClusterConfigsRequest _ -> requireOnCluster(lists, client, ALTER_CONFIGS);
       case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(lists, client, DESCRIBE);
       case AlterSecurityRequest alter when alter.isPasswordOf(client.principal()) -> {
-        // everybody may change their own
+        // the broker that authenticated the client also calls requireWithoutPassword
       }
       case CreateOffsetsTopicRequest _ -> {
         // no client asks for it: a broker makes it for the first group
       }
       default -> requireOnCluster(lists, client, ALTER);
+    }
+  }
+
+  /**
+   * The additional check for a client that did not present its password. An API key, a token or a certificate must not be enough to set a password, which
+   * would outlive that credential.
+   */
+  public void requireWithoutPassword(SecurityImage lists, Caller client, AdminRequest<?> request) {
+    if (request instanceof AlterSecurityRequest alter && alter.isPasswordOf(client.principal())) {
+      try {
+        requireOnCluster(lists, client, ALTER);
+      } catch (OttlaException denied) {
+        throw new OttlaException(denied.code(), "Not authorized: to change your own password, authenticate with the"
+            + " current password. With other credentials, this needs ALTER on the cluster.");
+      }
     }
   }
 
