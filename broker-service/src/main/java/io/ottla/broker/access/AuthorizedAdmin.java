@@ -1,7 +1,6 @@
 package io.ottla.broker.access;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.common.access.Audit;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 
@@ -21,8 +20,6 @@ final class AuthorizedAdmin implements AdminGateway {
   @Override
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
     access.require(context, request);
-    R answer = context.forwarding(() -> admin.administer(request));
-    Audit.changed(context.caller(), request);
-    return answer;
+    return AuditedChanges.run(context.caller(), request, () -> context.forwarding(() -> admin.administer(request)));
   }
 }

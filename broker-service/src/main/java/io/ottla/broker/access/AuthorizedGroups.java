@@ -13,7 +13,6 @@ import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.security.Quotas;
-import io.ottla.common.access.Audit;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.Caller;
 import io.ottla.common.error.ErrorCode;
@@ -42,25 +41,21 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each answer is of the type that its call declares
   public <A> A call(GroupCall<A> call) {
     require(call);
+    return AuditedChanges.run(context.caller(), call, () -> forward(call));
+  }
+
+  @SuppressWarnings("unchecked") // each answer is of the type that its call declares
+  private <A> A forward(GroupCall<A> call) {
     return context.forwarding(() -> switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
       case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser()));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
-      case GroupCall.DeleteOffsets delete -> audited(groups.call(call),
-          "delete the offsets of group " + delete.group() + " in topic " + delete.topic());
-      case GroupCall.DeleteGroup delete -> audited(groups.call(call), "delete group " + delete.group());
       default -> groups.call(call);
     });
-  }
-
-  private <A> A audited(A result, String change) {
-    Audit.changed(context.caller(), change);
-    return result;
   }
 
   private void require(GroupCall<?> call) {

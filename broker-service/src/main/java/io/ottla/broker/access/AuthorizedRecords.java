@@ -165,6 +165,8 @@ final class AuthorizedRecords implements RecordGateway {
   @Override
   public long deleteRecords(String topic, int partition, long offset) {
     require(DELETE, topic);
-    return context.forwarding(() -> records.deleteRecords(topic, partition, offset));
+    return AuditedChanges.run(context.caller(),
+        List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
+        () -> context.forwarding(() -> records.deleteRecords(topic, partition, offset)));
   }
 }

@@ -55,14 +55,15 @@ public final class Audit {
         clean(caller.host()), operation, type, clean(name), by == null ? "none" : whole(by.toString()));
   }
 
-  /** A client has changed the cluster's metadata. Each user, API key, ACL and quota of a batch gets its own entry. */
-  public static void changed(Caller caller, AdminRequest<?> change) {
-    describe(change).forEach(one -> changed(caller, one));
-  }
-
-  /** A client has made a change, such as deleting records or a consumer group. */
+  /** A client has made a change, such as creating a topic, or deleting records or a consumer group. */
   public static void changed(Caller caller, String change) {
     LOG.info("event=changed principal=\"{}\" source={} change=\"{}\"", whole(caller.principal()),
+        clean(caller.host()), whole(change));
+  }
+
+  /** A client has requested a change, and the broker cannot tell whether it took effect. */
+  public static void mayHaveChanged(Caller caller, String change) {
+    LOG.info("event=changed principal=\"{}\" source={} change=\"{}\" outcome=unknown", whole(caller.principal()),
         clean(caller.host()), whole(change));
   }
 
@@ -77,7 +78,8 @@ public final class Audit {
         one -> LOG.warn("event=alarm kind=CHANGED_WITHOUT_LOGIN source={} change=\"{}\"", host, whole(one)));
   }
 
-  private static List<String> describe(AdminRequest<?> request) {
+  /** Returns the audit entries for a request: one for each user, API key, ACL and quota of a batch. */
+  public static List<String> describe(AdminRequest<?> request) {
     if (!(request instanceof AlterSecurityRequest change)) {
       return List.of(request.toString());
     }

@@ -12,6 +12,7 @@ import io.ottla.common.security.Caller;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
+import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AlterSecurityRequest;
 import io.ottla.common.wire.AlterSecurityRequest.UserAction;
 import io.ottla.common.wire.AlterSecurityRequest.UserChange;
@@ -48,6 +49,10 @@ class AuditTest {
         .filter(line -> line.startsWith("event=" + event + " ")).toList();
   }
 
+  private static void changed(AdminRequest<?> request) {
+    Audit.describe(request).forEach(one -> Audit.changed(ADMIN, one));
+  }
+
   @Test
   void whatClientsSendEndsNoLine() {
     assertThat(Audit.clean("a\r\nevent=login \"b\"\u202e")).isEqualTo("a??event=login ?b??");
@@ -58,20 +63,20 @@ class AuditTest {
   void everyEntryOfABatchIsLoggedWhole() {
     List<Acl> acls = Stream.of("a", "b", "c").map(name -> new Acl(ResourceType.TOPIC, name.repeat(249),
         PatternType.LITERAL, "User:eve", Acl.ANY, AclOperation.READ, Permission.DENY)).toList();
-    Audit.changed(ADMIN, AlterSecurityRequest.ofAcls(acls, List.of()));
+    changed(AlterSecurityRequest.ofAcls(acls, List.of()));
     assertThat(lines("changed")).zipSatisfy(acls, (line, acl) -> assertThat(line).contains(acl.toString()));
   }
 
   @Test
   void aLongChangeIsNotTruncated() {
-    Audit.changed(ADMIN, new AlterTopicConfigsRequest("t".repeat(249),
+    changed(new AlterTopicConfigsRequest("t".repeat(249),
         List.of(new AlterTopicConfigsRequest.Change("retention.ms", "12345")), false));
     assertThat(lines("changed")).singleElement().asString().contains("retention.ms", "12345");
   }
 
   @Test
   void aChangeOfAUserSaysWhatChangedWithoutTheHash() {
-    Audit.changed(ADMIN, AlterSecurityRequest.of(new UserChange("eve", UserAction.UPDATE, "hash", false)));
+    changed(AlterSecurityRequest.of(new UserChange("eve", UserAction.UPDATE, "hash", false)));
     assertThat(lines("changed")).singleElement().asString().contains("UPDATE eve password=set enabled=false")
         .doesNotContain("hash");
   }

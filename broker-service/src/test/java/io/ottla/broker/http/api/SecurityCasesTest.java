@@ -16,11 +16,15 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
+import io.ottla.broker.access.AuditLines;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.User;
 import io.ottla.formats.security.PasswordVerifier;
 import java.net.InetAddress;
@@ -44,6 +48,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
@@ -109,6 +114,38 @@ class SecurityCasesTest {
     all.addAll(ELSEWHERE.keySet());
     assertThat(all).containsExactlyElementsOf(IntStream.rangeClosed(1, 60).boxed().toList());
     return cases.values().stream();
+  }
+
+  @Test
+  void changingOnesOwnPasswordNeedsThePasswordOrAlterOnTheCluster() throws Exception {
+    server.reset();
+    server.cluster.change(List.of(
+        new MetadataRecord.ApiKeyRecord(new ApiKey("k1", "alice", ApiKey.hashOf("secret"), "", 0, ApiKey.NEVER))));
+    HttpRequest.Builder change = server.as("", "/v3/clusters/c1/users/alice/password").header("Content-Type", JSON)
+        .PUT(HttpRequest.BodyPublishers.ofString("{\"password\":\"another phrase of words\"}"));
+    for (String credentials : List.of("Bearer " + issuer.token(claims -> claims), basic("k1", "secret"))) {
+      assertThat(refused(server.send(change.setHeader("Authorization", credentials).build()), 403, 40301).body())
+          .contains("current password");
+    }
+    assertThat(server.cluster.untouched()).isTrue();
+    server.cluster.change(List.of(allow("alice", AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)));
+    ok(server.send(change.build()));
+  }
+
+  @Test
+  void deletingRecordsResettingOffsetsAndDeletingAGroupAreAudited() throws Exception {
+    server.reset();
+    try (AuditLines audit = new AuditLines()) {
+      ok(server.send("admin", "POST", "/v3/clusters/c1/topics/orders/partitions/0/records:delete", JSON,
+          "{\"before_offset\":0}"));
+      ok(server.send("admin", "PUT", "/consumers/old/offsets", V2,
+          "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":0}]}"));
+      ok(server.send("admin", "DELETE", "/v3/clusters/c1/consumer-groups/old", JSON, ""));
+      assertThat(audit.of("changed")).allMatch(line -> line.contains("principal=\"User:admin\"")).satisfiesExactly(
+          line -> assertThat(line).contains("delete the records of orders-0 before offset 0"),
+          line -> assertThat(line).contains("set the offsets of group old: orders-0="),
+          line -> assertThat(line).contains("delete group old"));
+    }
   }
 
   private static HttpResponse<String> refused(HttpResponse<String> answer, int status, int code) {
