@@ -1,7 +1,10 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.metadata.FeatureRange;
+import io.ottla.common.metadata.ReplicaLimit;
 import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
@@ -85,16 +88,21 @@ public final class Registrar {
    */
   public void register(List<StartedDirectory> directories, @Nullable String clusterId) throws InterruptedException {
     RestartClass restartClass = restartClass(directories);
-    accepted(directories, clusterId, restartClass, untilAnswered(request(directories, clusterId, restartClass)));
+    accepted(directories, clusterId, restartClass, untilAnswered(request(directories, clusterId, restartClass,
+        ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()))));
   }
 
   /** What to ask for. */
   RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
       RestartClass restartClass) {
+    return request(directories, clusterId, restartClass, MetadataLevel.FEATURES);
+  }
+
+  private RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
+      RestartClass restartClass, SortedMap<String, FeatureRange> features) {
     return new RegisterBrokerRequest(clusterId, session.brokerId(), incarnation,
         directories.stream().map(StartedDirectory::id).toList(), endpoints(), config.broker().rack(),
-        previousEpoch(directories), restartClass, config.broker().durability().settingValue(),
-        MetadataLevel.FEATURES);
+        previousEpoch(directories), restartClass, config.broker().durability().settingValue(), features);
   }
 
   /** A controller accepted. */

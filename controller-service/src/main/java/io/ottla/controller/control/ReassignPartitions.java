@@ -27,13 +27,14 @@ final class ReassignPartitions {
   static Decision<ReassignPartitionsResponse> decide(MetadataImage image, BoundedEntry entry,
       ReassignPartitionsRequest request) {
     List<Answer> answers = new ArrayList<>();
+    ReplicaCounts counts = new ReplicaCounts(image);
     Set<String> seen = new HashSet<>();
     for (Target target : request.targets()) {
       answers.add(answer(target, () -> {
         if (!seen.add(target.partition() + "/" + target.topic())) {
           throw new OttlaException(ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request.");
         }
-        return change(image, target);
+        return change(image, target, counts);
       }, entry));
     }
     long index = image.index() + (entry.records().isEmpty() ? 0 : 1);
@@ -54,7 +55,7 @@ final class ReassignPartitions {
     }
   }
 
-  private static Optional<PartitionChange> change(MetadataImage image, Target target) {
+  private static Optional<PartitionChange> change(MetadataImage image, Target target, ReplicaCounts counts) {
     TopicImage topic = TopicControl.require(image, target.topic());
     PartitionState state = topic.partition(target.partition())
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + target.partition()
@@ -68,6 +69,8 @@ final class ReassignPartitions {
     if (state.target().equals(replicas)) {
       return Optional.empty();
     }
+    counts.add(List.of(replicas.stream().filter(id -> !state.replicas().contains(id)).toList()),
+        ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     return start(image, topic, target.partition(), state, replicas).map(Optional::of)
         .orElseThrow(() -> unsafe(target, state, "Wait until replicas that stay are in sync."));
   }

@@ -144,6 +144,7 @@ final class SecurityControl {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "That is too much at once: " + size.describe() + ".");
     }
     SecurityImage outcome = MetadataDelta.apply(image, image.index() + 1, image.term(), records).security();
+    SecuritySize.check(security, outcome);
     SecurityRules.checkSize("users", outcome.users().size());
     SecurityRules.checkSize("API keys", outcome.keys().size());
     SecurityRules.checkSize("access control entries", outcome.acls().size());

@@ -61,7 +61,7 @@ final class TopicControl {
             + request.chosenAtIndex() + ", and a topic was deleted up to " + removedUpTo + "; choose another.");
       }
     }
-    return create(image, request);
+    return create(image, request, true);
   }
 
   /** The sender repeats its own creation, whose answer was lost. */
@@ -91,20 +91,25 @@ final class TopicControl {
     Decision<CreateTopicResponse> made = create(image,
         new CreateTopicRequest(name,
             clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_NUM_PARTITIONS, DEFAULT_OFFSETS_PARTITIONS),
-            replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null, OFFSETS_CONFIGS, false));
+            replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null, OFFSETS_CONFIGS, false),
+        false);
     List<MetadataRecord> records = new ArrayList<>(made.records());
     String id = ((TopicRecord) records.getFirst()).topicId().toString();
     records.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID, id));
     return new Decision<>(records, made.result(), made.waitForIndex());
   }
 
-  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request) {
+  /** @param limited whether the replica limits of the brokers apply; groups must work on full brokers too */
+  private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited) {
     checkName(image, request.name());
     List<List<Integer>> assignments = assignments(image, request);
     int replicationFactor = assignments.getFirst().size();
     SortedMap<String, String> configs = checkedConfigs(image, new TreeMap<>(request.configs()), replicationFactor);
     List<MetadataRecord> records = records(image, request, assignments, configs);
     checkSize(request.name(), records, replicationFactor);
+    if (limited) {
+      new ReplicaCounts(image).add(assignments, ErrorCode.INVALID_PARTITIONS);
+    }
     return request.validateOnly()
         ? Decision.accept(List.of(),
             new CreateTopicResponse(null, request.name(), assignments.size(), replicationFactor, 0), image.index())
@@ -135,6 +140,7 @@ final class TopicControl {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS,
           "The new partitions take " + size.describe() + ". Add fewer at once.");
     }
+    new ReplicaCounts(image).add(assignments, ErrorCode.INVALID_PARTITIONS);
     return request.validateOnly()
         ? Decision.accept(List.of(), new CreatePartitionsResponse(partitions, replicationFactor, 0), image.index())
         : Decision.accept(records, new CreatePartitionsResponse(partitions, replicationFactor, image.index() + 1),

@@ -1,0 +1,31 @@
+package io.ottla.common.metadata;
+
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * How many replicas fit into a broker's heap. The broker registers the number as a supported range beside its features, which controllers of
+ * every version store, so it needs no new metadata record.
+ */
+public final class ReplicaLimit {
+  private static final String NAME = "replica.count";
+  /** A replica takes a fraction of this; the rest of the heap is for requests, groups, producer state and metadata. */
+  private static final long HEAP_PER_REPLICA = 64 * 1024;
+
+  private ReplicaLimit() {
+  }
+
+  /** Returns the features to register for a broker with this maximum heap size. */
+  public static SortedMap<String, FeatureRange> featuresFor(long heapBytes) {
+    SortedMap<String, FeatureRange> features = new TreeMap<>(MetadataLevel.FEATURES);
+    features.put(NAME, new FeatureRange(0, Math.clamp(heapBytes / HEAP_PER_REPLICA, 0, Integer.MAX_VALUE)));
+    return features;
+  }
+
+  /** Returns the limit in a broker's registered features. An older broker has no limit. */
+  public static int of(Map<String, FeatureRange> features) {
+    FeatureRange range = features.get(NAME);
+    return range == null ? Integer.MAX_VALUE : range.max();
+  }
+}
