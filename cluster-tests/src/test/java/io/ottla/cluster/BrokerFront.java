@@ -12,6 +12,7 @@ import io.ottla.broker.gateway.ProducerIdManager;
 import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
@@ -31,7 +32,8 @@ record BrokerFront(AdminGateway admin, ClusterRecordGateway records, GroupGatewa
             clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {},
             peers.turns()),
         new ClusterGroupGateway(view, node::groups,
-            at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients), admin, clock,
+            at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients, MemoryBudget.unlimited()),
+            admin, clock,
             () -> true));
   }
 }

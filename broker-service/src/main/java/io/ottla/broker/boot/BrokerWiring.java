@@ -116,9 +116,9 @@ public class BrokerWiring {
 
   @Bean
   GroupGateway groupGateway(BrokerNode node, BrokerView view, StreamLoop peers, AdminGateway admin,
-      MonotonicClock clock) {
+      MonotonicClock clock, MemoryBudget memory) {
     return new ClusterGroupGateway(view, node::groups,
-        at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients), admin, clock,
+        at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients, memory), admin, clock,
         BrokerWiring::clientWaits);
   }
 

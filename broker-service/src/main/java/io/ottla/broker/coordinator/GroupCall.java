@@ -55,6 +55,11 @@ public sealed interface GroupCall<A> {
     return 0;
   }
 
+  /** Whether the response grows with the stored state, so that it must be charged to the memory budget. Such a call changes nothing. */
+  default boolean hasLargeResponse() {
+    return this instanceof Committed || this instanceof DescribeGroup || this instanceof ListGroups;
+  }
+
   /** A call for one member. It takes its turn: the client must have the answer of the member's last poll, or not get it any more. */
   sealed interface OfMember<A> extends GroupCall<A> {
     /** The member. */

@@ -3,9 +3,14 @@ package io.ottla.broker.coordinator;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.ottla.broker.coordinator.GroupCall.AwaitAssignment;
 import io.ottla.broker.coordinator.GroupCall.AwaitChange;
@@ -33,14 +38,19 @@ import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Subscription;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 
 /** Calls for coordinators, and their answers, between brokers. Fields that are not known here are ignored. Any thread. */
 public final class GroupCallJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class);
+  /** The serializer's buffers, their concatenation, and the frame. */
+  private static final int COPIES = 3;
 
   private GroupCallJson() {
   }
@@ -57,6 +67,43 @@ public final class GroupCallJson {
   /** A call, or an answer. */
   public static JsonNode write(Object value) {
     return MAPPER.valueToTree(value);
+  }
+
+  /**
+   * Returns a response that is serialized without a tree, and charges the buffers for it first.
+   *
+   * @throws io.ottla.common.error.OttlaException BUSY if the budget has no memory for them
+   */
+  public static JsonNode writeLarge(Object response, HeldMemory memory) {
+    long[] bytes = {0};
+    try {
+      MAPPER.writeValue(new OutputStream() {
+        @Override
+        public void write(int one) {
+          bytes[0]++;
+        }
+
+        @Override
+        public void write(byte[] some, int offset, int length) {
+          bytes[0] += length;
+        }
+      }, response);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    memory.add(COPIES * bytes[0]);
+    return new POJONode(new JsonSerializable.Base() {
+      @Override
+      public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
+        MAPPER.writeValue(json, response);
+      }
+
+      @Override
+      public void serializeWithType(JsonGenerator json, SerializerProvider provider, TypeSerializer types)
+          throws IOException {
+        serialize(json, provider);
+      }
+    });
   }
 
   /** The call. */

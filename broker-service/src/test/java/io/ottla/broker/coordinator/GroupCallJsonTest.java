@@ -1,6 +1,7 @@
 package io.ottla.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +15,11 @@ import io.ottla.broker.group.Poll;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -68,6 +73,8 @@ class GroupCallJsonTest {
 
   private static <A> void arrives(GroupCall<A> call, A answer) throws Exception {
     assertThat(GroupCallJson.readAnswer(call, sent(GroupCallJson.write(answer)))).isEqualTo(answer);
+    assertThat(sent(GroupCallJson.writeLarge(answer, HeldMemory.unlimited())))
+        .isEqualTo(sent(GroupCallJson.write(answer)));
   }
 
   @Test
@@ -116,5 +123,13 @@ class GroupCallJsonTest {
     assertThat(GroupCallJson
         .readAnswer(call, MAPPER.readTree("{\"id\":1,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[]}}"))
         .checksReceipt()).isFalse();
+  }
+
+  @Test
+  void aLargeResponseIsRejectedIfItsJsonDoesNotFitTheBudget() {
+    HeldMemory memory = new MemoryBudget(50_000).open(MemoryUse.FORWARDED_READ);
+    assertThatExceptionOfType(OttlaException.class).isThrownBy(
+        () -> GroupCallJson.writeLarge(List.of(new OffsetCommit(ORDERS, AT, "\1".repeat(4_096))), memory));
+    assertThat(GroupCallJson.writeLarge(List.of(new OffsetCommit(ORDERS, AT, "x".repeat(4_096))), memory)).isNotNull();
   }
 }

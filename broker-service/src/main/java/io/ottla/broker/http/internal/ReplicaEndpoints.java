@@ -142,7 +142,7 @@ public final class ReplicaEndpoints {
     JsonNode group = read.group();
     if (group != null) {
       held.hold(body.length); // it may wait for long, and takes little
-      call(call, read.clients(), group);
+      call(call, read.clients(), group, held);
       return;
     }
     ForwardReadRequest.Many many = read.many();
@@ -162,7 +162,7 @@ public final class ReplicaEndpoints {
   }
 
   /** A call for one of this broker's coordinators, answered when it is. */
-  private void call(ServedCall call, @Nullable List<Caller> clients, JsonNode json) {
+  private void call(ServedCall call, @Nullable List<Caller> clients, JsonNode json, HeldMemory held) {
     GroupCall<?> asked;
     try {
       asked = GroupCallJson.readCall(json);
@@ -173,8 +173,14 @@ public final class ReplicaEndpoints {
     groups.call(asked, 0).whenComplete((answer, failure) -> {
       if (failure instanceof OttlaException refusal) {
         call.refuse(refusal.code(), refusal.getMessage());
-      } else {
-        answer(call, new ForwardGroupResponse(GroupCallJson.write(answer)), List.of());
+        return;
+      }
+      try {
+        answer(call, new ForwardGroupResponse(
+            asked.hasLargeResponse() ? GroupCallJson.writeLarge(answer, held) : GroupCallJson.write(answer)),
+            List.of());
+      } catch (OttlaException busy) {
+        call.refuse(busy.code(), busy.getMessage());
       }
     });
   }

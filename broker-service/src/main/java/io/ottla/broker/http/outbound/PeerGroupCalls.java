@@ -8,6 +8,8 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.StreamClient;
 import io.ottla.common.wire.BinaryFrame;
@@ -31,18 +33,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroupCalls implements GroupCalls {
   private static final UUID NO_TOPIC = new UUID(0, 0);
+  /** The size of a parsed response, as a multiple of its JSON. */
+  private static final int PARSED = 4;
   /** How a released broker rejects a kind of call that it does not know. */
   private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private final StreamClient peer;
   private final Supplier<String> clusterId;
   private final Supplier<@Nullable List<Caller>> clients;
+  private final MemoryBudget memory;
 
   /**
    * @param clusterId asked at each call, as it is unknown before registration
    * @param clients for whom the calling thread works, as the peer is told
+   * @param memory is charged with large responses while they are received and parsed
    */
-  public PeerGroupCalls(StreamClient peer, Supplier<String> clusterId, Supplier<@Nullable List<Caller>> clients) {
+  public PeerGroupCalls(StreamClient peer, Supplier<String> clusterId, Supplier<@Nullable List<Caller>> clients,
+      MemoryBudget memory) {
+    this.memory = memory;
     this.peer = peer;
     this.clusterId = clusterId;
     this.clients = clients;
@@ -52,17 +60,24 @@ public final class PeerGroupCalls implements GroupCalls {
   public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
     ForwardReadRequest request = new ForwardReadRequest(clusterId.get(), NO_TOPIC, 0, ForwardReadRequest.LATEST, 1, 0,
         0, null, GroupCallJson.write(call), clients.get());
-    return peer.call(ReplicaCalls.READ, Duration.ofMillis(timeoutMs), HeldMemory.unlimited(),
-        ByteBuffer.wrap(WireJson.write(request))).handle((response, failure) -> {
-          if (response == null) {
-            throw unanswered(failure);
+    HeldMemory held = call.hasLargeResponse() ? memory.open(MemoryUse.READ) : HeldMemory.unlimited();
+    return peer.call(ReplicaCalls.READ, Duration.ofMillis(timeoutMs), held, ByteBuffer.wrap(WireJson.write(request)))
+        .handle((response, failure) -> {
+          try (held) {
+            if (response == null) {
+              throw unanswered(failure);
+            }
+            held.addUpToAll(PARSED * held.bytes());
+            return answer(call, response);
           }
-          return answer(call, response);
         });
   }
 
   private static OttlaException unanswered(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof OttlaException busy && busy.code() == ErrorCode.BUSY) {
+        return busy; // no memory for a large response
+      }
       if (cause instanceof PeerException peer && !peer.mayHaveBeenSent()) {
         return new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The group's coordinator cannot be reached.");
       }

@@ -11,6 +11,7 @@ import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.Disputed;
+import io.ottla.broker.http.api.GroupResponses;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -99,7 +100,7 @@ public final class ConsumerOffsetsController {
     @Nullable
     Integer number = partition == null ? null : Integer.valueOf(PathParameters.partition(partition));
     List<CommittedOffsetView> committed = new ArrayList<>();
-    groups.of(request).call(new GroupCall.Committed(group)).stream()
+    GroupResponses.offsets(request, groups.of(request).call(new GroupCall.Committed(group))).stream()
         .filter(one -> wanted == null || wanted.remove(one.partition()))
         .filter(one -> topic == null || one.partition().topic().equals(topic))
         .filter(one -> number == null || one.partition().partition() == number)

@@ -105,6 +105,6 @@ public final class AclsController {
   }
 
   private static List<AclResource> resources(Resources at, List<Acl> acls) {
-    return acls.stream().map(acl -> AclResource.of(at, acl)).toList();
+    return new MappedList<>(acls, acl -> AclResource.of(at, acl));
   }
 }

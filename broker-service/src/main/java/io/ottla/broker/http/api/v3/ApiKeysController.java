@@ -54,7 +54,8 @@ public final class ApiKeysController {
   public Collection<ApiKeyResource> list(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     return Collection.of("KafkaApiKeyList", at.url("/api-keys"),
-        view.image().security().keys().values().stream().map(key -> ApiKeyResource.of(at, key, null)).toList());
+        new MappedList<>(List.copyOf(view.image().security().keys().values()),
+            key -> ApiKeyResource.of(at, key, null)));
   }
 
   /** One key. */

@@ -7,6 +7,7 @@ import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.ApiException;
+import io.ottla.broker.http.api.GroupResponses;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -48,7 +49,7 @@ public final class ConsumerGroupsController {
   @GetMapping
   public Collection<ConsumerGroupResource> groups(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    List<GroupDescription.Summary> found = groups.of(request).groups();
+    List<GroupDescription.Summary> found = GroupResponses.groups(request, groups.of(request).groups());
     MetadataImage image = view.of(request).image();
     return Collection.of("KafkaConsumerGroupList", at.url("/consumer-groups"),
         new MappedList<>(found, one -> new ConsumerGroupMaker(at, one.group()).group(one, image)));
@@ -80,7 +81,8 @@ public final class ConsumerGroupsController {
   @GetMapping("/{group}/offsets")
   public ConsumerGroupOffsetsResource offsets(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
-    List<OffsetCommit> offsets = groups.of(request).call(new GroupCall.Committed(group, true));
+    List<OffsetCommit> offsets = GroupResponses.offsets(request,
+        groups.of(request).call(new GroupCall.Committed(group, true)));
     if (offsets.isEmpty()) {
       describe(group, request); // fails if the group does not exist
     }
@@ -162,7 +164,7 @@ public final class ConsumerGroupsController {
   }
 
   private GroupDescription describe(String group, HttpServletRequest request) {
-    return groups.of(request).call(new GroupCall.DescribeGroup(group));
+    return GroupResponses.group(request, groups.of(request).call(new GroupCall.DescribeGroup(group)));
   }
 
   private MemberDescription member(String group, String consumer, HttpServletRequest request) {

@@ -15,8 +15,8 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -45,10 +45,9 @@ public final class PartitionsController {
       HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     ResourceMaker make = new ResourceMaker(at);
-    List<PartitionResource> partitions = new ArrayList<>();
-    for (PartitionState state : requireTopic(topic, request).partitions()) {
-      partitions.add(make.partition(topic, partitions.size(), state));
-    }
+    List<PartitionState> states = requireTopic(topic, request).partitions();
+    List<PartitionResource> partitions = new MappedList<>(IntStream.range(0, states.size()).boxed().toList(),
+        number -> make.partition(topic, number, states.get(number)));
     return Collection.of("KafkaPartitionList", at.url(ResourceMaker.topicPath(topic) + "/partitions"), partitions);
   }
 

@@ -14,6 +14,7 @@ import jakarta.validation.Valid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -42,10 +43,10 @@ public final class QuotasController {
   @GetMapping("/quotas")
   public Collection<QuotaResource> list(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
-    List<QuotaResource> quotas = new ArrayList<>();
+    List<Supplier<QuotaResource>> quotas = new ArrayList<>();
     view.image().security().quotas().forEach((entity, values) -> values
-        .forEach((name, value) -> quotas.add(resource(at, entity, name, value))));
-    return Collection.of("KafkaQuotaList", at.url("/quotas"), quotas);
+        .forEach((name, value) -> quotas.add(() -> resource(at, entity, name, value))));
+    return Collection.of("KafkaQuotaList", at.url("/quotas"), new MappedList<>(quotas, Supplier::get));
   }
 
   private static QuotaResource resource(Resources at, QuotaEntity entity, String name, double value) {

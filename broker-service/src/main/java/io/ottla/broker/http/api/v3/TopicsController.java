@@ -50,8 +50,7 @@ public final class TopicsController {
     Resources at = Resources.of(request, cluster);
     MetadataImage image = view.of(request).image();
     ResourceMaker make = new ResourceMaker(at);
-    List<TopicResource> topics = image.topics().stream().map(topic -> make.topic(topic, image.isInternal(topic)))
-        .toList();
+    List<TopicResource> topics = new MappedList<>(image.topics(), topic -> make.topic(topic, image.isInternal(topic)));
     return Collection.of("KafkaTopicList", at.url("/topics"), topics);
   }
 

@@ -19,6 +19,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.net.URI;
 import java.security.SecureRandom;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
@@ -54,7 +55,7 @@ public final class UsersController {
   public Collection<UserResource> list(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
     return Collection.of("KafkaUserList", at.url("/users"),
-        view.image().security().users().values().stream().map(user -> UserResource.of(at, user)).toList());
+        new MappedList<>(List.copyOf(view.image().security().users().values()), user -> UserResource.of(at, user)));
   }
 
   /** One user. */
