@@ -66,6 +66,7 @@ final class GroupLimits {
         MemberState before = group.memberState(member);
         checkMember(group, before, next, records.get(i).size());
         memberGrowth += HeapCost.ofMember(group.id(), member, next) - HeapCost.ofMember(group.id(), member, before);
+        memberGrowth -= next.fenced() ? 0 : HeapCost.ofSuspended(group.members().get(member));
         memberUser = next.user();
       }
     }

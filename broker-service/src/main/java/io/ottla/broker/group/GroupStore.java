@@ -89,12 +89,22 @@ final class GroupStore {
     if (entry instanceof OfMember(String _, String member, @Nullable MemberState next)) {
       charge(group, member, next, 1);
       charge(group, member, group.memberState(member), -1);
+      Member before = group.members().get(member);
+      if (before != null && (next == null || !next.fenced())) {
+        memory.add(Kind.CONSUMERS, before.state().user(), -HeapCost.ofSuspended(before));
+      }
     }
     group.apply(entry);
     memory.add(Kind.OFFSETS, group.user(), group.offsetBytes() - offsetBytes);
     if (group.hasNothing()) {
       groups.remove(group.id());
     }
+  }
+
+  /** Keeps what a member had before it was fenced. That stays charged until the member returns or is removed. */
+  void suspend(Member member, MemberSessions.Expired expired) {
+    member.suspend(expired);
+    memory.add(Kind.CONSUMERS, member.state().user(), HeapCost.ofSuspended(member));
   }
 
   private void charge(Group group, String member, @Nullable MemberState state, int sign) {

@@ -32,6 +32,12 @@ final class HeapCost {
             + (long) OWNED_PARTITION * state.owned().size() + (long) SEEK * state.seeks().size();
   }
 
+  /** The partitions and positions that a fenced member may resume; 0 for a member that is absent or has none. */
+  static long ofSuspended(@Nullable Member member) {
+    MemberSessions.Expired expired = member == null ? null : member.suspended();
+    return expired == null ? 0 : (long) OWNED_PARTITION * expired.owned().size();
+  }
+
   /** The JVM stores a string with one byte a character if all characters are in Latin-1. */
   private static long ofText(String text) {
     for (int i = 0; i < text.length(); i++) {

@@ -37,7 +37,7 @@ final class MemberSessions {
     Member member = Ownership.member(group, memberId);
     Expired expired = member.snapshot(fingerprint(group, member.state().owned()));
     ownership.expire(group, memberId, member.state().fencedAt(context.nextEpoch()), now);
-    member.suspend(expired);
+    context.store().suspend(member, expired);
   }
 
   /** Returns its partitions and positions to a fenced member, if the group has not touched them since. */

@@ -120,6 +120,21 @@ class GroupMemoryTest extends GroupFixture {
   }
 
   @Test
+  void aFencedMemberStaysChargedAndResumesOnAFullCoordinator() {
+    join("a", "orders");
+    poll("a");
+    long active = memory.used(Kind.CONSUMERS);
+    pass(SETTINGS.sessionTimeoutMs() + 1);
+    assertThat(memory.used(Kind.CONSUMERS)).isEqualTo(active);
+    memory.lead(0, 50);
+    assertThat(owned(poll("a"))).hasSize(4);
+    assertThat(memory.used(Kind.CONSUMERS)).isEqualTo(active);
+    pass(SETTINGS.sessionTimeoutMs() + 1);
+    pass(SETTINGS.memberTimeoutMs());
+    assertThat(memory.used(Kind.CONSUMERS)).isZero();
+  }
+
+  @Test
   void oneUserGetsHalfOfTheMemoryForOffsets() {
     assertThat(fill(i -> commitAs("User:eve", "e" + i, LONG))).contains("User:eve", "half");
     assertThat(memory.used(Kind.OFFSETS)).isBetween(LIMIT * 4 / 10, LIMIT / 2);
