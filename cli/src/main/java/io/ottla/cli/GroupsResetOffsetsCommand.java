@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -69,7 +70,7 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
   private static final class Scope {
     @Option(names = "--topic", paramLabel = "TOPIC[:N,N]", description = "In this topic, or in some of its partitions; repeatable.")
     private List<String> topics = new ArrayList<>();
-    @Option(names = "--all-topics", description = "In all topics in which the group has offsets.")
+    @Option(names = "--all-topics", description = "In all topics in which the group has a commit or a start position.")
     private boolean all;
   }
 
@@ -81,7 +82,8 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     ClusterClient client = server.client(context);
     Groups groups = new Groups(client);
     Map<Partition, Long> committed = groups.offsets(group);
-    List<Change> changes = changes(new Topics(client), committed);
+    List<Change> changes = changes(new Topics(client), committed,
+        scope.all ? groups.startedTopics(group) : List.of());
     if (execute && !changes.isEmpty()) {
       Map<Partition, Long> offsets = new LinkedHashMap<>();
       changes.forEach(change -> offsets.put(change.partition(), change.after()));
@@ -96,9 +98,9 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private List<Change> changes(Topics topics, Map<Partition, Long> committed) {
+  private List<Change> changes(Topics topics, Map<Partition, Long> committed, List<String> started) {
     List<Change> changes = new ArrayList<>();
-    for (Partition partition : partitions(topics, committed)) {
+    for (Partition partition : partitions(topics, committed, started)) {
       Long before = committed.get(partition);
       if (before == null && target.shift != null) {
         context.console().say(partition + ": the group has no offset there that could be shifted");
@@ -124,10 +126,10 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     return target.earliest ? range.beginning() : range.end();
   }
 
-  private List<Partition> partitions(Topics topics, Map<Partition, Long> committed) {
+  private List<Partition> partitions(Topics topics, Map<Partition, Long> committed, List<String> started) {
     List<Partition> chosen = new ArrayList<>();
     if (scope.all) {
-      committed.keySet().stream().map(Partition::topic).distinct()
+      Stream.concat(committed.keySet().stream().map(Partition::topic), started.stream()).distinct()
           .forEach(topic -> chosen.addAll(partitions(topics, topic)));
       if (chosen.isEmpty()) {
         throw new CommandFailure(ExitCode.NOT_FOUND, "group " + group + " has no offsets",

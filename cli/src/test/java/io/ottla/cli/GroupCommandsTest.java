@@ -177,4 +177,13 @@ class GroupCommandsTest {
     assertThat(outcome.exitCode()).isEqualTo(status == 409 ? ExitCode.CONFLICT : ExitCode.NOT_FOUND);
     assertThat(outcome.err()).contains(cause);
   }
+
+  @Test
+  void allTopicsIncludesATopicInWhichTheGroupHasOnlyAStartPosition() {
+    SERVER.answer(OFFSETS, "{\"offsets\":[]}");
+    SERVER.answer(GROUPS + "/g/offsets",
+        "{\"offsets\":[{\"topic_name\":\"t\",\"partition_id\":0,\"offset\":100,\"is_start\":true}]}");
+    assertThat(run("reset-offsets g --all-topics --to-earliest --json").out())
+        .contains("{\"topic\":\"t\",\"partition\":0,\"before\":null,\"after\":10}");
+  }
 }

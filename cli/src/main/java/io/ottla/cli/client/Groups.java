@@ -8,6 +8,7 @@ import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -51,6 +52,13 @@ public final class Groups {
     client.get(offsetsPath(group)).path("offsets").forEach(one -> offsets
         .put(new Partition(one.path("topic").asText(), one.path("partition").asInt()), one.path("offset").asLong()));
     return offsets;
+  }
+
+  /** Returns the topics in which the group has a start position; none if the group does not exist or the broker is older. */
+  public List<String> startedTopics(String group) {
+    return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()
+        .flatMap(reply -> reply.path("offsets").valueStream()).filter(one -> one.path("is_start").asBoolean())
+        .map(one -> one.path("topic_name").asText()).distinct().toList();
   }
 
   /** Has it read on elsewhere; refused while members share its partitions. */
