@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.json.DupDetector;
+import com.fasterxml.jackson.core.json.JsonReadContext;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.json.JsonSyntax;
 import io.ottla.formats.text.Utf8;
@@ -53,6 +55,20 @@ public final class JsonInput {
     } catch (IOException | IllegalStateException e) {
       // the parser reads an array: only its guard against colliding names is left
       throw ApiException.malformed("Malformed JSON.");
+    }
+  }
+
+  /**
+   * Like {@link JsonParser#skipChildren}, but allows duplicate names in the skipped value. A record's value is stored as the client wrote it, so
+   * only its consumers have to decide what a duplicate name means.
+   */
+  public static void skipValue(JsonParser parser) throws IOException {
+    int outer = parser.getParsingContext().getNestingDepth() - (parser.currentToken().isStructStart() ? 1 : 0);
+    while (parser.getParsingContext().getNestingDepth() > outer) {
+      JsonReadContext level = ((JsonReadContext) parser.getParsingContext()).withDupDetector(null);
+      if (parser.nextToken().isStructEnd()) {
+        level.withDupDetector(DupDetector.rootDetector(parser)); // the parser reuses this context, perhaps for a key
+      }
     }
   }
 

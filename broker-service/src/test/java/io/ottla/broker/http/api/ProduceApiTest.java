@@ -57,6 +57,12 @@ class ProduceApiTest {
   }
 
   @Test
+  void aValueWithDuplicateNamesIsStoredAsItWasSent() throws Exception {
+    String value = "{\"id\":1,\"id\":[{\"a\":1,\"a\":2}]}";
+    assertThat(text(onlyRecord(JSON, "\"value\":" + value).value())).isEqualTo(value);
+  }
+
+  @Test
   void everyFieldOfARecordArrives() throws Exception {
     ProducerRecord produced = onlyRecord(JSON, """
         "key":"user-7","value":{"amount":12},"partition":0,"timestamp":1700000000001,

@@ -40,6 +40,18 @@ class ProduceRecordsApiTest {
   }
 
   @Test
+  void duplicateNamesAreAllowedInValuesButNotInKeysOrTheEnvelope() throws Exception {
+    String[] reports = post(RECORDS, """
+        {'value':{'data':{'id':1,'id':2}}} {'key':{'data':{'id':1,'id':2}}} {'value':{'data':1,'data':2}}""").body()
+        .split("\n");
+    assertThat(reports[0]).contains("\"error_code\":200");
+    assertThat(reports[1]).contains("\"error_code\":400", "occurs twice");
+    assertThat(reports[2]).contains("\"error_code\":400", "occurs twice");
+    assertThat(cluster.log).singleElement().extracting(record -> stored(Objects.requireNonNull(record.value())))
+        .isEqualTo("{\"id\":1,\"id\":2}");
+  }
+
+  @Test
   void recordsFollowOneAnotherAndSoDoTheirReports() throws Exception {
     HttpResponse<String> answer = post(RECORDS, """
         {'partition_id':0,'key':{'type':'BINARY','data':'Zm9v'},'value':{'type':'JSON','data':{'a': 1.10}},\

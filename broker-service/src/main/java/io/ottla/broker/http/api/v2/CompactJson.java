@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.ottla.broker.http.api.JsonInput;
 import io.ottla.formats.text.ByteScan;
 import java.io.IOException;
 import java.util.Arrays;
@@ -16,7 +17,7 @@ public final class CompactJson {
   /** The value whose first token the parser stands on; afterwards it stands on the last. */
   public static byte[] take(JsonParser parser, byte[] body) throws IOException {
     int from = (int) parser.currentTokenLocation().getByteOffset();
-    parser.skipChildren();
+    JsonInput.skipValue(parser);
     parser.finishToken();
     return compact(body, from, (int) parser.currentLocation().getByteOffset());
   }

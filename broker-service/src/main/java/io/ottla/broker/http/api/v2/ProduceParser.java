@@ -126,7 +126,8 @@ final class ProduceParser {
         throw ApiException.malformed("Element " + index + " of 'records' must be an object.");
       }
       if (index == maxRecords) {
-        throw ApiException.tooLarge("A request may hold " + maxRecords + " records.");
+        throw ApiException.tooLarge(
+            "A request may hold " + maxRecords + " records. Split the request, or raise the setting http.max.records.");
       }
       record(json, records);
       index++;
@@ -176,7 +177,7 @@ final class ProduceParser {
   private void value(JsonParser json, JsonToken token) throws IOException {
     if (format == EmbeddedFormat.JSON && token != JsonToken.VALUE_NULL) {
       int from = start(json);
-      json.skipChildren();
+      JsonInput.skipValue(json);
       json.finishToken();
       value.set(body, from, CompactJson.compactInPlace(body, from));
     } else {
