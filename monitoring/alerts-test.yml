@@ -136,6 +136,16 @@ tests:
       - expr: count by (cluster) (ALERTS{alertname="RequestsFail",alertstate="firing"})
         eval_time: 15m
         exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+  - name: BrokerOverloaded
+    interval: 1m
+    input_series:
+      - {series: 'ottla_errors_total{cluster="ill",instance="1",code="42902"}', values: '0+60x60'}
+      - {series: 'ottla_errors_total{cluster="well",instance="1",code="42902"}', values: '0x9 100x50'}
+      - {series: 'ottla_errors_total{cluster="well",instance="1",code="42901"}', values: '0+60x60'}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{alertname="BrokerOverloaded",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
   - name: SlowWrites
     interval: 1m
     input_series:
@@ -145,10 +155,19 @@ tests:
       - {series: 'http_server_requests_seconds_bucket{cluster="well",instance="1",method="POST",uri="/topics/{topic}",le="0.5"}', values: '0+100x60'}
       - {series: 'http_server_requests_seconds_bucket{cluster="well",instance="1",method="POST",uri="/topics/{topic}",le="1.0"}', values: '0+100x60'}
       - {series: 'http_server_requests_seconds_bucket{cluster="well",instance="1",method="POST",uri="/topics/{topic}",le="+Inf"}', values: '0+100x60'}
+      - {series: 'http_server_requests_seconds_bucket{cluster="batches",instance="1",method="POST",uri="/v3/clusters/{cluster}/topics/{topic}/records:batch",le="0.5"}', values: '0+100x60'}
+      - {series: 'http_server_requests_seconds_bucket{cluster="batches",instance="1",method="POST",uri="/v3/clusters/{cluster}/topics/{topic}/records:batch",le="1.0"}', values: '0+110x60'}
+      - {series: 'http_server_requests_seconds_bucket{cluster="batches",instance="1",method="POST",uri="/v3/clusters/{cluster}/topics/{topic}/records:batch",le="+Inf"}', values: '0+110x60'}
+      - {series: 'ottla_request_seconds_bucket{cluster="streams",instance="1",operation="produce",phase="remote",le="0.5"}', values: '0+100x60'}
+      - {series: 'ottla_request_seconds_bucket{cluster="streams",instance="1",operation="produce",phase="remote",le="1.0"}', values: '0+110x60'}
+      - {series: 'ottla_request_seconds_bucket{cluster="streams",instance="1",operation="produce",phase="remote",le="+Inf"}', values: '0+110x60'}
     promql_expr_test:
       - expr: count by (cluster) (ALERTS{alertname="SlowWrites",alertstate="firing"})
         eval_time: 20m
-        exp_samples: [{labels: '{cluster="ill"}', value: 1}]
+        exp_samples:
+          - {labels: '{cluster="ill"}', value: 1}
+          - {labels: '{cluster="batches"}', value: 1}
+          - {labels: '{cluster="streams"}', value: 1}
   - name: NodeRefused
     interval: 1m
     input_series:

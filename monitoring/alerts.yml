@@ -103,10 +103,19 @@ groups:
         annotations:
           summary: More than one request in a hundred fails.
           remedy: The panel "Errors by code" says why; [the codes](rest-api.md#errors).
+      - alert: BrokerOverloaded
+        expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
+        for: 10m
+        labels: {severity: warn}
+        annotations:
+          summary: A broker is overloaded and rejects requests with status 429 (error code 42902).
+          remedy: Throttle the busiest producers with quotas, or add brokers and reassign partitions to them.
       - alert: SlowWrites
         expr: >-
           histogram_quantile(0.99, sum by (cluster, le) (
-            rate(http_server_requests_seconds_bucket{method="POST",uri=~"/topics/.*"}[5m]))) > 0.5
+            rate(http_server_requests_seconds_bucket{method="POST",uri=~"/topics/.*|/v3/.*/records:batch"}[5m]))) > 0.5
+          or histogram_quantile(0.99, sum by (cluster, le) (
+            rate(ottla_request_seconds_bucket{operation="produce",phase="remote"}[5m]))) > 0.5
         for: 10m
         labels: {severity: warn}
         annotations:

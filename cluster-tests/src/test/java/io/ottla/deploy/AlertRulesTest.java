@@ -45,6 +45,16 @@ class AlertRulesTest {
   }
 
   @Test
+  void theDashboardUsesTheDataSourceThatTheUserSelects() throws IOException {
+    JsonNode dashboard = new ObjectMapper()
+        .readTree(Files.readString(AlertRules.MONITORING.resolve("grafana/dashboards/ottla.json")));
+    assertThat(dashboard.findValues("datasource")).isNotEmpty()
+        .allSatisfy(source -> assertThat(source.path("uid").asText()).isEqualTo("${datasource}"));
+    assertThat(dashboard.at("/templating/list/0/name").asText()).isEqualTo("datasource");
+    assertThat(dashboard.at("/templating/list/0/type").asText()).isEqualTo("datasource");
+  }
+
+  @Test
   void everyAlertHasATestThatItFiresAndStaysSilent() throws IOException {
     List<String> alerts = AlertRules.all().stream().map(rule -> rule.path("alert").asText()).toList();
     List<String> tested = new ArrayList<>();
