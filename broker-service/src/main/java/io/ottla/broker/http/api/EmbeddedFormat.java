@@ -52,7 +52,9 @@ public enum EmbeddedFormat {
       throw new ApiException(Disputed.CONTENT_TYPE, 415, 415,
           "Content-Type is " + (header == null ? "missing" : "'" + header + "'")
               + ", but must be one of " + MediaTypes.JSON + ", " + JSON.mediaType + ", " + BINARY.mediaType + ", "
-              + TEXT.mediaType + "; with curl: -H 'Content-Type: application/json'.");
+              + TEXT.mediaType + (essence.matches(".*(avro|protobuf|jsonschema|\\.v1\\+).*")
+                  ? "; version 1 of the API and formats that need a schema registry are not supported."
+                  : "; with curl: -H 'Content-Type: application/json'."));
     }
     return format;
   }

@@ -139,7 +139,8 @@ final class ConsumerCreation {
     try {
       return EmbeddedFormat.valueOf(name.toUpperCase(Locale.ROOT)).name();
     } catch (IllegalArgumentException e) {
-      throw ApiException.incomplete("Invalid format type.");
+      throw ApiException.incomplete(
+          "Invalid format type. Use binary, json, text or auto; formats that need a schema registry (avro, protobuf, jsonschema) are not supported.");
     }
   }
 
