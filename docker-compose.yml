@@ -36,6 +36,8 @@ x-cluster: &cluster
   OTTLA_CONTROLLER_QUORUM_CHECK_QUORUM_WINDOW_MS: "3000"
   OTTLA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MAX_MS: "4000"
   OTTLA_BROKER_SESSION_TIMEOUT_MS: "9000"
+  # Protects the published loopback ports from DNS rebinding. An older image ignores the setting in this form, so a rollback still starts.
+  SPRING_APPLICATION_JSON: '{"http.allowed.hosts":"localhost"}'
 
 x-controller: &controller
   <<: *node

@@ -101,8 +101,10 @@ class ComposeFileTest {
   void everyVariableIsAKnownSettingAndTheVotersAreTheControllers() throws IOException {
     StringBuilder voters = new StringBuilder();
     for (JsonNode service : services()) {
-      service.path("environment").fieldNames()
-          .forEachRemaining(name -> assertThat(KubernetesManifestTest.knownVariables()).contains(name));
+      assertThat(service.path("environment").fieldNames()).toIterable()
+          .filteredOn(name -> !name.equals("SPRING_APPLICATION_JSON"))
+          .isSubsetOf(KubernetesManifestTest.knownVariables());
+      assertThat(variable(service, "SPRING_APPLICATION_JSON")).isEqualTo("{\"http.allowed.hosts\":\"localhost\"}");
       if (isController(service)) {
         voters.append(voters.isEmpty() ? "" : ",").append(variable(service, "OTTLA_NODE_ID")).append('@')
             .append(service.path("hostname").asText()).append(":9090");

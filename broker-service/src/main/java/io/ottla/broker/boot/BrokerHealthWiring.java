@@ -8,7 +8,10 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.health.HealthEndpoint;
 import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.HttpCodeStatusMapper;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
@@ -45,6 +48,16 @@ public class BrokerHealthWiring {
   @Bean
   HealthIndicator loopsHealthIndicator(HealthSource source) {
     return new LoopsHealth(source::heartbeatAgeMs);
+  }
+
+  /** Runs after the API's filter, which has resolved the aliases of the probe paths. */
+  @Bean
+  FilterRegistrationBean<StatusOnlyProbes> statusOnlyProbes(NodeConfig config, ObjectProvider<HealthEndpoint> health,
+      ObjectProvider<HttpCodeStatusMapper> httpStatus) {
+    FilterRegistrationBean<StatusOnlyProbes> registration = new FilterRegistrationBean<>(
+        new StatusOnlyProbes(health, httpStatus));
+    registration.setEnabled(!config.security().mechanisms().isEmpty());
+    return registration;
   }
 
   @Bean

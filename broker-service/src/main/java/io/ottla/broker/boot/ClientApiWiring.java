@@ -28,6 +28,7 @@ import io.ottla.broker.http.api.v2.ProduceController;
 import io.ottla.broker.http.api.v2.RecordsController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.AclsController;
+import io.ottla.broker.http.api.v3.AllConfigsController;
 import io.ottla.broker.http.api.v3.ApiKeysController;
 import io.ottla.broker.http.api.v3.BrokerChangesController;
 import io.ottla.broker.http.api.v3.ClustersController;
@@ -82,7 +83,7 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
-@Import({ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class})
+@Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class})
 public class ClientApiWiring {
   @Bean
   ErrorAdvice errorAdvice() {
@@ -164,6 +165,11 @@ public class ClientApiWiring {
   @Bean
   ConfigsController configsController(ClientGateways cluster) {
     return new ConfigsController(new PerRequest<>(cluster::view));
+  }
+
+  @Bean
+  AllConfigsController allConfigsController(ClientGateways cluster, Access access) {
+    return new AllConfigsController(new PerRequest<>(cluster::view), access);
   }
 
   @Bean

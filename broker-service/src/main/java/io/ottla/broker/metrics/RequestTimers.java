@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -25,10 +26,13 @@ public final class RequestTimers {
     }
   }
 
-  private record Answer(Call call, int status) {}
+  private record Series(String method, String path, int status) {}
+
+  private static final String UNKNOWN = "UNKNOWN";
+  private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
   private final MeterRegistry registry;
-  private final ConcurrentHashMap<Answer, Timer> timers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Series, Timer> timers = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Call, LongTaskTimer> active = new ConcurrentHashMap<>();
 
   /** Registers a series with its first request. */
@@ -41,19 +45,26 @@ public final class RequestTimers {
     return new Sample(call);
   }
 
-  private Timer timer(Answer answer) {
-    return Timer.builder("http.server.requests").tags(tags(answer.call, answer.status, answer.call.path))
+  /** Records a request that was rejected before its route was known. */
+  public void rejected(String method, int status, long nanos) {
+    timers.computeIfAbsent(new Series(METHODS.contains(method) ? method : UNKNOWN, UNKNOWN, status), this::timer)
+        .record(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private Timer timer(Series series) {
+    return Timer.builder("http.server.requests").tags(tags(series.method, series.status, series.path))
         .tag("error", "none").register(registry);
   }
 
   /** Its status and path are not known yet. */
   private LongTaskTimer active(Call call) {
-    return LongTaskTimer.builder("http.server.requests.active").tags(tags(call, 200, "UNKNOWN")).register(registry);
+    return LongTaskTimer.builder("http.server.requests.active").tags(tags(call.method, 200, UNKNOWN))
+        .register(registry);
   }
 
-  private static Tags tags(Call call, int status, String path) {
+  private static Tags tags(String method, int status, String path) {
     String outcome = status < 400 ? "SUCCESS" : status < 500 ? "CLIENT_ERROR" : "SERVER_ERROR";
-    return Tags.of("method", call.method, "uri", path, "status", Integer.toString(status), "outcome", outcome,
+    return Tags.of("method", method, "uri", path, "status", Integer.toString(status), "outcome", outcome,
         "exception", "none");
   }
 
@@ -71,7 +82,8 @@ public final class RequestTimers {
     /** The request was answered. */
     public void stop(int status) {
       task.stop();
-      timers.computeIfAbsent(new Answer(call, status), RequestTimers.this::timer).record(System.nanoTime() - startNanos,
+      timers.computeIfAbsent(new Series(call.method, call.path, status), RequestTimers.this::timer).record(
+          System.nanoTime() - startNanos,
           TimeUnit.NANOSECONDS);
     }
   }

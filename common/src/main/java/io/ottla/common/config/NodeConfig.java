@@ -85,6 +85,7 @@ public record NodeConfig(
     @Valid @Name("") @DefaultValue GroupDefaults groups,
     @Valid @Name("") @DefaultValue HttpLimits http,
     @Valid @Name("") @DefaultValue ClientSecurity security,
+    @Valid @Name("") @DefaultValue ProxySettings proxies,
     @Name("http.api.dialect")
     @Doc("Which REST proxy the CLIENT listener imitates where the proxies differ: `confluent`, `strimzi` or "
         + "`redpanda`. If unset, the listener follows `confluent` with the exceptions listed under Dialects in the "
@@ -406,6 +407,7 @@ public record NodeConfig(
     }
     checkListeners();
     security.check(clientListeners().keySet());
+    proxies.check();
     checkDirectories();
     require(!bootstrapServers().isEmpty(), "no controllers known; set controller.quorum.initial.voters=id@host:port,..."
         + " or controller.quorum.bootstrap.servers=host:port,...");

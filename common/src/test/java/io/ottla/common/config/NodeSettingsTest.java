@@ -142,6 +142,12 @@ final class NodeSettingsTest {
   }
 
   @Test
+  void aSettingCanBeGivenAsSpringApplicationJson() {
+    assertThat(config(CONTROLLER, Map.of("SPRING_APPLICATION_JSON", "{\"http.allowed.hosts\":\"localhost\"}")).proxies()
+        .allowedHosts()).containsExactly("localhost");
+  }
+
+  @Test
   void resilience4jPropertiesAreAccepted() {
     String argument = "--resilience4j.retry.instances.controller.max-attempts=5";
     assertThat(NodeSettings.arguments(argument)).containsExactly(argument);

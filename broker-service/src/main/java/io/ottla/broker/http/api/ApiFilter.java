@@ -37,6 +37,11 @@ public final class ApiFilter implements Filter {
   private static final String ERRORS = "io.ottla.errors";
   /** Request attribute, set when a handler has begun to read the body. */
   static final String BODY_BEGUN = "io.ottla.body.begun";
+  /** Request attribute that is set when the request has passed all checks and goes to a handler. */
+  static final String DISPATCHED = "io.ottla.dispatched";
+  /** A browser must load Swagger UI and the API description before the user can enter credentials. */
+  private static final Pattern DOCUMENTATION = Pattern
+      .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/swagger-config)?");
   /** Always answered: a broker that is busy needs no restart. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
@@ -129,7 +134,9 @@ public final class ApiFilter implements Filter {
     RequestGate.admitted(); // its body may come slowly
     unwanted.readBeforeAnswer(request);
     Mutes.Mute mute = RequestQueue.mute();
-    AnyHostProtocol.mute(request, mute.end());
+    if (!ForwardedHeaders.isProxied(request)) { // a proxy would reuse the connection for another client
+      AnyHostProtocol.mute(request, mute.end());
+    }
     response.setHeader("Retry-After", Integer.toString(mute.seconds()));
     ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
         "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
@@ -155,11 +162,13 @@ public final class ApiFilter implements Filter {
       request.setAttribute(MOUNT, ApiPath.mount(path));
     }
     HttpServletRequest served = renamed ? new Renamed(request, normal) : request;
-    if (PROBES.contains(normal)) {
+    if (PROBES.contains(normal) || (isRead(request) && DOCUMENTATION.matcher(normal).matches())) {
+      request.setAttribute(DISPATCHED, true);
       chain.doFilter(served, response);
       return;
     }
     entrance.get().enter(served, response, () -> {
+      request.setAttribute(DISPATCHED, true);
       if (!direct.get().handle(served, response)) {
         chain.doFilter(served, response);
       }

@@ -1,56 +1,101 @@
 package io.ottla.broker.http.api;
 
+import static io.ottla.broker.http.api.ForwardedHeaders.first;
+import static io.ottla.broker.http.api.ForwardedHeaders.parameter;
+
+import io.ottla.common.config.Listener;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Absolute URLs, as the client itself addressed this broker. */
+/**
+ * The URL under which a client reaches this broker; every link in a response starts with it. A proxy can forward the scheme, the host, the port
+ * and a path prefix independently. The values need no trust, because they only affect the response to the request that carries them.
+ */
 public final class BaseUrl {
+  private static final Pattern SCHEME = Pattern.compile("(?i)https?");
+  private static final Pattern AUTHORITY = Pattern.compile("([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(:\\d{1,5})?");
+  private static final Pattern WITH_PORT = Pattern.compile(".*:\\d+");
+  private static final Pattern PORT = Pattern.compile("[1-9]\\d{0,4}");
+  /** Path segments that need no escaping in a header. An empty first segment would turn a relative link into a link to another host. */
+  private static final Pattern PREFIX = Pattern.compile("(/([\\w.~!$&'()*+=:@-]|%\\p{XDigit}{2})+)*");
+  private static final int MAX_PREFIX_LENGTH = 256;
+
   private BaseUrl() {
   }
 
-  /** Where {@code /v3} is, without a trailing slash. */
-  public static String v3(HttpServletRequest request) {
-    return ClientListener.of(request).origin(request) + mount(request) + "/v3";
-  }
-
-  /** Where the API is: as a proxy before this broker says, else as this broker is told to say, else as the client addressed it. */
-  public static String forwarded(HttpServletRequest request) {
-    String host = null;
-    String scheme = null;
-    String standard = request.getHeader("Forwarded");
-    // the first proxy is the one that the client knows
-    for (String part : standard == null ? new String[0] : standard.split(",", 2)[0].split(";", -1)) {
-      String[] pair = part.strip().split("=", 2);
-      String value = pair.length == 2 ? pair[1].replace('"', ' ').strip() : "";
-      switch (pair[0].toLowerCase(Locale.ROOT)) {
-        case "host" -> host = value;
-        case "proto" -> scheme = value;
-        default -> {
-          // addresses, which say nothing about this
-        }
-      }
+  /** Returns the absolute URL of the API's root, without a trailing slash. */
+  public static String of(HttpServletRequest request) {
+    String element = first(request, ForwardedHeaders.FORWARDED);
+    String proto = parameter(element, "proto");
+    if (proto != null && !SCHEME.matcher(proto).matches()) {
+      element = null; // it describes a connection that was not HTTP
     }
-    if (host == null || scheme == null) {
-      host = first(request, "X-Forwarded-Host");
-      scheme = first(request, "X-Forwarded-Proto");
-    }
-    String path = first(request, "X-Forwarded-Path");
-    String prefix = path == null ? "" : withoutEnd(path.replaceAll("/+$", ""), request.getRequestURI());
+    String forwardedScheme = valid(SCHEME, parameter(element, "proto"), first(request, "X-Forwarded-Proto"));
+    String scheme = forwardedScheme == null ? request.getScheme() : forwardedScheme.toLowerCase(Locale.ROOT);
+    String port = valid(PORT, null, first(request, "X-Forwarded-Port"));
     ClientListener listener = ClientListener.of(request);
-    return host != null && scheme != null && scheme.toLowerCase(Locale.ROOT).matches("https?")
-        ? scheme + "://" + listener.authority(scheme, host) + prefix
-        : listener.origin(request) + prefix;
+    String authority = valid(AUTHORITY, parameter(element, "host"), first(request, "X-Forwarded-Host"));
+    if (authority == null) {
+      authority = authority(request, listener.published(), port);
+    } else if (port != null && !WITH_PORT.matcher(authority).matches()) {
+      authority += ":" + port;
+    }
+    return scheme + "://" + listener.authority(scheme, authority) + prefix(request);
   }
 
-  /** Some proxies tell the whole path that they were asked for, others only what they have taken away. */
-  private static String withoutEnd(String path, String end) {
-    return path.endsWith(end) ? path.substring(0, path.length() - end.length()) : path;
+  /** Returns the absolute URL of {@code /v3}, without a trailing slash. */
+  public static String v3(HttpServletRequest request) {
+    return of(request) + mount(request) + "/v3";
   }
 
-  private static @Nullable String first(HttpServletRequest request, String header) {
-    String value = request.getHeader(header);
-    return value == null || value.isBlank() ? null : value.split(",", 2)[0].strip();
+  /** Returns the part of the path that a proxy has removed, without a trailing slash, or an empty string. */
+  public static String prefix(HttpServletRequest request) {
+    String prefix = first(request, "X-Forwarded-Prefix");
+    if (prefix == null) {
+      String path = first(request, "X-Forwarded-Path");
+      if (path == null) {
+        return "";
+      }
+      // Some proxies send the whole original path in this header, and others only the part that they removed.
+      prefix = withoutSuffix(withoutTrailingSlashes(path), mount(request) + request.getRequestURI());
+    }
+    prefix = withoutTrailingSlashes(prefix);
+    return prefix.length() <= MAX_PREFIX_LENGTH && PREFIX.matcher(prefix).matches() ? prefix : "";
+  }
+
+  /** Uses the advertised address, or else the {@code Host} header, where a missing port means the default port of the client's scheme. */
+  private static String authority(HttpServletRequest request, @Nullable Listener advertised,
+      @Nullable String forwardedPort) {
+    String host = advertised == null ? request.getServerName() : advertised.host();
+    if (forwardedPort != null) {
+      return host + ":" + forwardedPort;
+    }
+    if (advertised != null) {
+      return host + ":" + advertised.port();
+    }
+    String header = request.getHeader("Host");
+    return header == null || WITH_PORT.matcher(header).matches() ? host + ":" + request.getServerPort() : host;
+  }
+
+  private static @Nullable String valid(Pattern form, @Nullable String preferred, @Nullable String fallback) {
+    if (preferred != null && form.matcher(preferred).matches()) {
+      return preferred;
+    }
+    return fallback != null && form.matcher(fallback).matches() ? fallback : null;
+  }
+
+  private static String withoutTrailingSlashes(String path) {
+    int end = path.length();
+    while (end > 0 && path.charAt(end - 1) == '/') {
+      end--;
+    }
+    return path.substring(0, end);
+  }
+
+  private static String withoutSuffix(String path, String suffix) {
+    return path.endsWith(suffix) ? path.substring(0, path.length() - suffix.length()) : path;
   }
 
   private static String mount(HttpServletRequest request) {

@@ -1,7 +1,5 @@
 package io.ottla.broker.http.api;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import jakarta.servlet.http.HttpServletRequest;
@@ -83,6 +81,11 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return new ApiException(status, number, refusal.getMessage(), details);
   }
 
+  /** Whether {@code GET /} reports a version, which clients of Strimzi's bridge read. */
+  public boolean reportsBridgeVersion() {
+    return dialect == Dialect.STRIMZI;
+  }
+
   /** Whether a commit names the last record that was worked through, and not the next one. */
   public boolean commitsLastRecord() {
     return dialect == Dialect.CONFLUENT;
@@ -116,13 +119,6 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
   /** Whether a poll is refused, instead of giving one record, when not even that fits {@code max_bytes}. */
   public boolean refusesLargeRecords() {
     return dialect == Dialect.STRIMZI;
-  }
-
-  /** Scheme and authority of URLs for clients that come without a proxy. */
-  String origin(HttpServletRequest request) {
-    Listener told = requireNonNullElse(published,
-        new Listener(Listener.CLIENT, request.getServerName(), request.getServerPort()));
-    return request.getScheme() + "://" + authority(request.getScheme(), told.host() + ":" + told.port());
   }
 
   /** With the port where this dialect always has one, and otherwise where it is not the scheme's own. */

@@ -42,7 +42,7 @@ public final class RightsInterceptor implements HandlerInterceptor {
         access.requireOnCluster(context, AclOperation.DESCRIBE);
       } else if (path.contains("configs") && names.get("topic") instanceof String topic) {
         access.require(context, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
-      } else if (path.contains("configs")) {
+      } else if (path.contains("configs") && !path.contains("/topics/")) { // the list for all topics is filtered
         access.requireOnCluster(context, AclOperation.DESCRIBE_CONFIGS);
       }
     }

@@ -46,12 +46,21 @@ class CrossOriginTest {
         .singleElement().asString().contains("Link", " Start-Offset", "Next-Offset", "Next-Cursor");
   }
 
-  /** Java's own client sends no such headers. */
+  @Test
+  void aPageThatPointsItsOwnNameAtTheBrokerIsRejected() throws IOException {
+    assertThat(head("GET", Dialect.CONFLUENT, "http://page.example", "page.example")).startsWith("HTTP/1.1 403");
+  }
+
   private static String head(String method, Dialect dialect, String origin) throws IOException {
+    return head(method, dialect, origin, URI.create(ApiServer.url(dialect)).getAuthority());
+  }
+
+  /** Java's own client sends no such headers. */
+  private static String head(String method, Dialect dialect, String origin, String host) throws IOException {
     URI url = URI.create(ApiServer.url(dialect));
     try (Socket socket = new Socket(url.getHost(), url.getPort())) {
       socket.getOutputStream()
-          .write((method + " /topics HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\nOrigin: " + origin
+          .write((method + " /topics HTTP/1.1\r\nHost: " + host + "\r\nOrigin: " + origin
               + "\r\nAccess-Control-Request-Method: POST\r\nAccess-Control-Request-Headers: content-type\r\n"
               + "Connection: close\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
       StringBuilder head = new StringBuilder();

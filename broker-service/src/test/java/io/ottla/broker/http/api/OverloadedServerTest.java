@@ -104,14 +104,28 @@ final class OverloadedServerTest {
     }
   }
 
+  @Test
+  void aConnectionFromAProxyIsNotMuted() throws Exception {
+    try (Socket proxy = connect()) {
+      assertThat(refuse(proxy, "X-Forwarded-For: 198.51.100.7\r\n")).startsWith("HTTP/1.1 429").contains("Retry-After");
+      produce(proxy);
+      begun.take().run(); // no timer has run, so a muted connection would block here
+      assertThat(answer(proxy)).startsWith("HTTP/1.1 200");
+    }
+  }
+
   private Socket connect() throws IOException {
     return new Socket(InetAddress.getLoopbackAddress(), http.getLocalPort());
   }
 
   /** Lets a produce wait too long behind another request; gives its answer. */
   private String refuse(Socket client) throws IOException, InterruptedException {
+    return refuse(client, "");
+  }
+
+  private String refuse(Socket client, String headers) throws IOException, InterruptedException {
     queue.execute(() -> {});
-    produce(client);
+    produce(client, headers);
     arrived.acquire();
     nowMs.addAndGet(RequestQueue.MAX_WAIT_MS + 1);
     begun.take().run();
@@ -120,8 +134,13 @@ final class OverloadedServerTest {
   }
 
   private static void produce(Socket client) throws IOException {
+    produce(client, "");
+  }
+
+  private static void produce(Socket client, String headers) throws IOException {
     client.getOutputStream()
-        .write("POST /topics/t HTTP/1.1\r\nHost: b\r\nContent-Length: 2\r\n\r\n{}".getBytes(ISO_8859_1));
+        .write(
+            ("POST /topics/t HTTP/1.1\r\nHost: b\r\n" + headers + "Content-Length: 2\r\n\r\n{}").getBytes(ISO_8859_1));
   }
 
   /** Its head; the body is skipped. */

@@ -73,7 +73,7 @@ public final class ConsumersController {
     }
     body.warnings().forEach(warning -> Warnings.add(response, warning));
     return new ConsumerView(name,
-        BaseUrl.forwarded(request) + "/consumers/" + encoded(group) + "/instances/" + encoded(name));
+        BaseUrl.of(request) + "/consumers/" + encoded(group) + "/instances/" + encoded(name));
   }
 
   /** Whether a consumer that is there already was made by this very request, whose first answer was lost on the way here. */

@@ -4,6 +4,7 @@ import io.ottla.broker.access.Access;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ClientEntrance;
+import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -11,6 +12,7 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.security.AclOperation;
@@ -45,10 +47,12 @@ public final class MetadataController {
 
   /** Says that this is the API. */
   @Operation(operationId = "root", tags = "Metadata", summary = "Nothing but a sign of life")
-  @ApiResponse(responseCode = "200", description = "An empty object.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.", useReturnTypeSchema = true)
   @GetMapping(path = "/", produces = MediaTypes.V2)
-  public Map<String, String> root() {
-    return Map.of();
+  public Map<String, String> root(HttpServletRequest request) {
+    return ClientListener.of(request).reportsBridgeVersion()
+        ? Map.of("bridge_version", MetadataLevel.VERSION)
+        : Map.of();
   }
 
   /** Ids of the brokers in service. */

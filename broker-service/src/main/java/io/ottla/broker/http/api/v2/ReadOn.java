@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v2;
 import io.ottla.broker.gateway.BatchPage;
 import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.ReadResult;
+import io.ottla.broker.http.api.BaseUrl;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLEncoder;
@@ -57,7 +58,8 @@ final class ReadOn {
   }
 
   private static StringBuilder link(HttpServletRequest request, String position) {
-    StringBuilder link = new StringBuilder("<").append(request.getRequestURI()).append('?').append(position);
+    StringBuilder link = new StringBuilder("<").append(BaseUrl.prefix(request)).append(request.getRequestURI())
+        .append('?').append(position);
     for (String name : KEPT) {
       String value = request.getParameter(name);
       if (value != null && value.length() <= LONGEST_VALUE) {

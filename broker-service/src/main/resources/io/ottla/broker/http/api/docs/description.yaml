@@ -922,11 +922,13 @@ paths:
   /v3/clusters/{cluster}/topics/{topic}/configs: {}
   /v3/clusters/{cluster}/topics/{topic}/configs/{name}: {}
   /v3/clusters/{cluster}/topics/{topic}/configs:alter: {}
+  /v3/clusters/{cluster}/topics/-/configs: {}
   /v3/clusters/{cluster}/broker-configs: {}
   /v3/clusters/{cluster}/broker-configs/{name}: {}
   /v3/clusters/{cluster}/broker-configs:alter: {}
   /v3/clusters/{cluster}/brokers/{broker}/configs: {}
   /v3/clusters/{cluster}/brokers/{broker}/configs/{name}: {}
+  /v3/clusters/{cluster}/brokers/-/configs: {}
   /v3/clusters/{cluster}/topics/{topic}: {}
   /v3/clusters: {}
   /v3/clusters/{cluster}: {}
