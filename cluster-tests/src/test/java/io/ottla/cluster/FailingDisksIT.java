@@ -14,6 +14,10 @@ import io.ottla.common.fault.StorageFaults;
 import io.ottla.common.wire.ReplicaStatusResponse;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +28,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +112,41 @@ class FailingDisksIT {
     assertThat(ledBy(victim, topic)).isEqualTo(led);
 
     cluster.internal().storageFaults(victim, StorageFaults.NONE);
+    mustWrite(topic, victim);
+    checkEverything(topic);
+  }
+
+  @Test
+  void aHungDiskStopsNeitherTheOtherDirectoryNorHealthChecksNorMetadata() throws Exception {
+    String topic = topic("hanging");
+    Node victim = cluster.brokers().getFirst();
+    String hungIn = partitionsIn(victim, FIRST, topic).size() >= PARTITIONS / 2 ? FIRST : SECOND;
+    Set<Integer> hung = partitionsIn(victim, hungIn, topic);
+    Set<Integer> led = ledBy(victim, topic);
+    Matcher id = Pattern.compile("directory\\.id.([0-9a-f-]{36})")
+        .matcher(Files.readString(victim.data().resolve(hungIn).resolve("partitions/directory.metadata")));
+    assertThat(id.find()).isTrue();
+
+    cluster.internal().storageFaults(victim,
+        new StorageFaults(false, 0, 0, false, false, UUID.fromString(id.group(1))));
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      Waiting.until("only the partitions that are led from the hung directory fail", RECOVERY, () -> {
+        Set<Integer> written = produce(topic, victim);
+        return cluster.api(victim).describe(topic).partitions().stream().allMatch(one -> {
+          boolean affected = hung.contains(one.number());
+          return led.contains(one.number())
+              ? written.contains(one.number()) != affected
+              : written.contains(one.number()) && one.inSync().contains(victim.id()) != affected;
+        });
+      });
+      for (String url : List.of(victim.clientUrl() + "/livez", victim.clientUrl() + "/readyz",
+          victim.managementUrl() + "/actuator/prometheus")) {
+        assertThat(http.send(HttpRequest.newBuilder(URI.create(url)).timeout(CALL).build(),
+            HttpResponse.BodyHandlers.discarding()).statusCode()).as(url).isEqualTo(200);
+      }
+    } finally {
+      cluster.internal().storageFaults(victim, StorageFaults.NONE);
+    }
     mustWrite(topic, victim);
     checkEverything(topic);
   }
