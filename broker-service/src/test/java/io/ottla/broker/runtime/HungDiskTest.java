@@ -120,12 +120,15 @@ class HungDiskTest {
         .join();
   }
 
-  /** Hangs the first directory and produces to each of its partitions. Returns when so many writes are blocked, each in a replica's lock. */
-  private List<CompletableFuture<AppendOutcome>> hang(int leader, int blocked) {
+  /** Hangs the first directory and produces to each of its partitions. Returns when the writes are blocked in the locks of their replicas. */
+  private List<CompletableFuture<AppendOutcome>> hang(int leader) {
     faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
     List<CompletableFuture<AppendOutcome>> writes = in(first).stream().map(one -> append(leader, one)).toList();
-    await().atMost(PATIENCE).until(() -> faults.blockedWrites() >= blocked
-        && hosts.getFirst().dirs.getFirst().io().isStalled(DirectoryIo.SHORT_STALL_MS));
+    // A leader has a writer for each partition; a follower writes to a directory with one thread.
+    long expected = leader == 1 ? writes.size() : 1;
+    await().atMost(PATIENCE).until(() -> faults.blockedWrites() > 0
+        && broker(1).hosted().stream().filter(replica -> replica.dir().id().equals(HUNG))
+            .filter(replica -> !replica.tryRun(() -> {})).count() >= expected);
     return writes;
   }
 
@@ -142,7 +145,7 @@ class HungDiskTest {
   @Test
   void blockedWritersLeaveTheCarriersToOtherRequests() {
     createTopic(1, 1);
-    List<CompletableFuture<AppendOutcome>> writes = hang(1, Math.min(WRITERS, 32));
+    List<CompletableFuture<AppendOutcome>> writes = hang(1);
 
     TopicIdPartition healthy = in(second).getFirst();
     assertThat(append(1, healthy).join()).isInstanceOf(AppendOutcome.Ok.class);
@@ -156,7 +159,7 @@ class HungDiskTest {
   @Test
   void aLeaderWithAHungDirectoryStillReplicatesItsOtherDirectory() {
     createTopic(1, 1, 2);
-    List<CompletableFuture<AppendOutcome>> writes = hang(1, Math.min(WRITERS, 32));
+    List<CompletableFuture<AppendOutcome>> writes = hang(1);
     // A new leader epoch on the follower's side makes it name the blocked partitions in its next request.
     MetadataImage before = image;
     in(first).forEach(one -> log.change(topic, one.partition(), List.of(1, 2), 1));
@@ -171,7 +174,7 @@ class HungDiskTest {
   @Test
   void aFollowerWithAHungDirectoryStillReplicatesToItsOtherDirectory() {
     createTopic(2, 2, 1);
-    List<CompletableFuture<AppendOutcome>> writes = hang(2, 1);
+    List<CompletableFuture<AppendOutcome>> writes = hang(2);
 
     for (int round = 0; round < 3; round++) {
       assertThat(append(2, in(second).getFirst()).join()).isInstanceOf(AppendOutcome.Ok.class);
@@ -182,7 +185,7 @@ class HungDiskTest {
   @Test
   void requestsToABlockedPartitionAreRejectedInsteadOfPilingUp() {
     createTopic(1, 1);
-    hang(1, Math.min(WRITERS, 32));
+    hang(1);
     letTheStallGrowLong();
 
     TopicIdPartition blocked = in(first).getFirst();
@@ -197,7 +200,7 @@ class HungDiskTest {
   void metadataIsAppliedDuringTheHangAndReachesTheHungDirectoryAfterwards() {
     createTopic(1, 1);
     List<TopicIdPartition> blocked = in(first);
-    hang(1, Math.min(WRITERS, 32));
+    hang(1);
     letTheStallGrowLong();
 
     log.change(topic, blocked.getFirst().partition(), List.of(1), 1);
