@@ -13,6 +13,7 @@ import static com.github.tomakehurst.wiremock.client.WireMock.post;
 import static com.github.tomakehurst.wiremock.client.WireMock.postRequestedFor;
 import static com.github.tomakehurst.wiremock.client.WireMock.put;
 import static com.github.tomakehurst.wiremock.client.WireMock.urlEqualTo;
+import static com.github.tomakehurst.wiremock.client.WireMock.urlPathEqualTo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.tomakehurst.wiremock.verification.LoggedRequest;
@@ -105,6 +106,14 @@ class SecurityCommandsTest {
     assertThat(new Cli(home).run(reset).exitCode()).isEqualTo(ExitCode.USAGE);
     file("p", "too short");
     assertThat(new Cli(home).run(reset).exitCode()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void aListingOfAclsShowsTheServersWarning() {
+    SERVER.stubFor(get(urlPathEqualTo(StubbedServer.CLUSTER + "/acls"))
+        .willReturn(okJson("{\"data\":[]}").withHeader("Warning", "299 - \"1 of these ACLs have no effect\"")));
+    Outcome outcome = new Cli(home).run("acls", "list", "--server", SERVER.baseUrl());
+    assertThat(outcome.err()).contains("warning: \"1 of these ACLs have no effect");
   }
 
   @Test

@@ -113,7 +113,11 @@ public final class ClusterClient {
   /** A change, sent to one server only once it may have been seen. */
   public Reply write(String method, String path, Object body) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
-    Reply reply = call(new Call(method, path, JSON, JSON, bytes), false, timeout);
+    return warned(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
+  }
+
+  /** Passes on the {@code Warning} headers of a response, and returns the response. */
+  Reply warned(Reply reply) {
     reply.headers().allValues("Warning")
         .forEach(text -> warnings.accept("warning: " + text.replaceFirst("^299 - ", "")));
     return reply;

@@ -12,7 +12,7 @@ public final class Security {
 
   /** The elements of a collection; {@code path} begins behind the cluster's. */
   public JsonNode list(String path) {
-    return client.get(client.cluster() + path).path("data");
+    return client.warned(ClusterClient.checked(client.read(client.cluster() + path, "*/*"))).json().path("data");
   }
 
   /** Makes a change; the answer may be empty. */
