@@ -54,14 +54,24 @@ class FirstCommandsIT {
 
   @Test
   void theManualsCommandsWorkInTheirOrderAndAnswerWhatItShows() throws Exception {
+    follow(PAGES, "");
+  }
+
+  @Test
+  void theSecurityWalkThroughTurnsAnOpenClusterIntoASecuredOne() throws Exception {
+    follow(List.of("docs/security.md"), " --controllers 1 --brokers 2");
+  }
+
+  /** @param size options for the first command, which starts the cluster */
+  private void follow(List<String> pages, String size) throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> answers = new ArrayList<>();
-    for (String page : PAGES) {
+    for (String page : pages) {
       read(Files.readString(ClusterHarness.projectRoot().resolve(page)), commands, answers);
     }
-    assertThat(commands).hasSizeGreaterThan(20).first().isEqualTo("./ottla up");
+    assertThat(commands).hasSizeGreaterThan(15).first().isEqualTo("./ottla up");
     String script = String.join("\n", commands)
-        .replace("./ottla up\n", "./ottla up --base-port " + basePort + "\n")
+        .replace("./ottla up\n", "./ottla up --base-port " + basePort + size + "\n")
         .replaceAll("localhost:808(?=[1-3])", "127.0.0.1:" + basePort / 10);
     String said = run(List.of("bash", "-euxo", "pipefail", "-c", script));
     int from = 0;
