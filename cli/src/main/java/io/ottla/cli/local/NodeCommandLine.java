@@ -27,6 +27,9 @@ public final class NodeCommandLine {
       "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",
       "-XX:+UseTransparentHugePages");
 
+  /** JDK 25 loads machine code from an AOT cache without checking the CPU, and a home directory may be shared between machines. */
+  private static final List<String> PORTABLE_AOT_FLAGS = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
+
   private final String java;
 
   public NodeCommandLine(String java) {
@@ -70,6 +73,7 @@ public final class NodeCommandLine {
         "--enable-native-access=ALL-UNNAMED",
         "--sun-misc-unsafe-memory-access=allow", "-Dfile.encoding=UTF-8"));
     flags.addAll(app == App.CONTROLLER ? CONTROLLER_FLAGS : BROKER_FLAGS);
+    flags.addAll(PORTABLE_AOT_FLAGS);
     return flags;
   }
 
