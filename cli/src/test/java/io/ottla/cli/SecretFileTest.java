@@ -3,11 +3,13 @@ package io.ottla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.cli.client.NodeSecrets;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +33,12 @@ class SecretFileTest {
         assertThat(SecretFile.read(file(mark + PASSWORD + end, charset))).isEqualTo(PASSWORD);
       }
     }
+  }
+
+  @Test
+  void aNodeSecretWithAByteOrderMarkMatchesNodesOfBothReleases() throws IOException {
+    assertThat(NodeSecrets.read(List.of(file("\uFEFFsecret\r\n", "UTF-8"))).secrets()).containsExactly("secret",
+        "\uFEFFsecret");
   }
 
   @ParameterizedTest

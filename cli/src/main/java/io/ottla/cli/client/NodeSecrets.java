@@ -13,6 +13,7 @@ import java.util.Map;
 /** Secrets by which nodes know each other, as far as this command may read them. Those of controllers, which allow more, come first. */
 public record NodeSecrets(List<String> secrets) {
   public static final NodeSecrets NONE = new NodeSecrets(List.of());
+  private static final String BYTE_ORDER_MARK = "\uFEFF";
 
   public NodeSecrets {
     secrets = List.copyOf(secrets);
@@ -35,7 +36,14 @@ public record NodeSecrets(List<String> secrets) {
     List<String> secrets = new ArrayList<>();
     for (Path file : files) {
       try {
-        Files.readString(file).lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(secrets::add);
+        String text = Files.readString(file);
+        List<String> lines = text.replace(BYTE_ORDER_MARK, "").lines().map(String::strip)
+            .filter(line -> !line.isEmpty()).toList();
+        secrets.addAll(lines);
+        if (lines.size() == 1 && text.startsWith(BYTE_ORDER_MARK)) {
+          // Nodes of the previous release treat the mark as part of the secret.
+          secrets.add(BYTE_ORDER_MARK + lines.getFirst());
+        }
       } catch (IOException e) {
         throw new CommandFailure(ExitCode.FAILED, "cannot read the secret in " + file + ": " + e);
       }
