@@ -63,13 +63,17 @@ public final class JsonInput {
    * only its consumers have to decide what a duplicate name means.
    */
   public static void skipValue(JsonParser parser) throws IOException {
-    int outer = parser.getParsingContext().getNestingDepth() - (parser.currentToken().isStructStart() ? 1 : 0);
-    while (parser.getParsingContext().getNestingDepth() > outer) {
-      JsonReadContext level = ((JsonReadContext) parser.getParsingContext()).withDupDetector(null);
-      if (parser.nextToken().isStructEnd()) {
-        level.withDupDetector(DupDetector.rootDetector(parser)); // the parser reuses this context, perhaps for a key
-      }
+    if (!parser.currentToken().isStructStart()) {
+      return;
     }
+    JsonReadContext level = (JsonReadContext) parser.getParsingContext();
+    DupDetector detector = level.getDupDetector();
+    level.withDupDetector(null);
+    while (!parser.nextToken().isStructEnd()) {
+      skipValue(parser); // the parser limits the depth
+    }
+    // The parser reuses this context, perhaps for a key. A context that was created inside a value has no detector yet.
+    level.withDupDetector(detector == null ? DupDetector.rootDetector(parser) : detector);
   }
 
   /** Whether stored bytes are exactly one JSON value in UTF-8. */
