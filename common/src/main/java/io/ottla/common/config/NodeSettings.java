@@ -28,7 +28,8 @@ public final class NodeSettings {
   /** Variables of the launcher, of the command line and of images, not settings of a node. */
   private static final Set<String> IGNORED_VARIABLES = Set.of("OTTLA_HOME", "OTTLA_OPTS", "OTTLA_SERVER",
       "OTTLA_CONTROLLERS", "OTTLA_DATA_DIR", "OTTLA_TAG", "OTTLA_JVM_OPTS", "OTTLA_USER", "OTTLA_PASSWORD_FILE",
-      "OTTLA_TOKEN_FILE", "OTTLA_CA_FILE", "OTTLA_JAVA_HOME", "OTTLA_NO_BUILD", "OTTLA_NO_AOT");
+      "OTTLA_TOKEN_FILE", "OTTLA_CA_FILE", "OTTLA_CERT_FILE", "OTTLA_KEY_FILE", "OTTLA_JAVA_HOME", "OTTLA_NO_BUILD",
+      "OTTLA_NO_AOT");
   /** Kubernetes sets such variables, as {@code NAME=value}, for each Service whose name begins with {@code ottla}. */
   private static final Pattern SERVICE_LINK = Pattern.compile(
       "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*|\\w+_PORT=(tcp|udp|sctp)://.*");

@@ -132,6 +132,12 @@ final class NodeSettingsTest {
   }
 
   @Test
+  void theCredentialsOfTheCliDoNotStopANode() {
+    assertThat(NodeSettings
+        .variables(Map.of("OTTLA_CERT_FILE", "a.crt", "OTTLA_KEY_FILE", "a.key", "OTTLA_CA_FILE", "ca.crt"))).isEmpty();
+  }
+
+  @Test
   void kubernetesServiceLinksAreIgnored() {
     Map<String, String> links = Map.of("OTTLA_SERVICE_HOST", "10.0.0.1", "OTTLA_SERVICE_PORT", "8082",
         "OTTLA_SERVICE_PORT_HTTP", "8082", "OTTLA_PORT", "tcp://10.0.0.1:8082", "OTTLA_PORT_8082_TCP",
