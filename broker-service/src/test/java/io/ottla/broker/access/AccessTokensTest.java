@@ -188,6 +188,19 @@ class AccessTokensTest {
   }
 
   @Test
+  void unknownKeysCauseTwoFetchesPerWindow() throws Exception {
+    try (Logins logins = logins()) {
+      for (int window = 1; window <= 2; window++) {
+        for (int i = 0; i < 10; i++) {
+          assertFails(logins, token("'kid':'unknown-" + i + "'", ""), ErrorCode.AUTHENTICATION_FAILED);
+        }
+        assertThat(fetches).hasSize(2 * window);
+        elapsedMs += 30_000;
+      }
+    }
+  }
+
+  @Test
   void duringAnOutageKnownKeysWorkAndANewKeyIsRetriable() throws Exception {
     try (Logins logins = logins()) {
       caller(logins, token("", ""));

@@ -303,7 +303,8 @@ class SecurityCasesTest {
             new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(unknown.getKeyID()).build(), claims -> claims)), 401,
             40101);
       }
-      assertThat(issuer.server.getAllServeEvents()).hasSizeLessThanOrEqualTo(2);
+      // The broker fetches twice per window, and a new window can begin during the loop.
+      assertThat(issuer.server.getAllServeEvents()).hasSizeLessThanOrEqualTo(4);
       issuer.server.resetMappings(); // answers 404 from now on
       ok(authorized("Bearer " + issuer.token(claims -> claims.jwtID("after"))));
     });
