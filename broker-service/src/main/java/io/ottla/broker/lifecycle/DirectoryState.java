@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ public final class DirectoryState {
   private static final long TIME_NOTED_MS = 30_000;
 
   private final CheckpointDirectory directory;
-  private final SortedSet<TopicIdPartition> manifest = new TreeSet<>();
+  private final SortedSet<TopicIdPartition> manifest = new ConcurrentSkipListSet<>();
   private final SortedSet<UUID> failed = new TreeSet<>();
   private boolean manifestReadable = true;
   private boolean manifestStored;
@@ -109,7 +110,7 @@ public final class DirectoryState {
     return Set.copyOf(manifest);
   }
 
-  /** Whether the manifest lists this replica. Takes no lock, which a write to a hung disk may hold; call it where the manifest is replaced. */
+  /** Whether the manifest lists this replica. Takes no lock, which a write to a hung disk may hold. */
   public boolean lists(TopicIdPartition id) {
     return manifest.contains(id);
   }
@@ -170,7 +171,7 @@ public final class DirectoryState {
       return;
     }
     write(MANIFEST_FILE, next.stream().map(id -> id.topicId() + " " + id.partition()).toList());
-    manifest.clear();
+    manifest.retainAll(next);
     manifest.addAll(next);
     manifestReadable = true;
     manifestStored = true;

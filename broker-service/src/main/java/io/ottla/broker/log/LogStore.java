@@ -192,6 +192,11 @@ public final class LogStore implements AutoCloseable {
     return damaged.containsKey(id);
   }
 
+  /** Like {@link #isDamaged}, but does not wait for a removal or repair in progress, which may be blocked by a hung disk. */
+  public boolean isKnownDamaged(TopicIdPartition id) {
+    return damaged.containsKey(id);
+  }
+
   /** Creates one log as {@link #create(List)} does. */
   public PartitionLog create(PartitionMetadata metadata) {
     return create(List.of(new NewLog(metadata, NewLog.NO_EPOCH))).getFirst();

@@ -418,6 +418,13 @@ public final class LocalReplica {
     return serves() && !roleUnknown ? core.leader() : null;
   }
 
+  /** The leader role, unless deferred metadata has a newer leader epoch. */
+  @Nullable
+  LeaderReplica currentLeader() {
+    LeaderReplica leader = leader();
+    return leader == null || leader.leaderEpoch() < deferredLeaderEpoch ? null : leader;
+  }
+
   private @Nullable FollowerReplica follower() {
     return serves() && !roleUnknown ? core.follower() : null;
   }
@@ -428,8 +435,8 @@ public final class LocalReplica {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " has not heard yet who leads " + id + " now");
     }
-    LeaderReplica leader = leader();
-    if (leader == null || leader.leaderEpoch() < deferredLeaderEpoch) {
+    LeaderReplica leader = currentLeader();
+    if (leader == null) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
           "broker " + context.session().brokerId() + " does not lead " + id);
     }

@@ -162,7 +162,7 @@ public final class Partition {
   /** The leadership that this replica has now; null if it does not lead. */
   public @Nullable Leadership leadership() {
     return replica.locked(() -> {
-      LeaderReplica leader = replica.leader();
+      LeaderReplica leader = replica.currentLeader();
       return leader == null ? null : new LocalLeadership(this, context, leader);
     });
   }

@@ -3,15 +3,18 @@ package io.ottla.broker.runtime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
@@ -40,7 +43,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
 
 /**
- * The replicas in this broker's log directories, and the ones in service. Changed by one thread at a time; looked up by any. A log is matched
+ * The replicas in this broker's log directories, and the ones in service. Each directory is changed by one {@link DirectoryTasks task} at a time; any thread can look up a replica. A log is matched
  * by topic id; the manifest of its directory lists a new one before it serves, and forgets a removed one before it goes. A new log
  * goes to the directory with the fewest replicas that has room for it.
  *
@@ -58,12 +61,15 @@ final class HostedPartitions {
   private final StorageFailureHandler failures;
   private final RandomSource random;
   private final TopicProblems problems;
-  private final Map<TopicIdPartition, Long> checkpointedHighWatermarks = new HashMap<>();
+  private final DirectoryTasks tasks;
+  private final Map<TopicIdPartition, Long> checkpointedHighWatermarks = new ConcurrentHashMap<>();
+  /** Directories whose manifest still lists a replica that was re-created elsewhere. */
+  private final Set<LogDir> outdatedManifests = ConcurrentHashMap.newKeySet();
   private final Map<TopicIdPartition, Partition> hosted = new ConcurrentHashMap<>();
 
   HostedPartitions(List<LogDir> dirs, OfflineReplicas offline, LogConfig defaults, ReplicationSettings replication,
       Workers.ReplicaFactory cores, PartitionContext context, StorageFailureHandler failures, RandomSource random,
-      TopicProblems problems) {
+      TopicProblems problems, DirectoryTasks tasks) {
     this.dirs = List.copyOf(dirs);
     this.offline = offline;
     this.configs = new TopicLogConfigs(defaults);
@@ -73,6 +79,7 @@ final class HostedPartitions {
     this.failures = failures;
     this.random = random;
     this.problems = problems;
+    this.tasks = tasks;
     for (LogDir dir : dirs) {
       checkpointedHighWatermarks.putAll(dir.store().loadHighWatermarks());
     }
@@ -105,16 +112,16 @@ final class HostedPartitions {
    * Opens or creates the logs of these partitions and puts them into service; durable before anything can be appended. A log that is there but
    * damaged, or that a manifest lists and is not there, makes an offline replica instead.
    *
-   * @return those for which there was no room
+   * @return those for which there was no disk space, or whose log directory is hung
    */
   List<TopicIdPartition> open(Collection<TopicIdPartition> wanted, MetadataImage image) {
     List<TopicIdPartition> left = new ArrayList<>(wanted);
-    // A directory that turns out to be full comes last the next time.
+    Set<LogDir> failed = new HashSet<>();
     for (int round = 0; round < dirs.size() && !left.isEmpty(); round++) {
-      left = openOnce(left, image);
+      left = openOnce(left, image, failed);
     }
     if (dirs.stream().filter(LogDir::isOnline).allMatch(LogDir::isFull)) {
-      left.forEach(id -> resignWithoutLog(id, image));
+      left.stream().filter(id -> !tasks.isInFlight(id)).forEach(id -> resignWithoutLog(id, image));
     }
     return left;
   }
@@ -131,39 +138,51 @@ final class HostedPartitions {
     }
   }
 
-  private List<TopicIdPartition> openOnce(Collection<TopicIdPartition> wanted, MetadataImage image) {
+  /** Runs one task in each directory. A directory that does not open all its replicas is added to {@code failed} and gets no more new logs. */
+  private List<TopicIdPartition> openOnce(Collection<TopicIdPartition> wanted, MetadataImage image,
+      Set<LogDir> failed) {
     List<TopicIdPartition> left = new ArrayList<>();
-    Map<LogDir, List<LocalReplica>> opened = new HashMap<>();
-    List<TopicIdPartition> due = wanted.stream()
-        .filter(id -> !hosted.containsKey(id) && !offline.contains(id) && !isUnusable(id)).toList();
-    Set<TopicIdPartition> created = due.stream().filter(id -> directoryOf(id) == null).collect(Collectors.toSet());
-    createTogether(due.stream().filter(created::contains).toList(), image);
-    for (TopicIdPartition id : due) {
-      TopicImage topic = image.topic(id.topicId()).orElseThrow();
-      LocalReplica replica = openOne(id, directoryOf(id), topic, image);
-      if (replica == null) {
+    List<LogDir> candidates = dirs.stream().filter(dir -> acceptsLogs(dir) && !failed.contains(dir)).toList();
+    Map<LogDir, List<TopicIdPartition>> places = new LinkedHashMap<>();
+    for (TopicIdPartition id : wanted) {
+      if (tasks.isInFlight(id)) {
         left.add(id);
-      } else {
-        opened.computeIfAbsent(replica.dir(), at -> new ArrayList<>()).add(replica);
+      } else if (!hosted.containsKey(id) && !offline.contains(id) && !isUnusable(id)) {
+        Optional.ofNullable(directoryOf(id))
+            .or(() -> candidates.stream().min(Comparator.comparing(LogDir::isFull)
+                .thenComparingInt(dir -> dir.replicas() + places.getOrDefault(dir, List.of()).size())))
+            .ifPresentOrElse(dir -> places.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id), () -> left.add(id));
       }
     }
-    opened.forEach((dir, replicas) -> {
-      if (!serve(dir, replicas)) {
-        List<TopicIdPartition> unserved = replicas.stream().map(LocalReplica::id).toList();
-        left.addAll(unserved);
-        touched(dir, () -> dir.store().delete(unserved.stream().filter(created::contains).toList()));
+    places.forEach((dir, ids) -> {
+      boolean completed = tasks.run(dir, ids, () -> openIn(dir, ids, image));
+      if (left.addAll(ids.stream().filter(id -> !completed || !hosted.containsKey(id)).toList())) {
+        failed.add(dir);
       }
     });
     return left;
   }
 
-  private @Nullable LocalReplica openOne(TopicIdPartition id, @Nullable LogDir dir, TopicImage topic,
-      MetadataImage image) {
-    @Nullable
-    LocalReplica[] opened = new LocalReplica[1];
-    problems.tried(id, topic.name(), () -> opened[0] = dir == null ? create(id, topic, image)
-        : host(dir, topic, image, dir.store().log(id).orElseThrow()));
-    return opened[0];
+  private boolean acceptsLogs(LogDir dir) {
+    return dir.isOnline() && !tasks.isBlocked(dir);
+  }
+
+  /** Creates the missing logs in one directory and puts the replicas into service, without a role. */
+  private void openIn(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
+    List<TopicIdPartition> missing = ids.stream().filter(id -> dir.store().log(id).isEmpty()).toList();
+    if (!missing.isEmpty() && dir.isOnline() && !dir.isFull()) {
+      createTogether(dir, missing, image);
+    }
+    List<LocalReplica> opened = new ArrayList<>();
+    for (TopicIdPartition id : ids) {
+      TopicImage topic = image.topic(id.topicId()).orElseThrow();
+      problems.tried(id, topic.name(), () -> dir.store().log(id).or(() -> createOne(dir, id, topic, image))
+          .filter(_ -> dir.isOnline()).ifPresent(log -> opened.add(host(dir, topic, image, log))));
+    }
+    if (!opened.isEmpty() && !serve(dir, opened)) {
+      Set<TopicIdPartition> created = Set.copyOf(missing);
+      touched(dir, () -> dir.store().delete(opened.stream().map(LocalReplica::id).filter(created::contains).toList()));
+    }
   }
 
   /** Finds a replica that was here and cannot be used. */
@@ -172,7 +191,7 @@ final class HostedPartitions {
       return false;
     }
     for (LogDir dir : dirs) {
-      boolean damaged = dir.isOnline() && dir.store().isDamaged(id);
+      boolean damaged = dir.isOnline() && dir.store().isKnownDamaged(id);
       if (damaged || dir.manifest().lists(id)) {
         LOG.error("event=replica_unusable partition={} directory={} reason=\"{}\"", id, dir,
             damaged ? "its log is damaged" : "its log is gone");
@@ -192,41 +211,29 @@ final class HostedPartitions {
     return null;
   }
 
-  /** Makes a new log, in the emptiest directory that takes it; null when there is room in none. */
-  private @Nullable LocalReplica create(TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    List<LogDir> emptiestFirst = dirs.stream().filter(dir -> dir.isOnline() && !dir.isHung())
-        .sorted(Comparator.comparing(LogDir::isFull).thenComparingInt(LogDir::replicas)).toList();
-    for (LogDir dir : emptiestFirst) {
-      try {
-        return host(dir, topic, image, create(dir, List.of(id), image).getFirst());
-      } catch (OttlaException e) {
-        dir.full(true);
-        LOG.warn("event=log_not_created partition={} topic={} directory={} reason=\"{}\"", id, topic.name(), dir,
-            e.getMessage());
-      } catch (LogFailedException e) {
-        failures.directoryFailed(dir, e);
-      }
+  /** Creates a log; empty if the directory has no space or has failed. */
+  private Optional<PartitionLog> createOne(LogDir dir, TopicIdPartition id, TopicImage topic, MetadataImage image) {
+    try {
+      return dir.isOnline() ? Optional.of(create(dir, List.of(id), image).getFirst()) : Optional.empty();
+    } catch (OttlaException e) {
+      dir.full(true);
+      LOG.warn("event=log_not_created partition={} topic={} directory={} reason=\"{}\"", id, topic.name(), dir,
+          e.getMessage());
+    } catch (LogFailedException e) {
+      failures.directoryFailed(dir, e);
     }
-    return null;
+    return Optional.empty();
   }
 
-  /** Makes new logs in one sweep for each directory. What cannot be made so is tried again one by one. */
-  private void createTogether(List<TopicIdPartition> missing, MetadataImage image) {
-    Map<LogDir, List<TopicIdPartition>> places = new LinkedHashMap<>();
-    for (TopicIdPartition id : missing) {
-      dirs.stream().filter(dir -> dir.isOnline() && !dir.isFull() && !dir.isHung())
-          .min(Comparator.comparingInt(dir -> dir.replicas() + places.getOrDefault(dir, List.of()).size()))
-          .ifPresent(dir -> places.computeIfAbsent(dir, at -> new ArrayList<>()).add(id));
+  /** Creates logs in one batch. If that fails, the caller retries them one by one. */
+  private void createTogether(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
+    try {
+      create(dir, ids, image);
+    } catch (LogFailedException e) {
+      failures.directoryFailed(dir, e);
+    } catch (RuntimeException e) {
+      LOG.warn("event=logs_not_created count={} directory={} reason=\"{}\"", ids.size(), dir, e.getMessage());
     }
-    places.forEach((dir, ids) -> {
-      try {
-        create(dir, ids, image);
-      } catch (LogFailedException e) {
-        failures.directoryFailed(dir, e);
-      } catch (RuntimeException e) {
-        LOG.warn("event=logs_not_created count={} directory={} reason=\"{}\"", ids.size(), dir, e.getMessage());
-      }
-    });
   }
 
   /** Makes all of these logs in one directory, or none. */
@@ -309,36 +316,85 @@ final class HostedPartitions {
 
   /** Begins an offline replica anew, empty and of a new incarnation; its old log, where it can be touched, is set aside. */
   boolean rebuild(TopicIdPartition id, MetadataImage image) {
-    retire(id);
     LogDir old = offline.dirOf(id);
-    if (old != null && !touched(old, () -> old.store().setAside(id))) {
-      LOG.info("event=old_log_left partition={} directory={}", id, old);
-    }
-    return replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
+    return inOldDirectory(old, id, () -> {
+      retire(id);
+      if (old != null && !touched(old, () -> old.store().setAside(id))) {
+        LOG.info("event=old_log_left partition={} directory={}", id, old);
+      }
+    }) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
   }
 
   /** Puts what is left of an offline replica's log into service; an empty one when nothing is left. */
   boolean serveTheRest(TopicIdPartition id, MetadataImage image) {
-    retire(id);
     LogDir old = offline.dirOf(id);
-    giveUp(id, old);
+    AtomicBoolean damaged = new AtomicBoolean();
+    if (!inOldDirectory(old, id, () -> {
+      retire(id);
+      giveUp(id, old);
+      damaged.set(old != null && old.isOnline() && old.store().isDamaged(id));
+    })) {
+      return false;
+    }
     TopicImage topic = image.topic(id.topicId()).orElseThrow();
-    if (old != null && old.isOnline() && old.store().isDamaged(id)) {
-      LocalReplica[] repaired = new LocalReplica[1];
-      boolean done = touched(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
-      return done && replace(id, repaired[0]);
+    if (old != null && damaged.get()) {
+      return succeeds(old, id, () -> {
+        LocalReplica[] repaired = new LocalReplica[1];
+        boolean done = touched(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
+        return done && replace(id, repaired[0]);
+      });
     }
     return replaceWithNewLog(id, topic, image);
   }
 
+  /** Runs an action on the old log of a replica. The action runs inline if there is no directory in which it could do I/O. */
+  private boolean inOldDirectory(@Nullable LogDir old, TopicIdPartition id, Runnable action) {
+    if (old != null && old.isOnline()) {
+      return tasks.run(old, List.of(id), action);
+    }
+    action.run();
+    return true;
+  }
+
+  /** Whether a task completed in time and returned true. */
+  private boolean succeeds(LogDir dir, TopicIdPartition id, BooleanSupplier task) {
+    AtomicBoolean result = new AtomicBoolean();
+    return tasks.run(dir, List.of(id), () -> result.set(task.getAsBoolean())) && result.get();
+  }
+
+  /** Creates the new log in the emptiest directory that accepts it. */
   private boolean replaceWithNewLog(TopicIdPartition id, TopicImage topic, MetadataImage image) {
-    LocalReplica fresh = create(id, topic, image);
+    List<LogDir> emptiestFirst = dirs.stream().filter(this::acceptsLogs)
+        .sorted(Comparator.comparing(LogDir::isFull).thenComparingInt(LogDir::replicas)).toList();
+    for (LogDir dir : emptiestFirst) {
+      if (!tasks.isInFlight(id) && succeeds(dir, id, () -> replaceWithNewLog(dir, id, topic, image))) {
+        updateManifests();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean replaceWithNewLog(LogDir dir, TopicIdPartition id, TopicImage topic, MetadataImage image) {
+    LocalReplica fresh = createOne(dir, id, topic, image).map(log -> host(dir, topic, image, log)).orElse(null);
     boolean replaced = replace(id, fresh);
     if (fresh != null && !replaced) {
       // The manifest found no space. The next attempt would fail on a log that already exists.
-      touched(fresh.dir(), () -> fresh.dir().store().delete(List.of(id)));
+      touched(dir, () -> dir.store().delete(List.of(id)));
     }
     return replaced;
+  }
+
+  /** Removes replicas that were re-created elsewhere from the manifests of their old directories, unless those are hung. */
+  void updateManifests() {
+    for (LogDir dir : dirs) {
+      if (dir.isOnline() && outdatedManifests.contains(dir)) {
+        tasks.run(dir, List.of(), () -> {
+          outdatedManifests.remove(dir);
+          writeManifest(dir, replicasIn(dir));
+        });
+      }
+    }
   }
 
   /** The log is closed before anything is done about it; the handler of the failure may not have come to that yet. */
@@ -363,7 +419,7 @@ final class HostedPartitions {
     LogDir old = offline.dirOf(id);
     offline.remove(id);
     if (old != null && old != fresh.dir() && old.isOnline()) {
-      writeManifest(old, replicasIn(old));
+      outdatedManifests.add(old);
     }
     return true;
   }
@@ -384,26 +440,50 @@ final class HostedPartitions {
 
   // ---- out of service
 
-  /** Takes partitions out of service and removes their logs. */
-  void delete(Collection<TopicIdPartition> gone) {
-    Map<LogDir, List<TopicIdPartition>> byDir = new HashMap<>();
+  /**
+   * Takes partitions out of service and removes their logs. A replica in a hung log directory only stops serving.
+   *
+   * @return the replicas for which the caller must call again
+   */
+  List<TopicIdPartition> delete(Collection<TopicIdPartition> gone) {
+    List<TopicIdPartition> left = new ArrayList<>();
+    Map<LogDir, List<TopicIdPartition>> byDir = new LinkedHashMap<>();
     for (TopicIdPartition id : gone) {
       LocalReplica replica = replica(id);
       LogDir dir = replica == null ? offline.dirOf(id) : replica.dir();
-      retire(id);
-      offline.remove(id);
-      if (dir != null) {
+      if (tasks.isInFlight(id)) {
+        left.add(id);
+      } else if (dir == null) {
+        offline.remove(id);
+      } else {
         byDir.computeIfAbsent(dir, one -> new ArrayList<>()).add(id);
       }
     }
     byDir.forEach((dir, ids) -> {
-      if (dir.isOnline()) {
-        writeManifest(dir, replicasIn(dir));
+      if (!tasks.run(dir, ids, () -> deleteIn(dir, ids))) {
+        left.addAll(ids);
       }
-      boolean done = touched(dir, () -> dir.store().delete(ids));
-      numbers(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} directory={}"
-          + " done={}", topic, partitions, dir, done));
     });
+    for (TopicIdPartition id : left) {
+      LocalReplica replica = replica(id);
+      if (replica != null) {
+        replica.goOffline();
+      }
+    }
+    return left;
+  }
+
+  private void deleteIn(LogDir dir, List<TopicIdPartition> ids) {
+    for (TopicIdPartition id : ids) {
+      retire(id);
+      offline.remove(id);
+    }
+    if (dir.isOnline()) {
+      writeManifest(dir, replicasIn(dir));
+    }
+    boolean done = touched(dir, () -> dir.store().delete(ids));
+    numbers(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} directory={}"
+        + " done={}", topic, partitions, dir, done));
   }
 
   /** Renames logs that no replica of this broker claims, and keeps them. Only once the own registration is applied. */

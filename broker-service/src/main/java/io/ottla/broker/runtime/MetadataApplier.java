@@ -22,11 +22,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Until the metadata contains this process's own registration, nothing is opened, led, followed or set aside: what came before speaks of an
  * earlier life of this broker.
+ *
+ * <p>File I/O runs in {@link DirectoryTasks}. Changes of replicas in a hung log directory are deferred, and {@link #retryUndone} later applies the
+ * newest metadata to them.
  */
 public final class MetadataApplier implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataApplier.class);
@@ -47,7 +50,7 @@ public final class MetadataApplier implements MetadataListener {
   private final MisplacedReplicas misplaced;
   private final Fetchers fetchers;
   private final TopicProblems problems;
-  private final Consumer<List<Runnable>> together;
+  private final DirectoryTasks tasks;
   /** Replicas for which there was no room yet, or that stand still for another reason. Under the lock of {@link #onDelta}. */
   private final Set<TopicIdPartition> unplaced = new TreeSet<>();
   /** Replicas that have just become followers, and of whom. Under the lock of {@link #onDelta}. */
@@ -58,7 +61,7 @@ public final class MetadataApplier implements MetadataListener {
   private volatile boolean reconciled;
 
   MetadataApplier(BrokerSession session, List<LogDir> dirs, HostedPartitions partitions, OfflineReplicas offline,
-      MisplacedReplicas misplaced, Fetchers fetchers, TopicProblems problems, Consumer<List<Runnable>> together) {
+      MisplacedReplicas misplaced, Fetchers fetchers, TopicProblems problems, DirectoryTasks tasks) {
     this.session = session;
     this.dirs = dirs;
     this.partitions = partitions;
@@ -66,7 +69,7 @@ public final class MetadataApplier implements MetadataListener {
     this.misplaced = misplaced;
     this.fetchers = fetchers;
     this.problems = problems;
-    this.together = together;
+    this.tasks = tasks;
   }
 
   /** The newest metadata. */
@@ -81,6 +84,7 @@ public final class MetadataApplier implements MetadataListener {
     if (registration == BrokerSession.NO_EPOCH || delta.image().index() < registration) {
       return;
     }
+    tasks.collectCompleted();
     if (!reconciled) {
       reconcile(delta.image());
     } else if (!delta.isEmpty()) {
@@ -94,6 +98,8 @@ public final class MetadataApplier implements MetadataListener {
       return;
     }
     partitions.replicas().forEach(LocalReplica::forceIfOld);
+    tasks.collectCompleted();
+    partitions.updateManifests();
     delete(List.copyOf(undeleted));
     Set<TopicIdPartition> again = new TreeSet<>(unplaced);
     unplaced.clear();
@@ -106,6 +112,11 @@ public final class MetadataApplier implements MetadataListener {
     open(states.keySet(), image);
     states.forEach((id, state) -> tryToApply(id, state, image));
     beginToFollow();
+  }
+
+  /** Waits for the file I/O that a hung log directory has left in flight. */
+  synchronized void drain() {
+    tasks.drain();
   }
 
   private void open(Collection<TopicIdPartition> wanted, MetadataImage now) {
@@ -130,6 +141,8 @@ public final class MetadataApplier implements MetadataListener {
     beginToLead(mine, now);
     mine.forEach((id, state) -> tryToApply(id, state, now));
     beginToFollow();
+    // Not earlier: a log that is not open yet would be taken for a stray.
+    tasks.boundWaits();
     reconciled = true;
     TopicProblems.tellUnusable(ConfigResource.CLUSTER, now);
     hostedTopics().forEach(topic -> TopicProblems.tellUnusable(ConfigResource.topic(topic), now));
@@ -144,7 +157,7 @@ public final class MetadataApplier implements MetadataListener {
     delta.changedPartitions().forEach((id, state) -> {
       if (state.isReplica(session.brokerId())) {
         mine.put(id, state);
-      } else if (partitions.get(id) != null || offline.contains(id)) {
+      } else if (isHere(id)) {
         left.put(id, state);
       }
     });
@@ -165,29 +178,46 @@ public final class MetadataApplier implements MetadataListener {
    * them. What fails here is tried again in its turn.
    */
   private void beginToLead(SortedMap<TopicIdPartition, PartitionState> mine, MetadataImage now) {
-    List<Runnable> begins = new ArrayList<>();
+    Map<LogDir, Map<TopicIdPartition, Runnable>> begins = new LinkedHashMap<>();
     mine.forEach((id, state) -> {
       LocalReplica hosted = partitions.replica(id);
       TopicImage topic = now.topic(id.topicId()).orElse(null);
-      if (state.leader() == session.brokerId() && topic != null && hosted != null && hosted.serves()
-          && !isHung(hosted) && hosted.snapshot().leaderEpoch() < state.leaderEpoch() && !offline.contains(id)) {
+      if (topic != null && hosted != null && !isDeferred(id) && startsToLead(hosted, state) && !offline.contains(id)) {
         PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
-        begins.add(() -> beginToLead(hosted, view));
+        begins.computeIfAbsent(hosted.dir(), _ -> new LinkedHashMap<>()).put(id, () -> beginToLead(hosted, view));
       }
     });
-    together.accept(begins);
+    List<LogDir> started = new ArrayList<>();
+    begins.forEach((dir, actions) -> {
+      if (tasks.start(dir, actions.keySet(), List.copyOf(actions.values()))) {
+        started.add(dir);
+      }
+    });
+    started.forEach(tasks::await);
+  }
+
+  /** Whether the state starts a leader epoch of this replica, which is the only role change that writes to disk. True if that is unknown. */
+  private boolean startsToLead(LocalReplica hosted, PartitionState state) {
+    return state.leader() == session.brokerId() && hosted.serves() && hosted.unlessStalled(DirectoryIo.LONG_STALL_MS,
+        () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
   }
 
   private void beginToLead(LocalReplica hosted, PartitionView view) {
     try {
-      if (hosted.apply(view) == Transition.BECAME_LEADER) {
-        fetchers.stopFollowing(hosted.id());
-      }
+      lead(hosted, view);
     } catch (LogFailedException | ReplicaInvariantException e) {
       throw e;
     } catch (RuntimeException e) {
       LOG.debug("event=leadership_put_off partition={} reason=\"{}\"", hosted.id(), e.toString());
     }
+  }
+
+  private Transition lead(LocalReplica hosted, PartitionView view) {
+    Transition transition = hosted.apply(view);
+    if (transition == Transition.BECAME_LEADER) {
+      fetchers.stopFollowing(hosted.id());
+    }
+    return transition;
   }
 
   /** All at once, so that a fetcher asks its leader for them in one request and not in many. */
@@ -229,7 +259,7 @@ public final class MetadataApplier implements MetadataListener {
     for (TopicImage topic : deleted.values()) {
       for (int number = 0; number < topic.partitions().size(); number++) {
         TopicIdPartition id = new TopicIdPartition(topic.id(), number);
-        if (partitions.get(id) != null || offline.contains(id)) {
+        if (isHere(id)) {
           fetchers.stopFollowing(id);
           misplaced.forget(id);
           problems.forget(id);
@@ -242,25 +272,28 @@ public final class MetadataApplier implements MetadataListener {
 
   /** Deletes replicas. A replica in a hung log directory only stops serving, and is deleted later. */
   private void delete(Collection<TopicIdPartition> ids) {
-    List<TopicIdPartition> now = new ArrayList<>();
-    for (TopicIdPartition id : ids) {
-      LocalReplica hosted = partitions.replica(id);
-      if (hosted != null && isHung(hosted)) {
-        hosted.goOffline();
-        undeleted.add(id);
-      } else {
-        undeleted.remove(id);
-        now.add(id);
-      }
-    }
-    if (!now.isEmpty()) {
-      partitions.delete(now);
-    }
+    ids.forEach(undeleted::remove);
+    undeleted.addAll(partitions.delete(ids));
   }
 
-  /** Whether a change of this replica could block all metadata of the broker behind a hung disk. */
-  private static boolean isHung(LocalReplica hosted) {
-    return hosted.dir().isHung() || hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> false, () -> true);
+  /** Whether this broker has the replica, or may have it when a task completes. */
+  private boolean isHere(TopicIdPartition id) {
+    return tasks.isInFlight(id) || partitions.get(id) != null || offline.contains(id);
+  }
+
+  /** Whether a change of this replica must wait for an earlier change or for a hung log directory. */
+  private boolean isDeferred(TopicIdPartition id) {
+    LocalReplica hosted = partitions.replica(id);
+    return undeleted.contains(id) || tasks.isInFlight(id)
+        || (hosted != null && hosted.dir().isOnline() && tasks.isBlocked(hosted.dir()));
+  }
+
+  private void defer(TopicIdPartition id, PartitionState state) {
+    LocalReplica hosted = partitions.replica(id);
+    if (hosted != null) {
+      hosted.metadataDeferred(state.leaderEpoch());
+    }
+    unplaced.add(id);
   }
 
   /** A reassignment took these replicas away; only now, with the change applied, do their logs go. */
@@ -277,10 +310,8 @@ public final class MetadataApplier implements MetadataListener {
 
   /** What fails at one replica is tried again, and keeps nothing from the others. */
   private void tryToApply(TopicIdPartition id, PartitionState state, MetadataImage now) {
-    LocalReplica hosted = partitions.replica(id);
-    if (hosted != null && (undeleted.contains(id) || (hosted.dir().isOnline() && isHung(hosted)))) {
-      hosted.metadataDeferred(state.leaderEpoch());
-      unplaced.add(id);
+    if (isDeferred(id)) {
+      defer(id, state);
       return;
     }
     String topic = now.topic(id.topicId()).map(TopicImage::name).orElse("");
@@ -302,32 +333,54 @@ public final class MetadataApplier implements MetadataListener {
     }
     if (hosted != null && hosted.serves() && !offline.contains(id)) {
       apply(hosted, view);
-    } else if (hosted != null && !offline.contains(id)) {
-      // Its directory failed while it was being put into service.
-      hosted.apply(view);
-      offline.add(id, hosted.goOffline(), hosted.dir());
     } else if (hosted != null) {
-      hosted.apply(view);
+      if (applyUnlessHung(hosted, view).isEmpty()) {
+        return;
+      }
+      if (!offline.contains(id)) {
+        // Its directory failed while it was being put into service.
+        offline.add(id, hosted.goOffline(), hosted.dir());
+      }
     }
     if (offline.contains(id) && !state.isReplica(session.brokerId())) {
-      partitions.delete(List.of(id));
-    } else if (offline.contains(id)) {
+      delete(List.of(id));
+    } else if (offline.contains(id) && !tasks.isInFlight(id)) {
       applyOffline(id, view, now);
     }
   }
 
   private void apply(LocalReplica hosted, PartitionView view) {
     PartitionState state = view.state();
-    switch (hosted.apply(view)) {
-      case BECAME_FOLLOWER -> newFollowers.put(hosted, state.leader());
-      case BECAME_LEADER, BECAME_IDLE -> {
-        newFollowers.remove(hosted);
-        fetchers.stopFollowing(hosted.id());
+    applyUnlessHung(hosted, view).ifPresent(transition -> {
+      switch (transition) {
+        case BECAME_FOLLOWER -> newFollowers.put(hosted, state.leader());
+        case BECAME_LEADER, BECAME_IDLE -> {
+          newFollowers.remove(hosted);
+          fetchers.stopFollowing(hosted.id());
+        }
+        case UPDATED, IGNORED -> {
+        }
       }
-      case UPDATED, IGNORED -> {
-      }
+      misplaced.note(hosted.id(), hosted.dir().id(), state);
+    });
+  }
+
+  /** Applies the view, or defers it and returns empty if the log directory hangs. */
+  private Optional<Transition> applyUnlessHung(LocalReplica hosted, PartitionView view) {
+    Optional<Transition> transition;
+    if (startsToLead(hosted, view.state())) {
+      // Only retries and re-created replicas get here; the others have started to lead together.
+      Transition[] result = new Transition[1];
+      boolean completed = tasks.run(hosted.dir(), List.of(hosted.id()), () -> result[0] = lead(hosted, view));
+      transition = completed ? Optional.of(result[0]) : Optional.empty();
+    } else {
+      transition = hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> Optional.of(hosted.apply(view)),
+          Optional::empty);
     }
-    misplaced.note(hosted.id(), hosted.dir().id(), state);
+    if (transition.isEmpty()) {
+      defer(hosted.id(), view.state());
+    }
+    return transition;
   }
 
   /** A replica without a usable log: it comes back when the controllers have taken it out and there is something to copy. */
@@ -343,6 +396,8 @@ public final class MetadataApplier implements MetadataListener {
     if (fresh != null) {
       LOG.info("event=replica_begun_anew partition={} topic={} directory={}", id, fresh.topic(), fresh.dir());
       apply(fresh, view);
+    } else if (tasks.isInFlight(id)) {
+      defer(id, view.state());
     }
   }
 

@@ -54,7 +54,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -113,11 +112,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.forces(),
         workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer());
     TopicProblems problems = new TopicProblems();
+    DirectoryTasks tasks = new DirectoryTasks(workers.disk());
     this.partitions = new HostedPartitions(dirs, offline, parts.logDefaults(),
         new ReplicationSettings(sync, settings.replicaLagMs()), workers.replicas(), context, failures,
-        parts.random(), problems);
+        parts.random(), problems, tasks);
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
-        workers.together());
+        tasks);
     this.fetchHandler = new FetchHandler(partitions, parts.clock());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
         metadata::retryUndone,
@@ -134,19 +134,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.turns()), FetcherLoop::start);
     return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica), isrLoop::send,
         threads,
-        action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), ReplicaManager::together,
+        action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), DirectoryTasks::onThreads,
         PartitionReplica::new);
-  }
-
-  /** The caller's interruption does not reach them: that would close their files. */
-  private static void together(List<Runnable> actions) {
-    try {
-      CompletableFuture.allOf(actions.stream()
-          .map(action -> CompletableFuture.runAsync(action, Thread::startVirtualThread))
-          .toArray(CompletableFuture[]::new)).join();
-    } catch (CompletionException e) {
-      throw e.getCause() instanceof RuntimeException failure ? failure : e;
-    }
   }
 
   /** Starts the threads. */
@@ -370,6 +359,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     partitions.replicas().forEach(LocalReplica::close);
     dirs.forEach(dir -> dir.forces().close());
     checkpoints.close();
+    metadata.drain();
     purgatory.close();
   }
 }

@@ -1,6 +1,5 @@
 package io.ottla.broker.runtime;
 
-import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -21,11 +20,11 @@ import io.ottla.broker.replica.port.ReplicaAlarms;
  * @param isr where ISR proposals go
  * @param fetchers copy from leaders
  * @param background does what no caller must wait for
- * @param together does things that spend their time with the disk, and returns when all are done
+ * @param disk runs the file I/O of metadata changes
  * @param replicas how replicas are made
  */
 record Workers(Purgatory purgatory, Consumer<LocalReplica> forces, BiConsumer<LocalReplica, IsrProposal> isr,
-    Fetchers fetchers, Executor background, Consumer<List<Runnable>> together, ReplicaFactory replicas) {
+    Fetchers fetchers, Executor background, DirectoryTasks.Starter disk, ReplicaFactory replicas) {
 
   /** Makes the core of a replica; see {@link PartitionReplica}. */
   @FunctionalInterface

@@ -27,6 +27,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -216,5 +217,90 @@ class HungDiskTest {
     assertThat(in(first)).isEqualTo(blocked);
     faults.storage(StorageFaults.NONE);
     await().atMost(PATIENCE).until(() -> in(first).isEmpty());
+  }
+
+  /** Hangs the idle first directory and applies the metadata, so that the metadata change is the first to block there. */
+  private void applyMetadataIntoAHang() {
+    faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
+    CompletableFuture<Void> applied = CompletableFuture.runAsync(this::applyMetadata,
+        task -> Thread.ofPlatform().daemon().start(task));
+    // The checkpoint thread may block too, so the stall grows only when the change waits for the directory.
+    await().atMost(PATIENCE).until(() -> faults.blockedWrites() > 0 && Thread.getAllStackTraces().values().stream()
+        .flatMap(Arrays::stream).anyMatch(frame -> frame.getClassName().equals(DirectoryTasks.class.getName())
+            && frame.getMethodName().equals("await")));
+    await().atMost(PATIENCE).until(() -> {
+      letTheStallGrowLong();
+      return applied.isDone();
+    });
+    applied.join();
+  }
+
+  private void awaitWritable(TopicIdPartition partition) {
+    await().atMost(PATIENCE).until(() -> append(1, partition).join() instanceof AppendOutcome.Ok);
+  }
+
+  @Test
+  void replicasWhoseCreationHangsAreCreatedOnceAndServeAfterTheRecovery() {
+    applyMetadata();
+    topic = log.create("t", 2 * WRITERS, 1);
+    applyMetadataIntoAHang();
+    assertThat(append(1, in(second).getFirst()).join()).isInstanceOf(AppendOutcome.Ok.class);
+    broker(1).metadata().retryUndone();
+
+    faults.storage(StorageFaults.NONE);
+    IntStream.range(0, 2 * WRITERS).forEach(number -> awaitWritable(new TopicIdPartition(topic, number)));
+    assertThat(in(first)).hasSize(WRITERS).doesNotContainAnyElementsOf(in(second));
+  }
+
+  @Test
+  void aDeletionDoesNotOvertakeACreationThatHangs() {
+    applyMetadata();
+    topic = log.create("t", 2 * WRITERS, 1);
+    applyMetadataIntoAHang();
+    log.delete("t");
+    applyMetadata();
+    assertThat(in(second)).isEmpty();
+
+    faults.storage(StorageFaults.NONE);
+    broker(1).metadata().drain();
+    await().atMost(PATIENCE).until(() -> in(first).isEmpty() && broker(1).hosted().isEmpty());
+    assertThat(hosts.getFirst().dirs.getFirst().manifest().replicas()).isEmpty();
+  }
+
+  @Test
+  void aDeletionThatHangsDoesNotDelayLaterMetadata() {
+    createTopic(1, 1);
+    log.delete("t");
+    applyMetadataIntoAHang();
+    assertThat(in(second)).isEmpty();
+    UUID created = log.create("new", 1, 1);
+    applyMetadata();
+    assertThat(append(1, new TopicIdPartition(created, 0)).join()).isInstanceOf(AppendOutcome.Ok.class);
+
+    faults.storage(StorageFaults.NONE);
+    await().atMost(PATIENCE).until(() -> in(first).isEmpty());
+  }
+
+  @Test
+  void aLeadershipWhoseStartHangsIsNotServedAfterItHasMoved() {
+    createTopic(2, 2, 1);
+    TopicIdPartition blocked = in(first).getFirst();
+    TopicIdPartition healthy = in(second).getFirst();
+    log.change(topic, blocked.partition(), List.of(1, 2), 1);
+    log.change(topic, healthy.partition(), List.of(1, 2), 1);
+    applyMetadataIntoAHang();
+    assertThat(append(1, healthy).join()).isInstanceOf(AppendOutcome.Ok.class);
+    log.change(topic, blocked.partition(), List.of(1, 2), 2);
+    applyMetadata();
+
+    synchronized (broker(1).metadata()) { // keeps the periodic retry from applying the newer epoch
+      faults.storage(StorageFaults.NONE);
+      broker(1).metadata().drain();
+      assertThat(broker(1).leadership(blocked)).isNull();
+      assertThat(append(1, blocked).join()).isInstanceOfSatisfying(AppendOutcome.Failed.class,
+          failed -> assertThat(failed.code()).isEqualTo(ErrorCode.NOT_LEADER));
+    }
+    // The acknowledgement needs broker 1 as a follower.
+    assertThat(append(2, blocked).join()).isInstanceOf(AppendOutcome.Ok.class);
   }
 }

@@ -95,7 +95,10 @@ public final class BrokerTurns {
             parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, Turns.NONE),
         new Workers(purgatory, forces::add,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
-            new Aside(parts.timer()), actions -> actions.forEach(Runnable::run),
+            new Aside(parts.timer()), (_, actions) -> {
+              actions.forEach(Runnable::run);
+              return CompletableFuture.completedFuture(true);
+            },
             parts.replicas()));
   }
 
