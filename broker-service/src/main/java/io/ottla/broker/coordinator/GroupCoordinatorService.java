@@ -14,10 +14,9 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.NodeThreads;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -27,11 +26,13 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Has a coordinator for each partition of the offsets topic that this broker leads, from soon after the leadership begins until it ends. One
- * thread looks after them: it follows the metadata, and ends sessions. Any thread.
+ * thread looks after them: it follows the metadata, and ends sessions. That thread takes no lock of a partition itself, because a hung disk can block the holder; it starts {@link PartitionTasks}.
+ * Any thread.
  */
 public final class GroupCoordinatorService implements GroupCalls, MetadataListener, AutoCloseable {
   private static final long TICK_MS = 1_000;
@@ -42,6 +43,8 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private static final int CONCURRENT_LOADS = 8;
   /** A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from loading. */
   private static final long LOAD_PERMIT_SECONDS = 30;
+  /** The key of the swapper's task, which spans all partitions. */
+  private static final int SWAPPER = -1;
   private static final long NEVER_USED = Long.MIN_VALUE;
 
   private final Function<TopicIdPartition, @Nullable Leadership> leaderships;
@@ -49,6 +52,9 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private final GroupMemory memory;
   private final PartitionSwapper swapper;
   private final Executor loader;
+  private final PartitionTasks tasks;
+  /** The partitions that this broker led when each was last checked. */
+  private final Set<Integer> led = ConcurrentHashMap.newKeySet();
   private final Semaphore loads = new Semaphore(CONCURRENT_LOADS);
   private final Map<Integer, OffsetsPartition> partitions = new ConcurrentHashMap<>();
   private final Semaphore news = new Semaphore(0);
@@ -66,14 +72,16 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
    */
   public GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
       ReadRights rights, GroupMemory memory) {
-    this(leaderships, time, rights, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load));
+    this(leaderships, time, rights, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load),
+        task -> NodeThreads.startVirtual("ottla-groups-task", task));
   }
 
   GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadRights rights, GroupMemory memory, Executor loader) {
+      ReadRights rights, GroupMemory memory, Executor loader, Executor upkeep) {
     this.memory = memory;
     this.swapper = new PartitionSwapper(memory);
     this.loader = loader;
+    this.tasks = new PartitionTasks(upkeep);
     this.known = KnownTopics.none(rights);
     this.leaderships = leaderships;
     this.time = time;
@@ -108,43 +116,62 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   /** Begins and ends coordinators as leaderships do, and lets all know what is new. */
   void look() {
     KnownTopics now = known;
-    Optional<TopicImage> topic = now.image().offsetsTopic();
-    topic.ifPresent(offsets -> followLeaderships(offsets, now.image()));
+    TopicImage topic = now.image().offsetsTopic().orElse(null);
+    if (topic == null) {
+      return;
+    }
     long nowMs = time.get().monotonicMs();
     boolean tick = nowMs - tickedMs >= TICK_MS;
     tickedMs = tick ? nowMs : tickedMs;
-    partitions.values().forEach(partition -> partition.update(now, tick));
-    topic.ifPresent(offsets -> swapper.swap(partitions)
-        .ifPresent(number -> load(new TopicIdPartition(offsets.id(), number), now.image(), () -> true)));
+    tasks.run(IntStream.range(0, topic.partitions().size()).boxed().toList(), number -> {
+      followLeadership(new TopicIdPartition(topic.id(), number));
+      update(number, tick);
+    });
+    memory.lead(led.size(), topic.partitions().size());
+    tasks.run(led.stream().filter(number -> !partitions.containsKey(number)).sorted().toList(), number -> {
+      if (!partitions.containsKey(number)) {
+        load(new TopicIdPartition(topic.id(), number), known.image(), () -> memory.canKeepLoaded(0));
+        update(number, tick);
+      }
+    });
+    tasks.run(List.of(SWAPPER), _ -> swapper.swap(partitions)
+        .ifPresent(next -> tasks.run(List.of(next), number -> reload(new TopicIdPartition(topic.id(), number)))));
   }
 
-  private void followLeaderships(TopicImage topic, MetadataImage image) {
-    List<TopicIdPartition> toLoad = new ArrayList<>();
-    int led = 0;
-    for (int number = 0; number < topic.partitions().size(); number++) {
-      TopicIdPartition id = new TopicIdPartition(topic.id(), number);
-      Leadership leadership = leaderships.apply(id);
-      OffsetsPartition partition = partitions.get(number);
-      if (partition != null
-          && (leadership == null || leadership.epoch() != partition.epoch() || partition.hasFailed())) {
-        partitions.remove(number);
-        partition.close();
-      }
-      if (leadership != null) {
-        led++;
-        if (!partitions.containsKey(number)) {
-          toLoad.add(id);
-        }
-      }
+  /** Closes the coordinator of a partition if its leadership has ended or it has failed. */
+  private void followLeadership(TopicIdPartition id) {
+    Leadership leadership = leaderships.apply(id);
+    OffsetsPartition partition = partitions.get(id.partition());
+    if (partition != null && (leadership == null || leadership.epoch() != partition.epoch() || partition.hasFailed())) {
+      partitions.remove(id.partition());
+      partition.close();
     }
-    memory.lead(led, topic.partitions().size());
-    toLoad.forEach(id -> load(id, image, () -> memory.canKeepLoaded(0)));
+    if (leadership == null) {
+      led.remove(id.partition());
+    } else {
+      led.add(id.partition());
+    }
+  }
+
+  private void update(int number, boolean tick) {
+    OffsetsPartition partition = partitions.get(number);
+    if (partition != null) {
+      partition.update(known, tick);
+    }
+  }
+
+  /** Loads a partition that the swapper has chosen, unless another task has replaced it since. */
+  private void reload(TopicIdPartition id) {
+    OffsetsPartition partition = partitions.get(id.partition());
+    if (partition != null && partition.isUnloaded() && !partition.isLoading()) {
+      load(id, known.image(), () -> true);
+    }
   }
 
   /** Starts to load a partition that has no coordinator in memory. */
   private void load(TopicIdPartition id, MetadataImage image, BooleanSupplier fits) {
     Leadership leadership = leaderships.apply(id); // asked again, now that the old coordinator writes nothing more
-    if (leadership == null) {
+    if (leadership == null || closed) {
       return;
     }
     OffsetsPartition before = partitions.get(id.partition());

@@ -2,14 +2,17 @@ package io.ottla.broker.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.ClusterGroupGateway;
 import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
+import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
@@ -24,17 +27,23 @@ import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Coordinators come and go with the leaderships of this broker; calls find the one that serves. */
 class GroupCoordinatorServiceTest {
   private static final OffsetCommit COMMIT = new OffsetCommit(new TopicPartition("orders", 0), new Position(7, -1), "");
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final MetadataImage image = image();
   private FakeLeadership leadership = new FakeLeadership(1, List.of());
@@ -116,6 +125,42 @@ class GroupCoordinatorServiceTest {
         .isThrownBy(() -> unlucky.call(new GroupCall.CommitForGroup("g", List.of(COMMIT))))
         .matches(failure -> failure.code() == ErrorCode.INDETERMINATE);
     assertThat(answers).isEmpty();
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aPartitionOnAHungDiskDoesNotStopTheOthersFromLoadingAndExpiringSessions() {
+    int hung = (GroupCoordinator.partitionOf("g", 3) + 1) % 3;
+    CompletableFuture<Void> recovery = new CompletableFuture<>();
+    AtomicInteger hungLookups = new AtomicInteger();
+    AtomicLong nowMs = new AtomicLong(1);
+    GroupCoordinatorService coordinators = new GroupCoordinatorService(id -> {
+      if (id.partition() == hung) {
+        hungLookups.incrementAndGet();
+        recovery.join(); // the replica's lock is held by a blocked write
+      }
+      return new FakeLeadership(1, List.of());
+    }, () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited());
+    coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
+    Callable<Boolean> created = () -> {
+      coordinators.look();
+      return !coordinators.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0)
+          .isCompletedExceptionally();
+    };
+    await().atMost(PATIENCE).until(created);
+
+    await().atMost(PATIENCE).until(() -> {
+      nowMs.addAndGet(Duration.ofHours(1).toMillis());
+      coordinators.look();
+      return coordinators.call(new GroupCall.DescribeMember("g", "m"), 0).isCompletedExceptionally();
+    });
+    assertThat(hungLookups).hasValue(1);
+
+    recovery.complete(null);
+    await().atMost(PATIENCE).until(() -> {
+      coordinators.look();
+      return !coordinators.call(new GroupCall.ListGroups(List.of(hung)), 0).isCompletedExceptionally();
+    });
   }
 
   /** Time goes on whenever it is asked for. */

@@ -59,7 +59,7 @@ class OversizedGroupStateTest {
           loads++;
           load.run();
           assertThat(memory.canKeepLoaded(-LIMIT)).as("at most one partition above the ceiling").isTrue();
-        });
+        }, Runnable::run);
     started.onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
     for (int i = 0; i < 2 * PARTITIONS; i++) {
       started.look();

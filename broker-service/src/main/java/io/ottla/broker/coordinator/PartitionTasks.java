@@ -1,0 +1,47 @@
+package io.ottla.broker.coordinator;
+
+import io.ottla.common.disk.DirectoryIo;
+import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+
+/**
+ * A bulkhead for the upkeep of the partitions of the offsets topic, which can block on a hung disk. Each partition has at most one task in flight,
+ * and the caller waits for the tasks only for a short time. Thread-safe.
+ */
+final class PartitionTasks {
+  private final Executor executor;
+  private final Set<Integer> inFlight = ConcurrentHashMap.newKeySet();
+
+  PartitionTasks(Executor executor) {
+    this.executor = executor;
+  }
+
+  /** Runs the task for each partition that has none in flight. A task that outlasts the wait continues in the background. */
+  void run(Collection<Integer> partitions, IntConsumer task) {
+    CountDownLatch remaining = new CountDownLatch(partitions.size());
+    for (int partition : partitions) {
+      if (!inFlight.add(partition)) {
+        remaining.countDown();
+        continue;
+      }
+      executor.execute(() -> {
+        try {
+          task.accept(partition);
+        } finally {
+          inFlight.remove(partition);
+          remaining.countDown();
+        }
+      });
+    }
+    try {
+      boolean _ = remaining.await(DirectoryIo.SHORT_STALL_MS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}
