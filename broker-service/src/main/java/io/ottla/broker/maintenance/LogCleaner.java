@@ -19,25 +19,33 @@ import io.ottla.common.time.TimeInterval;
 
 /**
  * Cleans compacted logs, the one with the most to clean first, at a bounded pace so that it takes neither the disk nor the memory from others.
- * Every replica cleans its own log. One named platform thread.
+ * Every replica cleans its own log. Each log directory has its own cleaner with one platform thread, so a hung disk stops only its own.
+ * The cleaners share the broker's key memory and rate equally.
  */
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
   private static final int PERIOD_MS = 5_000;
   private static final long BYTES_PER_SECOND = 64L * 1024 * 1024;
-  private static final long BYTES_PER_PAUSE = BYTES_PER_SECOND / 50;
+  private static final int PAUSES_PER_SECOND = 50;
   private static final long KEY_MEMORY_BYTES = 16L * 1024 * 1024;
 
   private final Supplier<? extends Iterable<LocalReplica>> replicas;
   private final BrokerClock clock;
-  private final CleaningLimits limits = new CleaningLimits(KEY_MEMORY_BYTES, this::took);
+  private final CleaningLimits limits;
+  private final long bytesPerSecond;
   private final LoopThread thread = new LoopThread(work -> new Thread(work, "ottla-cleaner"), this::run);
   private long sincePause;
 
-  /** Looks after these replicas once it is started. */
-  public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock) {
+  /**
+   * Cleans these replicas once it is started.
+   *
+   * @param cleaners how many cleaners the broker has
+   */
+  public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock, int cleaners) {
     this.replicas = replicas;
     this.clock = clock;
+    this.limits = new CleaningLimits(KEY_MEMORY_BYTES / cleaners, this::took);
+    this.bytesPerSecond = BYTES_PER_SECOND / cleaners;
   }
 
   /** Starts the thread. */
@@ -114,10 +122,10 @@ public final class LogCleaner implements AutoCloseable {
   /** Waits as long as the bytes would have taken at the bounded pace. */
   private boolean took(long bytes) {
     sincePause += bytes;
-    if (sincePause < BYTES_PER_PAUSE) {
+    if (sincePause < bytesPerSecond / PAUSES_PER_SECOND) {
       return thread.pause(0);
     }
-    long waitMs = sincePause * 1_000 / BYTES_PER_SECOND;
+    long waitMs = sincePause * 1_000 / bytesPerSecond;
     sincePause = 0;
     return thread.pause(waitMs);
   }

@@ -57,7 +57,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them stand. Any thread. */
@@ -74,7 +73,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final FetchHandler fetchHandler;
   private final CheckpointWriter checkpoints;
   private final List<LogRetention> retention;
-  private final LogCleaner cleaner;
+  private final List<LogCleaner> cleaners;
   private final LongAdder duplicates = new LongAdder();
   private final MetadataApplier metadata;
 
@@ -122,8 +121,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
         metadata::retryUndone,
         parts.fatal());
-    this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir::equals), parts.clock())).toList();
-    this.cleaner = new LogCleaner(() -> hostedIn(dir -> !dir.isHung()), parts.clock());
+    this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock())).toList();
+    this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), dirs.size())).toList();
   }
 
   private Workers threads(Parts parts, boolean sync) {
@@ -144,7 +143,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     isrLoop.start();
     checkpoints.start();
     retention.forEach(LogRetention::start);
-    cleaner.start();
+    cleaners.forEach(LogCleaner::start);
   }
 
   /** The replicas in service. Any thread. */
@@ -152,8 +151,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return partitions.replicas();
   }
 
-  private List<LocalReplica> hostedIn(Predicate<LogDir> wanted) {
-    return hosted().stream().filter(replica -> wanted.test(replica.dir())).toList();
+  private List<LocalReplica> hostedIn(LogDir dir) {
+    return hosted().stream().filter(replica -> replica.dir() == dir).toList();
   }
 
   /** What to call when there is something new for the next heartbeat to tell. */
@@ -355,7 +354,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     fetchers.close();
     isrLoop.close();
     retention.forEach(LogRetention::close);
-    cleaner.close();
+    cleaners.forEach(LogCleaner::close);
     partitions.replicas().forEach(LocalReplica::close);
     dirs.forEach(dir -> dir.forces().close());
     checkpoints.close();

@@ -303,4 +303,35 @@ class HungDiskTest {
     // The acknowledgement needs broker 1 as a follower.
     assertThat(append(2, blocked).join()).isInstanceOf(AppendOutcome.Ok.class);
   }
+
+  @Test
+  void aCleanerThatHangsDoesNotStopCompactionInTheOtherDirectory() {
+    createTopic(1, 1);
+    TopicIdPartition blocked = in(first).getFirst();
+    TopicIdPartition healthy = in(second).getFirst();
+    log.add(new ConfigRecord(ConfigResource.topic("t"), TopicConfigs.SEGMENT_BYTES, "1024"));
+    applyMetadata();
+    appendOneKeyRepeatedly(blocked);
+    faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
+    log.add(new ConfigRecord(ConfigResource.topic("t"), TopicConfigs.CLEANUP_POLICY, "compact"));
+    applyMetadata();
+    await().atMost(PATIENCE).until(() -> Thread.getAllStackTraces().entrySet().stream()
+        .anyMatch(thread -> thread.getKey().getName().equals("ottla-cleaner") && Arrays.stream(thread.getValue())
+            .anyMatch(frame -> frame.getMethodName().equals("clean"))));
+
+    appendOneKeyRepeatedly(healthy);
+    await().atMost(PATIENCE).until(() -> read(healthy) instanceof ReadOutcome.Ok found
+        && found.batches().remaining() > 0 && found.batches().remaining() < 500);
+  }
+
+  /** Appends two batches of about 1,100 bytes. The second seals the segment of the first, of which compaction keeps one record. */
+  private void appendOneKeyRepeatedly(TopicIdPartition partition) {
+    for (int segment = 0; segment < 2; segment++) {
+      BatchBuilder batch = new BatchBuilder(2_000);
+      for (int i = 0; i < 10; i++) {
+        batch.add(System.currentTimeMillis(), new byte[1], new byte[100], List.of());
+      }
+      assertThat(broker(1).append(partition, batch.build(), -1, 30_000).join()).isInstanceOf(AppendOutcome.Ok.class);
+    }
+  }
 }
