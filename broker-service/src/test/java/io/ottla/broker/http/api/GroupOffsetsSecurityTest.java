@@ -59,6 +59,17 @@ class GroupOffsetsSecurityTest {
   }
 
   @Test
+  void headOnAPollIsAuthenticatedAndAuthorizedBeforeItIsRejected() throws Exception {
+    assertThat(server.send("alice", "POST", "/consumers/ga", MediaTypes.V2, "{\"name\":\"c\"}").statusCode())
+        .isEqualTo(200);
+    for (Map.Entry<String, Integer> expected : Map.of("", 401, "bob", 403, "alice", 405).entrySet()) {
+      assertThat(
+          server.send(server.as(expected.getKey(), "/consumers/ga/instances/c/records").HEAD().build()).statusCode())
+          .as(expected.getKey()).isEqualTo(expected.getValue());
+    }
+  }
+
+  @Test
   void deletingOffsetsNeedsDeleteOnTheGroupAndReadOnTheTopicAndIsAudited() throws Exception {
     try (AuditLines audit = new AuditLines()) {
       assertThat(delete("alice", "/offsets/a-1")).isEqualTo(403);
