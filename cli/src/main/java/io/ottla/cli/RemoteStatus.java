@@ -21,7 +21,7 @@ final class RemoteStatus {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** One row: a controller's state is its role in the quorum, a broker's what the controllers made of it. */
-  private record Node(int id, String role, String address, String state) {}
+  private record Node(int id, String role, String address, String state, boolean inService) {}
 
   private final List<Node> nodes = new ArrayList<>();
   private int replicas;
@@ -43,13 +43,28 @@ final class RemoteStatus {
     Result result = transport.exchange(url, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
     JsonNode report = result instanceof Result.Answered(var reply) && reply.ok() ? reply.json() : Json.object();
     nodes.add(new Node(report.path("nodeId").asInt(-1), "controller", url.getAuthority(),
-        report.path("role").asText(report.path("state").asText("unreachable")).toLowerCase(Locale.ROOT)));
+        report.path("role").asText(report.path("state").asText("unreachable")).toLowerCase(Locale.ROOT),
+        isInService(report)));
+  }
+
+  /**
+   * Judges a controller by its status report. An observer that waits to become a voter is in service. An observer whose node id belongs to a
+   * voter is not: it has lost its disk, and the quorum lacks that vote.
+   */
+  static boolean isInService(JsonNode report) {
+    return switch (report.path("role").asText()) {
+      case "LEADER", "FOLLOWER" -> true;
+      case "OBSERVER" -> report.path("leader").isObject() && !report.path("voters").isEmpty()
+          && report.path("voters").valueStream().noneMatch(voter -> voter.path("nodeId").equals(report.path("nodeId")));
+      default -> false;
+    };
   }
 
   private void addBroker(JsonNode broker) {
+    String state = broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
     nodes.add(new Node(broker.path("broker_id").asInt(), "broker",
         broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
-        broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ')));
+        state, state.equals("active")));
     replicas += broker.path("replicas").asInt();
     inSync += broker.path("in_sync").asInt();
   }
@@ -57,7 +72,7 @@ final class RemoteStatus {
   /** Whether any node may be stopped without that a partition or the quorum loses more than this one. */
   boolean inSync() {
     return replicas == inSync && nodes.stream().anyMatch(node -> node.state().equals("leader"))
-        && nodes.stream().allMatch(node -> List.of("leader", "follower", "active").contains(node.state()));
+        && nodes.stream().allMatch(Node::inService);
   }
 
   void print(Console console, boolean json) {
