@@ -79,7 +79,8 @@ final class StatusCommand implements Callable<Integer> {
           node.clientPort() == 0 ? "-" : settings.clientUrl(), node.internalUrl(), node.managementUrl());
     }
     table.printTo(console);
+    // Scripts read every line of standard output as a node.
     notes.forEach((line, nodes) -> console
-        .print(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
+        .say(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
   }
 }

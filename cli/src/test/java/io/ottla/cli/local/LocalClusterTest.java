@@ -110,9 +110,10 @@ class LocalClusterTest {
     assertThat(cluster.directory().require().settings()).containsOnlyKeys("ssl.bundle.client", "admin.password");
     assertThat(cluster.stopped()).hasSize(2).doesNotContain(broker);
 
-    assertThat(new Cli(root).run("status", "--data-dir", root.toString()).out())
-        .contains(broker.clientUrl(), "started with old.setting=a=b (nodes 101)", "admin.password=***",
-            "restart needed to apply the change of ssl.bundle.client (nodes 101)")
+    Outcome status = new Cli(root).run("status", "--data-dir", root.toString());
+    assertThat(status.out()).contains(broker.clientUrl());
+    assertThat(status.err()).contains("started with old.setting=a=b (nodes 101)", "admin.password=***",
+        "restart needed to apply the change of ssl.bundle.client (nodes 101)")
         .doesNotContain("hunter2");
   }
 
