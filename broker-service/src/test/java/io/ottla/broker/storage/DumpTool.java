@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,8 +138,8 @@ final class DumpTool {
     PrintStream err = System.err;
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
     ByteArrayOutputStream complained = new ByteArrayOutputStream();
-    try (PrintStream toOut = new PrintStream(printed, false, UTF_8);
-        PrintStream toErr = new PrintStream(complained, false, UTF_8)) {
+    try (PrintStream toOut = capture(printed, out);
+        PrintStream toErr = capture(complained, err)) {
       System.setOut(toOut);
       System.setErr(toErr);
       DumpLogSegments.main(words);
@@ -147,5 +148,25 @@ final class DumpTool {
       System.setErr(err);
     }
     return new Output(printed.toString(UTF_8).lines().toList(), complained.toString(UTF_8).lines().toList());
+  }
+
+  /** Captures what the current thread prints. Background threads of other tests may log meanwhile, and their output passes through. */
+  private static PrintStream capture(ByteArrayOutputStream captured, PrintStream others) {
+    Thread tool = Thread.currentThread();
+    return new PrintStream(new OutputStream() {
+      @Override
+      public void write(int b) {
+        write(new byte[] {(byte) b}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) {
+        if (Thread.currentThread().equals(tool)) {
+          captured.write(bytes, from, length);
+        } else {
+          others.write(bytes, from, length);
+        }
+      }
+    }, false, UTF_8);
   }
 }
