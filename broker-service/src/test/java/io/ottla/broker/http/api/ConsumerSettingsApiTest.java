@@ -1,8 +1,11 @@
 package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.ottla.common.memory.MemoryUse;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,12 +128,18 @@ class ConsumerSettingsApiTest extends ConsumerCalls {
     create(EARLIEST + ",'max.poll.records':1,'max.poll.interval.ms':120000");
     expect(204, "POST", CONSUMER + "/subscription", "{'topics':['orders']}");
     poll("");
-    cluster.skip(50_000);
+    pause(50_000);
     assertThat(warnings(poll(""))).isEmpty();
-    cluster.skip(121_000);
+    pause(121_000);
     HttpResponse<String> rejoined = poll("");
     assertThat(warnings(rejoined)).contains("session had expired");
     assertThat(offsets(rejoined)).containsExactly(2L);
     assertThat(committed()).containsExactly(2L);
+  }
+
+  /** The broker confirms a delivery after it has sent the response, so the clock advances only when the poll has released its memory. */
+  private void pause(long ms) {
+    await().atMost(Duration.ofMinutes(1)).until(() -> ApiServer.memory().used(MemoryUse.READ) == 0);
+    cluster.skip(ms);
   }
 }
