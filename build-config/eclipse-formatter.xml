@@ -2,15 +2,22 @@
 <profiles version="23">
   <profile kind="CodeFormatterProfile" name="ottla" version="23">
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_additive_operator" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_arguments_in_annotation" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_arguments_in_method_invocation" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_assignment" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_conditional_expression" value="16"/>
-    <setting id="org.eclipse.jdt.core.formatter.alignment_for_enum_constants" value="0"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_enum_constants" value="49"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_expressions_in_for_loop_header" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_expressions_in_switch_case_with_arrow" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_logical_operator" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_method_declaration" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_parameters_in_method_declaration" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_permitted_types_in_type_declaration" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_record_components" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_relational_operator" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_selector_in_method_invocation" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.alignment_for_string_concatenation" value="16"/>
+    <setting id="org.eclipse.jdt.core.formatter.alignment_for_switch_case_with_arrow" value="16"/>
     <setting id="org.eclipse.jdt.core.formatter.blank_lines_after_imports" value="1"/>
     <setting id="org.eclipse.jdt.core.formatter.blank_lines_after_package" value="1"/>
     <setting id="org.eclipse.jdt.core.formatter.blank_lines_before_imports" value="1"/>

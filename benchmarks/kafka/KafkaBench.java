@@ -38,8 +38,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The rows of {@code ottla bench}, in turn on Kafka, written and read by its own client, and on Ottla over HTTP. kafka.sh runs this file as
- * it is, with the jars of Kafka and of {@code ottla} on the class path: no module of the build knows Kafka's server.
+ * The rows of {@code ottla bench}, in turn on Kafka, written and read by its own client, and on Ottla over HTTP.
+ * kafka.sh runs this file as it is, with the jars of Kafka and of {@code ottla} on the class path: no module of the
+ * build knows Kafka's server.
  */
 @Command(name = "kafka.sh")
 public final class KafkaBench implements BenchTarget, Callable<Integer> {

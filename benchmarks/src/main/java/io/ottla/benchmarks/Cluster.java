@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** A cluster on this machine as {@code ottla up} starts it, whose nodes are killed, stopped and started again. One thread, but for {@link #close}. */
+/**
+ * A cluster on this machine as {@code ottla up} starts it, whose nodes are killed, stopped and started again. One
+ * thread, but for {@link #close}.
+ */
 public final class Cluster implements AutoCloseable {
   private static final Duration END_LIMIT = Duration.ofSeconds(40);
 

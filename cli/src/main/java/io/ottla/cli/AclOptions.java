@@ -9,7 +9,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which access control entries are meant, with the options of Kafka's {@code kafka-acls}: every combination of what is named. */
+/**
+ * Which access control entries are meant, with the options of Kafka's {@code kafka-acls}: every combination of what is
+ * named.
+ */
 final class AclOptions {
   private static final String ANY = "ANY";
   private static final String LITERAL = "LITERAL";
@@ -24,19 +27,27 @@ final class AclOptions {
   private List<String> transactionalIds = new ArrayList<>();
   @Option(names = "--user-principal", paramLabel = "NAME", description = "For this user; * for all.")
   private List<String> users = new ArrayList<>();
-  @Option(names = "--resource-pattern-type", paramLabel = "TYPE", description = "literal, or prefixed for all names that begin so; to find entries also match (those that stand for the name) and any. Default: literal; any for list, and for remove without a resource.")
+  @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
+      description = "literal, or prefixed for all names that begin so; to find entries also match (those that stand "
+          + "for the name) and any. Default: literal; any for list, and for remove without a resource.")
   private @Nullable String pattern;
-  @Option(names = "--allow-principal", paramLabel = "PRINCIPAL", description = "Who may: User:NAME, Group:NAME, or User:* for all.")
+  @Option(names = "--allow-principal", paramLabel = "PRINCIPAL",
+      description = "Who may: User:NAME, Group:NAME, or User:* for all.")
   private List<String> allowed = new ArrayList<>();
   @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "Who may not, whatever else allows it.")
   private List<String> denied = new ArrayList<>();
-  @Option(names = "--host", paramLabel = "ADDRESS", description = "Only from this address, for allowed and denied principals.")
+  @Option(names = "--host", paramLabel = "ADDRESS",
+      description = "Only from this address, for allowed and denied principals.")
   private List<String> hosts = new ArrayList<>();
-  @Option(names = "--allow-host", paramLabel = "ADDRESS", description = "Only from this address, for the principals of --allow-principal.")
+  @Option(names = "--allow-host", paramLabel = "ADDRESS",
+      description = "Only from this address, for the principals of --allow-principal.")
   private List<String> allowedHosts = new ArrayList<>();
-  @Option(names = "--deny-host", paramLabel = "ADDRESS", description = "Only from this address, for the principals of --deny-principal.")
+  @Option(names = "--deny-host", paramLabel = "ADDRESS",
+      description = "Only from this address, for the principals of --deny-principal.")
   private List<String> deniedHosts = new ArrayList<>();
-  @Option(names = "--operation", paramLabel = "OPERATION", description = "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, IdempotentWrite or All.")
+  @Option(names = "--operation", paramLabel = "OPERATION",
+      description = "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, "
+          + "IdempotentWrite or All.")
   private List<String> operations = new ArrayList<>();
 
   private record Resource(String type, @Nullable String name) {}
@@ -62,7 +73,10 @@ final class AclOptions {
     return filters(ANY);
   }
 
-  /** As {@link #toFind}, except that a resource name matches only literal ACLs unless a pattern type is specified, as in kafka-acls. */
+  /**
+   * As {@link #toFind}, except that a resource name matches only literal ACLs unless a pattern type is specified, as in
+   * kafka-acls.
+   */
   List<ObjectNode> toRemove() {
     return filters(removesOnlyLiterals() ? LITERAL : ANY);
   }

@@ -20,11 +20,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla acls} and what is below it. */
-@Command(name = "acls", description = "Access control entries: who may do what. The options are those of kafka-acls.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "Examples:",
-    "  ottla acls add --allow-principal User:alice --operation Read --operation Write --topic shop- --resource-pattern-type prefixed",
-    "  ottla acls list --topic shop-orders --resource-pattern-type match", "",
-    "What nothing allows is denied; what one entry denies no other allows."})
+@Command(name = "acls", description = "Access control entries: who may do what. The options are those of kafka-acls.",
+    synopsisSubcommandLabel = "COMMAND", footer = {
+        "", "Examples:",
+        "  ottla acls add --allow-principal User:alice --operation Read --operation Write --topic shop- "
+            + "--resource-pattern-type prefixed",
+        "  ottla acls list --topic shop-orders --resource-pattern-type match", "",
+        "What nothing allows is denied; what one entry denies no other allows."})
 final class AclsCommand implements Runnable {
   private static final String[] FIELDS = {"resource_type", "resource_name", "pattern_type", "principal", "host",
       "operation", "permission"};
@@ -54,9 +56,11 @@ final class AclsCommand implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "add", description = "Allow or deny something: one entry for each combination of what is named, all or none.", footer = {
-      "", "Examples:", "  ottla acls add --allow-principal User:alice --operation Read --topic orders --group billing",
-      "  ottla acls add --deny-principal User:bob --topic salaries"})
+  @Command(name = "add",
+      description = "Allow or deny something: one entry for each combination of what is named, all or none.", footer = {
+          "", "Examples:",
+          "  ottla acls add --allow-principal User:alice --operation Read --topic orders --group billing",
+          "  ottla acls add --deny-principal User:bob --topic salaries"})
   int add(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print the entries as a JSON array.") boolean json) {
     ObjectNode body = Json.object();
@@ -68,9 +72,10 @@ final class AclsCommand implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "remove", description = "Remove the access control entries that fit all that is named, and show them.", footer = {
-      "", "Examples:", "  ottla acls remove --allow-principal User:alice --topic orders",
-      "  ottla acls remove --allow-principal User:alice"})
+  @Command(name = "remove",
+      description = "Remove the access control entries that fit all that is named, and show them.", footer = {
+          "", "Examples:", "  ottla acls remove --allow-principal User:alice --topic orders",
+          "  ottla acls remove --allow-principal User:alice"})
   int remove(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     if (options.isEmpty()) {

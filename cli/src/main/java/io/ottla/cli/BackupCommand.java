@@ -12,13 +12,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla backup}. */
-@Command(name = "backup", description = "Copy a cluster into a directory: topics with their records, settings, consumer groups, users and their rights. The cluster may be in use.", footer = {
-    "", "Examples:", "  ottla backup /backups/monday", "  ottla backup /backups/tuesday --server http://broker:8082",
-    "",
-    "Each partition is copied up to its end when its turn comes.", "",
-    "Users, API keys, access control entries and quotas come from the controllers: those of the local cluster, or",
-    "OTTLA_CONTROLLERS, asked with the nodes' secret. With them the backup has what passwords and keys are checked",
-    "with, though no password and no key: keep it as safe as a node's disk."})
+@Command(name = "backup",
+    description = "Copy a cluster into a directory: topics with their records, settings, consumer groups, users and "
+        + "their rights. The cluster may be in use.",
+    footer = {
+        "", "Examples:", "  ottla backup /backups/monday",
+        "  ottla backup /backups/tuesday --server http://broker:8082",
+        "",
+        "Each partition is copied up to its end when its turn comes.", "",
+        "Users, API keys, access control entries and quotas come from the controllers: those of the local cluster, or",
+        "OTTLA_CONTROLLERS, asked with the nodes' secret. With them the backup has what passwords and keys are checked",
+        "with, though no password and no key: keep it as safe as a node's disk."})
 final class BackupCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -18,7 +18,10 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** The cluster that {@code bench} starts for itself, on ports and in a directory of its own. It never outlives the command. */
+/**
+ * The cluster that {@code bench} starts for itself, on ports and in a directory of its own. It never outlives the
+ * command.
+ */
 final class BenchCluster implements AutoCloseable {
   /** What shells say of a command that was interrupted. */
   private static final int INTERRUPTED = 130;
@@ -32,15 +35,19 @@ final class BenchCluster implements AutoCloseable {
 
   /** What it is to be. */
   static final class Layout {
-    @Option(names = "--controllers", paramLabel = "N", defaultValue = "3", description = "Controllers of the cluster that it starts (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--controllers", paramLabel = "N", defaultValue = "3",
+        description = "Controllers of the cluster that it starts (default: ${DEFAULT-VALUE}).")
     private int controllers = 3;
-    @Option(names = "--brokers", paramLabel = "N", defaultValue = "3", description = "Its brokers (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--brokers", paramLabel = "N", defaultValue = "3",
+        description = "Its brokers (default: ${DEFAULT-VALUE}).")
     private int brokers = 3;
-    @Option(names = "--base-port", paramLabel = "PORT", defaultValue = "28000", description = "The first of its hundred ports (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--base-port", paramLabel = "PORT", defaultValue = "28000",
+        description = "The first of its hundred ports (default: ${DEFAULT-VALUE}).")
     private int basePort = 28_000;
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting for every node of it; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
-    @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "120", description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "120",
+        description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
     private int waitSeconds = 120;
   }
 

@@ -21,17 +21,22 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla bench}. */
-@Command(name = "bench", description = "Measure how fast records are written and read back: on a cluster that it starts and removes, or on a server that runs.", footer = {
-    "", "Examples:", "  ottla bench    # about five minutes", "  ottla bench --set durability=os --json os.json",
-    "  ottla bench --beside os.json",
-    "  ottla bench --url http://127.0.0.1:8081 --records 1 --connections 16 --rate 500",
-    "  ottla bench --url https://broker:8082 --user alice --password-file alice.password", "",
-    "The table is Markdown. The first request that fails ends the run."})
+@Command(name = "bench",
+    description = "Measure how fast records are written and read back: on a cluster that it starts and removes, or on "
+        + "a server that runs.",
+    footer = {
+        "", "Examples:", "  ottla bench    # about five minutes", "  ottla bench --set durability=os --json os.json",
+        "  ottla bench --beside os.json",
+        "  ottla bench --url http://127.0.0.1:8081 --records 1 --connections 16 --rate 500",
+        "  ottla bench --url https://broker:8082 --user alice --password-file alice.password", "",
+        "The table is Markdown. The first request that fails ends the run."})
 final class BenchCommand implements Callable<Integer> {
   private final Context context;
   @ArgGroup
   private Where where = new Where();
-  @Option(names = "--data-dir", paramLabel = "DIR", description = "The disk to use: the cluster's data goes into a new directory there, which is removed afterwards. With --url it is only measured how long a forced write takes there.")
+  @Option(names = "--data-dir", paramLabel = "DIR",
+      description = "The disk to use: the cluster's data goes into a new directory there, which is removed "
+          + "afterwards. With --url it is only measured how long a forced write takes there.")
   private @Nullable Path directory;
   @Mixin
   private BenchOptions options = new BenchOptions();
@@ -44,7 +49,9 @@ final class BenchCommand implements Callable<Integer> {
 
   /** Either, or. */
   private static final class Where {
-    @Option(names = "--url", split = ",", paramLabel = "URL", description = "Load this server, which has the paths of the Kafka REST conventions; several of one cluster, separated by commas, share the connections.")
+    @Option(names = "--url", split = ",", paramLabel = "URL",
+        description = "Load this server, which has the paths of the Kafka REST conventions; several of one cluster, "
+            + "separated by commas, share the connections.")
     private List<String> urls = new ArrayList<>();
     @ArgGroup(exclusive = false)
     private BenchCluster.Layout layout = new BenchCluster.Layout();

@@ -7,9 +7,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla brokers}. */
-@Command(name = "brokers", description = "Look at brokers, restart them safely, and take them out of the cluster for good.", synopsisSubcommandLabel = "COMMAND", subcommands = {
-    BrokersListCommand.class, BrokersRestartCheckCommand.class, BrokersDecommissionCommand.class,
-    BrokersUnregisterCommand.class}, footer = {"",
+@Command(name = "brokers",
+    description = "Look at brokers, restart them safely, and take them out of the cluster for good.",
+    synopsisSubcommandLabel = "COMMAND", subcommands = {
+        BrokersListCommand.class, BrokersRestartCheckCommand.class, BrokersDecommissionCommand.class,
+        BrokersUnregisterCommand.class},
+    footer = {"",
         "Examples:", "  ottla brokers list", "  ottla brokers restart-check 102",
         "  ottla brokers decommission 103 --wait"})
 final class BrokersCommand implements Runnable {

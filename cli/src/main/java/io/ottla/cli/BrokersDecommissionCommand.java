@@ -14,11 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla brokers decommission}. */
-@Command(name = "decommission", description = "Move everything from a broker to others, then let it go for good.", footer = {
-    "", "Examples:", "  ottla brokers decommission 103 --wait", "  ottla brokers decommission 103 --cancel", "",
-    "From then on the broker gets no new partitions. When it holds none any more, stop its process, and it is",
-    "unregistered. A broker that is gone for good can be decommissioned too: others copy what it held.",
-    "Exit code 1 when it cannot be done, with what is missing."})
+@Command(name = "decommission", description = "Move everything from a broker to others, then let it go for good.",
+    footer = {
+        "", "Examples:", "  ottla brokers decommission 103 --wait", "  ottla brokers decommission 103 --cancel", "",
+        "From then on the broker gets no new partitions. When it holds none any more, stop its process, and it is",
+        "unregistered. A broker that is gone for good can be decommissioned too: others copy what it held.",
+        "Exit code 1 when it cannot be done, with what is missing."})
 final class BrokersDecommissionCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -21,12 +21,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla brokers restart-check}. */
-@Command(name = "restart-check", description = "Tell whether a node may be restarted now, and what that would cost.", footer = {
-    "", "Examples:", "  ottla brokers restart-check 102",
-    "  until ottla brokers restart-check 102; do sleep 5; done", "",
-    "Exit code 1 while it is better to wait: a partition would be without a leader, or have too few replicas in sync",
-    "for acks=all, or the controllers would be no majority. What no waiting can spare, such as a topic with a single",
-    "replica, is listed only. Controllers can be named as well, where OTTLA_CONTROLLERS or a local cluster tells theirs."})
+@Command(name = "restart-check", description = "Tell whether a node may be restarted now, and what that would cost.",
+    footer = {
+        "", "Examples:", "  ottla brokers restart-check 102",
+        "  until ottla brokers restart-check 102; do sleep 5; done", "",
+        "Exit code 1 while it is better to wait: a partition would be without a leader, or have too few replicas in "
+            + "sync",
+        "for acks=all, or the controllers would be no majority. What no waiting can spare, such as a topic with a "
+            + "single",
+        "replica, is listed only. Controllers can be named as well, where OTTLA_CONTROLLERS or a local cluster tells "
+            + "theirs."})
 final class BrokersRestartCheckCommand implements Callable<Integer> {
   /** A voter that was not heard for so long does not count, nor does one that lacks so many entries. */
   private static final long MAX_SILENCE_MS = 2_000;

@@ -40,16 +40,17 @@ final class ClusterStart {
   }
 
   /**
-   * The cluster of this directory, with the wanted settings laid over its own: the stored one if there is one, grown by the brokers that are
-   * wanted in addition, else the wanted one.
+   * The cluster of this directory, with the wanted settings laid over its own: the stored one if there is one, grown by
+   * the brokers that are wanted in addition, else the wanted one.
    */
   LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
     return adopt(directory, wanted, List.of());
   }
 
   /**
-   * As the other, for {@code up} and {@code dev}. A node reads its settings only when it starts, so a running node with other settings is
-   * stopped if the user allows a restart. Otherwise the command fails; the settings stay stored, for a restart of one node at a time.
+   * As the other, for {@code up} and {@code dev}. A node reads its settings only when it starts, so a running node with
+   * other settings is stopped if the user allows a restart. Otherwise the command fails; the settings stay stored, for
+   * a restart of one node at a time.
    */
   LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, StartOptions options) throws InterruptedException {
     LocalCluster cluster = adopt(directory, wanted, options.unset);

@@ -9,8 +9,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla completion}. */
-@Command(name = "completion", description = "Print a script that has bash and zsh complete commands and options.", footer = {
-    "", "Examples:", "  source <(ottla completion)", "  ottla completion | sudo tee /etc/bash_completion.d/ottla"})
+@Command(name = "completion", description = "Print a script that has bash and zsh complete commands and options.",
+    footer = {
+        "", "Examples:", "  source <(ottla completion)", "  ottla completion | sudo tee /etc/bash_completion.d/ottla"})
 final class CompletionCommand implements Callable<Integer> {
   private final Context context;
   @Spec

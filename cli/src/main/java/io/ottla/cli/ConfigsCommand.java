@@ -10,9 +10,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla configs}. */
-@Command(name = "configs", subcommands = ConfigsAlterCommand.class, description = "Show the settings that are the same on all brokers, or those in force for one, and where each comes from.", footer = {
-    "", "Examples:", "  ottla configs --changed", "  ottla configs --broker 101", "",
-    "`ottla configs alter` changes them, `ottla topics config` shows those of a topic."})
+@Command(name = "configs", subcommands = ConfigsAlterCommand.class,
+    description = "Show the settings that are the same on all brokers, or those in force for one, and where each "
+        + "comes from.",
+    footer = {
+        "", "Examples:", "  ottla configs --changed", "  ottla configs --broker 101", "",
+        "`ottla configs alter` changes them, `ottla topics config` shows those of a topic."})
 final class ConfigsCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -18,15 +18,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla consume}. */
-@Command(name = "consume", description = "Print the records of a topic, or of several with --group, one JSON object a line: topic, partition, offset, timestamp, key, value, headers. Order holds within each partition.", footer = {
-    "", "Examples:", "  ottla consume demo --from-beginning",
-    "  ottla consume demo --from-beginning --follow --max 100",
-    "  ottla consume demo --partition 0 --offset 42 --values",
-    "  ottla consume orders payments --group billing --from-beginning --follow", "",
-    "With --from-beginning or --offset it ends at the records that are there when it starts, unless --follow is given.",
-    "Without them it waits for new records, until Ctrl-C or --max.", "",
-    "All that read with the same --group share the partitions, and the next run goes on behind the last record that was",
-    "written to the output. --from-beginning is then for a group without offsets: others go on where they are."})
+@Command(name = "consume",
+    description = "Print the records of a topic, or of several with --group, one JSON object a line: topic, "
+        + "partition, offset, timestamp, key, value, headers. Order holds within each partition.",
+    footer = {
+        "", "Examples:", "  ottla consume demo --from-beginning",
+        "  ottla consume demo --from-beginning --follow --max 100",
+        "  ottla consume demo --partition 0 --offset 42 --values",
+        "  ottla consume orders payments --group billing --from-beginning --follow", "",
+        "With --from-beginning or --offset it ends at the records that are there when it starts, unless --follow is "
+            + "given.",
+        "Without them it waits for new records, until Ctrl-C or --max.", "",
+        "All that read with the same --group share the partitions, and the next run goes on behind the last record "
+            + "that was",
+        "written to the output. --from-beginning is then for a group without offsets: others go on where they are."})
 final class ConsumeCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
@@ -34,7 +39,8 @@ final class ConsumeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "TOPIC", arity = "1..*")
   private List<String> topicNames = new ArrayList<>();
   @Option(names = {"-g",
-      "--group"}, paramLabel = "GROUP", description = "Read as a member of this consumer group, and commit what was printed.")
+      "--group"}, paramLabel = "GROUP",
+      description = "Read as a member of this consumer group, and commit what was printed.")
   private @Nullable String group;
   @Option(names = "--from-beginning", description = "Start at the first record instead of at the end.")
   private boolean fromBeginning;

@@ -30,8 +30,8 @@ public record Context(Console console, Path home, String java, Map<String, Strin
   }
 
   /**
-   * Calls what nodes serve only to each other, with the secrets and the certificate that the environment names, else with those of local
-   * clusters.
+   * Calls what nodes serve only to each other, with the secrets and the certificate that the environment names, else
+   * with those of local clusters.
    *
    * @param dataDirectory the local cluster that is meant; null for those that run by default
    */

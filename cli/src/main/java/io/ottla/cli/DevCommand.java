@@ -13,9 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code ottla dev}. */
-@Command(name = "dev", description = "Start one combined node (controller and broker in one process) on port 8080.", footer = {
-    "", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
-    "It runs in the background like a cluster does; `ottla down` stops it."})
+@Command(name = "dev", description = "Start one combined node (controller and broker in one process) on port 8080.",
+    footer = {
+        "", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
+        "It runs in the background like a cluster does; `ottla down` stops it."})
 final class DevCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -17,7 +17,8 @@ final class DownCommand implements Callable<Integer> {
   private LocalOptions options = new LocalOptions();
   @Option(names = "--wipe", description = "Remove the data directory afterwards.")
   private boolean wipe;
-  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30", description = "How long a node may take before it is killed (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
+      description = "How long a node may take before it is killed (default: ${DEFAULT-VALUE}).")
   private int graceSeconds;
 
   DownCommand(Context context) {

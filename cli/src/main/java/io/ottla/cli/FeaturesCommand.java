@@ -12,9 +12,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla features}. */
-@Command(name = "features", description = "Show the level of the metadata, and the levels that each node supports.", footer = {
-    "", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
-    "After all nodes run a new version, `upgrade` lets them use what is new in it."})
+@Command(name = "features", description = "Show the level of the metadata, and the levels that each node supports.",
+    footer = {
+        "", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
+        "After all nodes run a new version, `upgrade` lets them use what is new in it."})
 final class FeaturesCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
@@ -47,8 +48,10 @@ final class FeaturesCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  @Command(name = "upgrade", description = "Raise the level of the metadata. Older versions cannot be part of the cluster after that.", footer = {
-      "", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
+  @Command(name = "upgrade",
+      description = "Raise the level of the metadata. Older versions cannot be part of the cluster after that.",
+      footer = {
+          "", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
   int upgrade(@Mixin ServerOptions servers,
       @Option(names = "--level", description = "Default: the newest that the server knows.") @Nullable Integer level,
       @Option(names = "--dry-run", description = "Only check whether all nodes support it.") boolean dryRun) {

@@ -7,10 +7,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla groups}. */
-@Command(name = "groups", description = "Look at consumer groups, move them to other offsets, delete them.", synopsisSubcommandLabel = "COMMAND", subcommands = {
-    GroupsListCommand.class, GroupsDescribeCommand.class, GroupsResetOffsetsCommand.class,
-    GroupsDeleteOffsetsCommand.class,
-    GroupsDeleteCommand.class}, footer = {"", "Examples:", "  ottla groups list", "  ottla groups describe billing", "",
+@Command(name = "groups", description = "Look at consumer groups, move them to other offsets, delete them.",
+    synopsisSubcommandLabel = "COMMAND", subcommands = {
+        GroupsListCommand.class, GroupsDescribeCommand.class, GroupsResetOffsetsCommand.class,
+        GroupsDeleteOffsetsCommand.class,
+        GroupsDeleteCommand.class},
+    footer = {"", "Examples:", "  ottla groups list", "  ottla groups describe billing", "",
         "`ottla consume TOPIC --group GROUP` reads as a member of one."})
 final class GroupsCommand implements Runnable {
   @Spec

@@ -9,9 +9,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla groups delete}. */
-@Command(name = "delete", description = "Delete a consumer group with its offsets. Asks for the name unless --yes is given.", footer = {
-    "", "Examples:", "  ottla groups delete billing", "  ottla groups delete billing --yes", "",
-    "Refused while members read."})
+@Command(name = "delete",
+    description = "Delete a consumer group with its offsets. Asks for the name unless --yes is given.", footer = {
+        "", "Examples:", "  ottla groups delete billing", "  ottla groups delete billing --yes", "",
+        "Refused while members read."})
 final class GroupsDeleteCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

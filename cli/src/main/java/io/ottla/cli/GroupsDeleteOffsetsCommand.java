@@ -9,17 +9,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla groups delete-offsets}. */
-@Command(name = "delete-offsets", description = "Delete a consumer group's offsets in one topic. Asks for the topic's name unless --yes is given.", footer = {
-    "", "Examples:", "  ottla groups delete-offsets billing --topic refunds",
-    "  ottla groups delete-offsets billing --topic refunds --yes", "",
-    "The command fails while a member of the group reads the topic. Offsets in other topics are kept."})
+@Command(name = "delete-offsets",
+    description = "Delete a consumer group's offsets in one topic. Asks for the topic's name unless --yes is given.",
+    footer = {
+        "", "Examples:", "  ottla groups delete-offsets billing --topic refunds",
+        "  ottla groups delete-offsets billing --topic refunds --yes", "",
+        "The command fails while a member of the group reads the topic. Offsets in other topics are kept."})
 final class GroupsDeleteOffsetsCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
   private ServerOptions server = new ServerOptions();
   @Parameters(paramLabel = "GROUP")
   private String group = "";
-  @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic that the group no longer reads.")
+  @Option(names = "--topic", required = true, paramLabel = "TOPIC",
+      description = "The topic that the group no longer reads.")
   private String topic = "";
   @Option(names = {"-y", "--yes"}, description = "Do not ask.")
   private boolean yes;

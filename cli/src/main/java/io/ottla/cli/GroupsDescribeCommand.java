@@ -20,10 +20,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla groups describe}. */
-@Command(name = "describe", description = "Show a consumer group: its members, and how far it is in each partition.", footer = {
-    "", "Examples:", "  ottla groups describe billing",
-    "  ottla groups describe billing --json | jq '[.partitions[].lag] | max'", "",
-    "COMMITTED is the offset at which the group resumes: its commit, or else the offset at which it started. LAG does not count deleted records. - means unknown."})
+@Command(name = "describe", description = "Show a consumer group: its members, and how far it is in each partition.",
+    footer = {
+        "", "Examples:", "  ottla groups describe billing",
+        "  ottla groups describe billing --json | jq '[.partitions[].lag] | max'", "",
+        "COMMITTED is the offset at which the group resumes: its commit, or else the offset at which it started. LAG "
+            + "does not count deleted records. - means unknown."})
 final class GroupsDescribeCommand implements Callable<Integer> {
   private static final String UNKNOWN = "-";
   private final Context context;

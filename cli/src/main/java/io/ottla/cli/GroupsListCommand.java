@@ -17,9 +17,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla groups list}. */
-@Command(name = "list", description = "List consumer groups: their state, how many members they have, and how many records they are behind in all.", footer = {
-    "", "Examples:", "  ottla groups list", "  ottla groups list --json | jq -r '.[] | select(.members == 0) | .group'",
-    "", "A lag of >=5 leaves out partitions whose lag is not known; - stands for what is not known."})
+@Command(name = "list",
+    description = "List consumer groups: their state, how many members they have, and how many records they are "
+        + "behind in all.",
+    footer = {
+        "", "Examples:", "  ottla groups list",
+        "  ottla groups list --json | jq -r '.[] | select(.members == 0) | .group'",
+        "", "A lag of >=5 leaves out partitions whose lag is not known; - stands for what is not known."})
 final class GroupsListCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -28,11 +28,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla groups reset-offsets}. */
-@Command(name = "reset-offsets", description = "Have a consumer group read on elsewhere. Shows what would change, and changes it with --execute.", footer = {
-    "", "Examples:", "  ottla groups reset-offsets billing --topic orders --to-earliest",
-    "  ottla groups reset-offsets billing --topic orders:0,3 --shift-by -100 --execute",
-    "  ottla groups reset-offsets billing --all-topics --to-datetime 2026-12-31T08:00:00Z --execute", "",
-    "Refused while members read. An offset outside a partition's range becomes its nearest end."})
+@Command(name = "reset-offsets",
+    description = "Have a consumer group read on elsewhere. Shows what would change, and changes it with --execute.",
+    footer = {
+        "", "Examples:", "  ottla groups reset-offsets billing --topic orders --to-earliest",
+        "  ottla groups reset-offsets billing --topic orders:0,3 --shift-by -100 --execute",
+        "  ottla groups reset-offsets billing --all-topics --to-datetime 2026-12-31T08:00:00Z --execute", "",
+        "Refused while members read. An offset outside a partition's range becomes its nearest end."})
 final class GroupsResetOffsetsCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
@@ -62,13 +64,15 @@ final class GroupsResetOffsetsCommand implements Callable<Integer> {
     private @Nullable Long offset;
     @Option(names = "--shift-by", paramLabel = "N", description = "So many records on, or back when negative.")
     private @Nullable Long shift;
-    @Option(names = "--to-datetime", paramLabel = "TIME", description = "To the first record that is not earlier, such as 2026-12-31T08:00:00Z.")
+    @Option(names = "--to-datetime", paramLabel = "TIME",
+        description = "To the first record that is not earlier, such as 2026-12-31T08:00:00Z.")
     private @Nullable String time;
   }
 
   /** In which partitions: one of these. */
   private static final class Scope {
-    @Option(names = "--topic", paramLabel = "TOPIC[:N,N]", description = "In this topic, or in some of its partitions; repeatable.")
+    @Option(names = "--topic", paramLabel = "TOPIC[:N,N]",
+        description = "In this topic, or in some of its partitions; repeatable.")
     private List<String> topics = new ArrayList<>();
     @Option(names = "--all-topics", description = "In all topics in which the group has a commit or a start position.")
     private boolean all;

@@ -18,9 +18,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla keys} and what is below it. */
-@Command(name = "keys", description = "API keys, which programs log in with in place of a user's password.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
-    "Use one as `--user ID --password-file FILE`, or as the header `Authorization: Bearer ID.SECRET`."})
+@Command(name = "keys", description = "API keys, which programs log in with in place of a user's password.",
+    synopsisSubcommandLabel = "COMMAND", footer = {
+        "", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
+        "Use one as `--user ID --password-file FILE`, or as the header `Authorization: Bearer ID.SECRET`."})
 final class KeysCommand implements Runnable {
   private final Context context;
   @Spec
@@ -55,11 +56,13 @@ final class KeysCommand implements Runnable {
     return ExitCode.OK;
   }
 
-  @Command(name = "create", description = "Create an API key that may do what a user may. Its secret is shown this once.", footer = {
-      "", "Examples:", "  ottla keys create alice --description import --days 90",
-      "  ottla keys create alice --json | jq -r .secret"})
+  @Command(name = "create",
+      description = "Create an API key that may do what a user may. Its secret is shown this once.", footer = {
+          "", "Examples:", "  ottla keys create alice --description import --days 90",
+          "  ottla keys create alice --json | jq -r .secret"})
   int create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
-      @Option(names = "--description", paramLabel = "TEXT", defaultValue = "", description = "What it is for.") String description,
+      @Option(names = "--description", paramLabel = "TEXT", defaultValue = "",
+          description = "What it is for.") String description,
       @Option(names = "--days", description = "After how many days it ends. Default: never.") @Nullable Integer days,
       @Option(names = "--json", description = "Print the key as JSON.") boolean json) {
     ObjectNode body = Json.object().put("user_name", user).put("description", description);

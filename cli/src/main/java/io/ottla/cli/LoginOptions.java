@@ -10,19 +10,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Who the command is to the cluster. Options count before variables; passwords are no arguments, which others on the machine can read. */
+/**
+ * Who the command is to the cluster. Options count before variables; passwords are no arguments, which others on the
+ * machine can read.
+ */
 final class LoginOptions {
-  @Option(names = "--user", paramLabel = "NAME", description = "Log in as this user, or with the API key of this id. Default: OTTLA_USER.")
+  @Option(names = "--user", paramLabel = "NAME",
+      description = "Log in as this user, or with the API key of this id. Default: OTTLA_USER.")
   private @Nullable String user;
-  @Option(names = "--password-file", paramLabel = "FILE", description = "File with the password, or with the key's secret. Default: OTTLA_PASSWORD_FILE; else it is asked for.")
+  @Option(names = "--password-file", paramLabel = "FILE",
+      description = "File with the password, or with the key's secret. Default: OTTLA_PASSWORD_FILE; else it is asked "
+          + "for.")
   private @Nullable Path passwordFile;
-  @Option(names = "--token-file", paramLabel = "FILE", description = "File with an access token to log in with instead. Default: OTTLA_TOKEN_FILE.")
+  @Option(names = "--token-file", paramLabel = "FILE",
+      description = "File with an access token to log in with instead. Default: OTTLA_TOKEN_FILE.")
   private @Nullable Path tokenFile;
-  @Option(names = "--ca-file", paramLabel = "FILE", description = "PEM file with the authorities that servers' certificates may come from. Default: OTTLA_CA_FILE, else those that Java knows.")
+  @Option(names = "--ca-file", paramLabel = "FILE",
+      description = "PEM file with the authorities that servers' certificates may come from. Default: OTTLA_CA_FILE, "
+          + "else those that Java knows.")
   private @Nullable Path authorities;
-  @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with a client certificate, for listeners that authenticate by certificate. Default: OTTLA_CERT_FILE.")
+  @Option(names = "--cert", paramLabel = "FILE",
+      description = "PEM file with a client certificate, for listeners that authenticate by certificate. Default: "
+          + "OTTLA_CERT_FILE.")
   private @Nullable Path certificate;
-  @Option(names = "--key", paramLabel = "FILE", description = "PEM file with the certificate's private key (PKCS #8). Default: OTTLA_KEY_FILE, else the certificate's file.")
+  @Option(names = "--key", paramLabel = "FILE",
+      description = "PEM file with the certificate's private key (PKCS #8). Default: OTTLA_KEY_FILE, else the "
+          + "certificate's file.")
   private @Nullable Path key;
 
   /** Whether any of these options was given. */

@@ -7,8 +7,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla metadata}. */
-@Command(name = "metadata", description = "Look into the replicated metadata log.", synopsisSubcommandLabel = "COMMAND", subcommands = MetadataDumpCommand.class, footer = {
-    "", "Examples:", "  ottla metadata dump | head", "  ottla metadata dump --from 100"})
+@Command(name = "metadata", description = "Look into the replicated metadata log.", synopsisSubcommandLabel = "COMMAND",
+    subcommands = MetadataDumpCommand.class, footer = {
+        "", "Examples:", "  ottla metadata dump | head", "  ottla metadata dump --from 100"})
 final class MetadataCommand implements Runnable {
   @Spec
   private @Nullable CommandSpec command;

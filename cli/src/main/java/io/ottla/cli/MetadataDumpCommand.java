@@ -27,7 +27,8 @@ final class MetadataDumpCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
   private QuorumCommand.ControllerOptions controllers = new QuorumCommand.ControllerOptions();
-  @Option(names = "--from", paramLabel = "INDEX", defaultValue = "1", description = "First log index (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--from", paramLabel = "INDEX", defaultValue = "1",
+      description = "First log index (default: ${DEFAULT-VALUE}).")
   private long from;
 
   MetadataDumpCommand(Context context) {
@@ -62,7 +63,10 @@ final class MetadataDumpCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  /** The log begins later: the state that took the place of its beginning, line by line. Returns the index up to which it speaks. */
+  /**
+   * The log begins later: the state that took the place of its beginning, line by line. Returns the index up to which
+   * it speaks.
+   */
   private long printSnapshot(ClusterClient client) {
     Reply reply = ClusterClient.checked(client.read("/cluster/v1/snapshot", "*/*"));
     long index = reply.headers().firstValueAsLong("Ottla-Snapshot-Index").orElseThrow(

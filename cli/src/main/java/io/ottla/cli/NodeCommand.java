@@ -14,8 +14,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla node}: one node of the local cluster. */
-@Command(name = "node", description = "Start, stop or restart one node of the local cluster.", synopsisSubcommandLabel = "COMMAND", subcommands = {
-    NodeStartCommand.class, NodeStopCommand.class, NodeRestartCommand.class}, footer = {"", "Examples:",
+@Command(name = "node", description = "Start, stop or restart one node of the local cluster.",
+    synopsisSubcommandLabel = "COMMAND", subcommands = {
+        NodeStartCommand.class, NodeStopCommand.class, NodeRestartCommand.class},
+    footer = {"", "Examples:",
         "  ottla node stop 101", "  ottla node restart 1"})
 final class NodeCommand implements Runnable {
   @Spec

@@ -11,16 +11,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla node restart ID}. */
-@Command(name = "restart", description = "Stop one node gracefully, start it again and wait until it is ready.", footer = {
-    "",
-    "Examples:", "  ottla node restart 101", "  ottla node restart 1 --wait 120"})
+@Command(name = "restart", description = "Stop one node gracefully, start it again and wait until it is ready.",
+    footer = {
+        "",
+        "Examples:", "  ottla node restart 101", "  ottla node restart 1 --wait 120"})
 final class NodeRestartCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
   private NodeCommand.Target target = new NodeCommand.Target();
-  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30", description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
+      description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
   private int graceSeconds;
-  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60", description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
+      description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
   private int waitSeconds;
 
   NodeRestartCommand(Context context) {

@@ -17,9 +17,11 @@ final class NodeStartCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
   private NodeCommand.Target target = new NodeCommand.Target();
-  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60", description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
+      description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
   private int waitSeconds;
-  @Option(names = "--no-wait", description = "Return as soon as the process runs: a node of a broken cluster cannot become ready.")
+  @Option(names = "--no-wait",
+      description = "Return as soon as the process runs: a node of a broken cluster cannot become ready.")
   private boolean noWait;
 
   NodeStartCommand(Context context) {

@@ -19,7 +19,8 @@ final class NodeStopCommand implements Callable<Integer> {
   private NodeCommand.Target target = new NodeCommand.Target();
   @Option(names = "--kill", description = "SIGKILL at once: see how the cluster takes a crash.")
   private boolean kill;
-  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30", description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
+      description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
   private int graceSeconds;
 
   NodeStopCommand(Context context) {

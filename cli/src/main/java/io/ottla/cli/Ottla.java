@@ -19,12 +19,15 @@ import picocli.CommandLine.Spec;
 import org.jspecify.annotations.Nullable;
 
 /** The root command. It does nothing itself; each subcommand is a class of its own. */
-@Command(name = "ottla", description = "A log cluster that you talk to with curl.", synopsisSubcommandLabel = "COMMAND", versionProvider = Version.class, subcommands = {
-    UpCommand.class, DevCommand.class, StatusCommand.class, NodeCommand.class, DownCommand.class, TopicsCommand.class,
-    PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class, ConsumeCommand.class, GroupsCommand.class,
-    ConfigsCommand.class, UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class,
-    FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class,
-    RestoreCommand.class, CompletionCommand.class}, footer = {"",
+@Command(name = "ottla", description = "A log cluster that you talk to with curl.", synopsisSubcommandLabel = "COMMAND",
+    versionProvider = Version.class, subcommands = {
+        UpCommand.class, DevCommand.class, StatusCommand.class, NodeCommand.class, DownCommand.class,
+        TopicsCommand.class,
+        PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class, ConsumeCommand.class, GroupsCommand.class,
+        ConfigsCommand.class, UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class,
+        FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class,
+        RestoreCommand.class, CompletionCommand.class},
+    footer = {"",
         "Five minutes:", "  ottla up", "  ottla topics create demo --partitions 6",
         "  git log --pretty='%%an %%s' | ottla produce demo",
         "  ottla consume demo --from-beginning", "", "Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 conflict,",
@@ -92,11 +95,11 @@ public final class Ottla implements Runnable {
     return switch (failure) {
       case CommandFailure expected -> report(console, expected, json);
       case IllegalArgumentException wrong ->
-        report(console, new CommandFailure(ExitCode.USAGE, "" + wrong.getMessage()), json);
+          report(console, new CommandFailure(ExitCode.USAGE, "" + wrong.getMessage()), json);
       case InterruptedException interrupted ->
-        report(console, new CommandFailure(ExitCode.FAILED, "interrupted"), json);
+          report(console, new CommandFailure(ExitCode.FAILED, "interrupted"), json);
       default ->
-        report(console, new CommandFailure(ExitCode.FAILED, "unexpected: " + failure, "--debug shows where"), json);
+          report(console, new CommandFailure(ExitCode.FAILED, "unexpected: " + failure, "--debug shows where"), json);
     };
   }
 

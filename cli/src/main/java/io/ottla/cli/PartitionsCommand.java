@@ -7,9 +7,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla partitions}. */
-@Command(name = "partitions", description = "Move partitions between brokers, elect their leaders, compare their replicas.", synopsisSubcommandLabel = "COMMAND", subcommands = {
-    PartitionsReassignCommand.class, PartitionsReassignmentsCommand.class, PartitionsCancelCommand.class,
-    PartitionsElectCommand.class, PartitionsDescribeCommand.class}, footer = {"", "Examples:",
+@Command(name = "partitions",
+    description = "Move partitions between brokers, elect their leaders, compare their replicas.",
+    synopsisSubcommandLabel = "COMMAND", subcommands = {
+        PartitionsReassignCommand.class, PartitionsReassignmentsCommand.class, PartitionsCancelCommand.class,
+        PartitionsElectCommand.class, PartitionsDescribeCommand.class},
+    footer = {"", "Examples:",
         "  ottla partitions reassign orders:0=101,102,103 --wait",
         "  ottla partitions reassignments", "  ottla partitions elect orders",
         "  ottla partitions describe orders --digests"})

@@ -28,11 +28,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla partitions describe}: asks every broker for its own replicas, so that one that disagrees shows. */
-@Command(name = "describe", description = "Show each replica as its broker has it, and whether replicas agree.", footer = {
-    "", "With --digests contents are compared too: replicas that stand at the same place must hold the same bytes.",
-    "", "Examples:", "  ottla partitions describe orders --digests",
-    "  ottla partitions describe orders --broker 10.0.0.1:9090,10.0.0.2:9090 --json", "",
-    "Exit code 1 when contents differ, 3 when no broker that answers has the topic, 6 when no broker answers."})
+@Command(name = "describe", description = "Show each replica as its broker has it, and whether replicas agree.",
+    footer = {
+        "", "With --digests contents are compared too: replicas that stand at the same place must hold the same bytes.",
+        "", "Examples:", "  ottla partitions describe orders --digests",
+        "  ottla partitions describe orders --broker 10.0.0.1:9090,10.0.0.2:9090 --json", "",
+        "Exit code 1 when contents differ, 3 when no broker that answers has the topic, 6 when no broker answers."})
 final class PartitionsDescribeCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -41,7 +42,8 @@ final class PartitionsDescribeCommand implements Callable<Integer> {
   private String topic = "";
   @Option(names = "--digests", description = "Have brokers read their replicas and compare the contents.")
   private boolean digests;
-  @Option(names = "--broker", paramLabel = "URL", split = ",", description = "Internal URL or host:port of a broker; name all of them (default: those of the local cluster).")
+  @Option(names = "--broker", paramLabel = "URL", split = ",",
+      description = "Internal URL or host:port of a broker; name all of them (default: those of the local cluster).")
   private List<String> brokers = new ArrayList<>();
   @Option(names = "--data-dir", paramLabel = "DIR", description = "The local cluster whose data is there.")
   private @Nullable Path dataDirectory;

@@ -30,9 +30,11 @@ final class QuorumAddVoterCommand implements Callable<Integer> {
   private QuorumCommand.ControllerOptions controllers = new QuorumCommand.ControllerOptions();
   @Parameters(paramLabel = "NODE", description = "Node id of the controller.")
   private int nodeId;
-  @Option(names = "--directory", paramLabel = "UUID", description = "Id of its metadata directory, where the node id alone is ambiguous.")
+  @Option(names = "--directory", paramLabel = "UUID",
+      description = "Id of its metadata directory, where the node id alone is ambiguous.")
   private @Nullable UUID directory;
-  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60", description = "How long to wait for it to appear and catch up (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
+      description = "How long to wait for it to appear and catch up (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds;
   @Option(names = "--json", description = "Print the answer as JSON.")
   private boolean json;

@@ -27,9 +27,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla quorum}. */
-@Command(name = "quorum", description = "Look at the controllers' quorum, and change it.", synopsisSubcommandLabel = "COMMAND", subcommands = {
-    QuorumStatusCommand.class, QuorumAddVoterCommand.class, QuorumRemoveVoterCommand.class, QuorumTransferCommand.class,
-    QuorumSnapshotCommand.class}, footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --json",
+@Command(name = "quorum", description = "Look at the controllers' quorum, and change it.",
+    synopsisSubcommandLabel = "COMMAND", subcommands = {
+        QuorumStatusCommand.class, QuorumAddVoterCommand.class, QuorumRemoveVoterCommand.class,
+        QuorumTransferCommand.class,
+        QuorumSnapshotCommand.class},
+    footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --json",
         "  ottla quorum add-voter 4", "  ottla quorum transfer --to 2"})
 final class QuorumCommand implements Runnable {
   @Spec
@@ -67,7 +70,9 @@ final class QuorumCommand implements Runnable {
 
   /** Where the controllers' internal listeners are. */
   static final class ControllerOptions {
-    @Option(names = "--controller", paramLabel = "URL", split = ",", description = "Internal URL or host:port of a controller; repeatable (default: $OTTLA_CONTROLLERS, else those of the local cluster).")
+    @Option(names = "--controller", paramLabel = "URL", split = ",",
+        description = "Internal URL or host:port of a controller; repeatable (default: $OTTLA_CONTROLLERS, else those "
+            + "of the local cluster).")
     private List<String> controllers = new ArrayList<>();
     @Option(names = "--data-dir", paramLabel = "DIR", description = "The local cluster whose data is there.")
     private @Nullable Path dataDirectory;
@@ -89,7 +94,8 @@ final class QuorumCommand implements Runnable {
         }
       }
       throw new CommandFailure(ExitCode.NOT_FOUND, "no local cluster runs here",
-          "`ottla up` starts one, `--controller HOST:PORT` or OTTLA_CONTROLLERS names internal listeners of controllers");
+          "`ottla up` starts one, `--controller HOST:PORT` or OTTLA_CONTROLLERS names internal listeners of "
+              + "controllers");
     }
 
     HttpTransport transport(Context context) {

@@ -22,7 +22,8 @@ final class QuorumRemoveVoterCommand implements Callable<Integer> {
   private QuorumCommand.ControllerOptions controllers = new QuorumCommand.ControllerOptions();
   @Parameters(paramLabel = "NODE", description = "Node id of the controller.")
   private int nodeId;
-  @Option(names = "--directory", paramLabel = "UUID", description = "Id of its metadata directory, where the node id alone is ambiguous.")
+  @Option(names = "--directory", paramLabel = "UUID",
+      description = "Id of its metadata directory, where the node id alone is ambiguous.")
   private @Nullable UUID directory;
   @Option(names = "--json", description = "Print the answer as JSON.")
   private boolean json;

@@ -21,7 +21,8 @@ final class QuorumTransferCommand implements Callable<Integer> {
   private final Context context;
   @Mixin
   private QuorumCommand.ControllerOptions controllers = new QuorumCommand.ControllerOptions();
-  @Option(names = "--to", paramLabel = "NODE", description = "The voter that is to lead (default: the one that is furthest).")
+  @Option(names = "--to", paramLabel = "NODE",
+      description = "The voter that is to lead (default: the one that is furthest).")
   private @Nullable Integer target;
   @Option(names = "--json", description = "Print the answer as JSON.")
   private boolean json;

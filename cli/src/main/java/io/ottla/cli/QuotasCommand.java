@@ -18,10 +18,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla quotas} and what is below it. */
-@Command(name = "quotas", description = "How much users may use per second on each broker.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576",
-    "  ottla quotas set default request_rate=100", "",
-    "Quotas: producer_byte_rate, consumer_byte_rate, request_rate. `default` means each user without one of their own."})
+@Command(name = "quotas", description = "How much users may use per second on each broker.",
+    synopsisSubcommandLabel = "COMMAND", footer = {
+        "", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576",
+        "  ottla quotas set default request_rate=100", "",
+        "Quotas: producer_byte_rate, consumer_byte_rate, request_rate. `default` means each user without one of their "
+            + "own."})
 final class QuotasCommand implements Runnable {
   private static final String DEFAULT = "<default>";
   private final Context context;

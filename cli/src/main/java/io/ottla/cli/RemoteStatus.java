@@ -48,8 +48,8 @@ final class RemoteStatus {
   }
 
   /**
-   * Judges a controller by its status report. An observer that waits to become a voter is in service. An observer whose node id belongs to a
-   * voter is not: it has lost its disk, and the quorum lacks that vote.
+   * Judges a controller by its status report. An observer that waits to become a voter is in service. An observer whose
+   * node id belongs to a voter is not: it has lost its disk, and the quorum lacks that vote.
    */
   static boolean isInService(JsonNode report) {
     return switch (report.path("role").asText()) {

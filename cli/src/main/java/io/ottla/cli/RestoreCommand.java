@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(name = "restore", description = "Put the topics of a backup into a cluster that has none of them.", footer = {
     "", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
     "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
-    "Records keep their partition, order, key, headers and time. Offsets begin at 0 again; groups read on where they were.",
+    "Records keep their partition, order, key, headers and time. Offsets begin at 0 again; groups read on where they "
+        + "were.",
     "Each topic keeps the settings that were effective for it, even if this cluster has other defaults.",
     "Rights come first, users last. Those that the cluster has already stay as they are, and are named."})
 final class RestoreCommand implements Callable<Integer> {
@@ -33,7 +34,9 @@ final class RestoreCommand implements Callable<Integer> {
   @Option(names = {"--replication-factor",
       "--rf"}, paramLabel = "N", description = "Of all topics, instead of the one that each had.")
   private @Nullable Integer replicationFactor;
-  @Option(names = "--apply-retention", description = "Give each topic its original retention limits even if they delete restored records immediately. By default, such a limit is raised and reported.")
+  @Option(names = "--apply-retention",
+      description = "Give each topic its original retention limits even if they delete restored records immediately. "
+          + "By default, such a limit is raised and reported.")
   private boolean applyRetention;
   @Option(names = "--without-users", description = "Leave out users, API keys, access control entries and quotas.")
   private boolean withoutUsers;

@@ -24,16 +24,21 @@ import picocli.CommandLine.Option;
 final class ServerOptions {
   private static final URI FALLBACK = URI.create("http://127.0.0.1:8081");
 
-  @Option(names = "--server", paramLabel = "URL", split = ",", description = "Broker URL or host:port; repeat or separate by commas to have others tried. Default: the local cluster that runs here, else http://127.0.0.1:8081.")
+  @Option(names = "--server", paramLabel = "URL", split = ",",
+      description = "Broker URL or host:port; repeat or separate by commas to have others tried. Default: the local "
+          + "cluster that runs here, else http://127.0.0.1:8081.")
   private List<String> servers = new ArrayList<>();
 
   @Option(names = "--data-dir", paramLabel = "DIR", description = "Talk to the local cluster whose data is there.")
   private @Nullable Path dataDirectory;
 
-  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30",
+      description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds = 30;
 
-  @Option(names = "--connect-timeout", paramLabel = "SECONDS", description = "How long to wait for a connection, including its TLS handshake, before trying the next broker (default: 3, with TLS 15).")
+  @Option(names = "--connect-timeout", paramLabel = "SECONDS",
+      description = "How long to wait for a connection, including its TLS handshake, before trying the next broker "
+          + "(default: 3, with TLS 15).")
   private @Nullable Integer connectTimeoutSeconds;
 
   @Mixin
@@ -75,7 +80,10 @@ final class ServerOptions {
         () -> new ActiveController(context.internalCalls(dataDirectory), controllers(context), timeout()));
   }
 
-  /** Internal listeners of the local cluster's controllers, or of those that {@code OTTLA_CONTROLLERS} names; none when none is known. */
+  /**
+   * Internal listeners of the local cluster's controllers, or of those that {@code OTTLA_CONTROLLERS} names; none when
+   * none is known.
+   */
   List<URI> controllers(Context context) {
     Optional<LocalCluster> local = local(context);
     if (local.isPresent()) {

@@ -21,7 +21,8 @@ final class StartReport {
     console.print("");
     console.print("  ./ottla topics create demo --partitions 6" + dataDirectory(cluster));
     console.print("  curl -s -X POST " + first
-        + "/topics/demo -H 'Content-Type: application/json' -d '{\"records\":[{\"key\":\"a\",\"value\":{\"hello\":\"world\"}}]}'");
+        + "/topics/demo -H 'Content-Type: application/json' -d "
+        + "'{\"records\":[{\"key\":\"a\",\"value\":{\"hello\":\"world\"}}]}'");
     console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
   }
 

@@ -18,13 +18,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla status}. */
-@Command(name = "status", description = "Show the nodes of the local cluster, or those of the one that OTTLA_SERVER names.", footer = {
-    "", "Examples:",
-    "  ottla status",
-    "  ottla status --json | jq -r '.nodes[] | select(.state != \"ready\") | .id'", "",
-    "States: ready, not-ready (answers, must not be sent requests), starting,",
-    "  unresponsive (lives, does not answer), stopped.",
-    "Of a cluster that OTTLA_SERVER names: what its controllers and brokers say of themselves."})
+@Command(name = "status",
+    description = "Show the nodes of the local cluster, or those of the one that OTTLA_SERVER names.", footer = {
+        "", "Examples:",
+        "  ottla status",
+        "  ottla status --json | jq -r '.nodes[] | select(.state != \"ready\") | .id'", "",
+        "States: ready, not-ready (answers, must not be sent requests), starting,",
+        "  unresponsive (lives, does not answer), stopped.",
+        "Of a cluster that OTTLA_SERVER names: what its controllers and brokers say of themselves."})
 final class StatusCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -9,8 +9,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla topics delete}. */
-@Command(name = "delete", description = "Delete a topic and everything in it. Asks for the name unless --yes is given.", footer = {
-    "", "Examples:", "  ottla topics delete orders", "  ottla topics delete orders --yes"})
+@Command(name = "delete", description = "Delete a topic and everything in it. Asks for the name unless --yes is given.",
+    footer = {
+        "", "Examples:", "  ottla topics delete orders", "  ottla topics delete orders --yes"})
 final class TopicsDeleteCommand implements Callable<Integer> {
   private final Context context;
   @Mixin

@@ -26,9 +26,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla topics delete-records}. */
-@Command(name = "delete-records", description = "Delete a topic's oldest records, up to an offset. Asks for the topic's name unless --yes is given.", footer = {
-    "", "Examples:", "  ottla topics delete-records orders --before-offset 5000",
-    "  ottla topics delete-records orders --partition 0:5000 --partition 3:4800 --yes"})
+@Command(name = "delete-records",
+    description = "Delete a topic's oldest records, up to an offset. Asks for the topic's name unless --yes is given.",
+    footer = {
+        "", "Examples:", "  ottla topics delete-records orders --before-offset 5000",
+        "  ottla topics delete-records orders --partition 0:5000 --partition 3:4800 --yes"})
 final class TopicsDeleteRecordsCommand implements Callable<Integer> {
   private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
   private final Context context;
@@ -49,7 +51,8 @@ final class TopicsDeleteRecordsCommand implements Callable<Integer> {
 
   /** Either, or. */
   private static final class Limit {
-    @Option(names = "--before-offset", paramLabel = "N", description = "In every partition, the records before this offset.")
+    @Option(names = "--before-offset", paramLabel = "N",
+        description = "In every partition, the records before this offset.")
     private @Nullable Long all;
     @Option(names = {"-p",
         "--partition"}, paramLabel = "P:N", description = "In partition P, the records before offset N; repeatable.")
@@ -87,7 +90,8 @@ final class TopicsDeleteRecordsCommand implements Callable<Integer> {
       if (before != null) {
         Offsets range = topics.offsets(topic, partition.number());
         long reached = Math.clamp(before, range.beginning(), range.end());
-        // An offset for all partitions lies behind the end of some; one that was meant for a partition is the server's to judge.
+        // An offset for all partitions lies behind the end of some; one that was meant for a partition is the server's
+        // to judge.
         if (limit.all == null || reached > range.beginning()) {
           cuts.add(new Cut(partition, limit.all == null ? before : reached, reached - range.beginning()));
         }

@@ -19,9 +19,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code ottla users} and what is below it. */
-@Command(name = "users", description = "Users who log in with a password.", synopsisSubcommandLabel = "COMMAND", footer = {
-    "", "Examples:", "  ottla users create alice", "  ottla acls add --allow-principal User:alice --topic orders", "",
-    "What users may do, `ottla acls` says."})
+@Command(name = "users", description = "Users who log in with a password.", synopsisSubcommandLabel = "COMMAND",
+    footer = {
+        "", "Examples:", "  ottla users create alice", "  ottla acls add --allow-principal User:alice --topic orders",
+        "",
+        "What users may do, `ottla acls` says."})
 final class UsersCommand implements Runnable {
   private static final String NEW_PASSWORD = "File with the password; else it is asked for.";
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
@@ -93,17 +95,19 @@ final class UsersCommand implements Runnable {
     return done("enabled " + user);
   }
 
-  @Command(name = "delete", description = "Delete a user with its API keys. Access control entries that name it stay.", footer = {
-      "", "Examples:", "  ottla users delete alice", "  ottla acls remove --allow-principal User:alice"})
+  @Command(name = "delete", description = "Delete a user with its API keys. Access control entries that name it stay.",
+      footer = {
+          "", "Examples:", "  ottla users delete alice", "  ottla acls remove --allow-principal User:alice"})
   int delete(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
     server.security(context).change("DELETE", path(user), "");
     return done("deleted " + user);
   }
 
-  @Command(name = "reset", description = "Make somebody an administrator with a new password when no administrator can log in.", footer = {
-      "", "Examples:", "  ottla users reset admin", "  ottla users reset admin --controller controller-1:9090", "",
-      "Needs the controllers' secret. The user is made if need be, and enabled; API keys that it had,",
-      "and what denied changes of the cluster to it, are removed. The controllers' log says that it happened."})
+  @Command(name = "reset",
+      description = "Make somebody an administrator with a new password when no administrator can log in.", footer = {
+          "", "Examples:", "  ottla users reset admin", "  ottla users reset admin --controller controller-1:9090", "",
+          "Needs the controllers' secret. The user is made if need be, and enabled; API keys that it had,",
+          "and what denied changes of the cluster to it, are removed. The controllers' log says that it happened."})
   int reset(@Mixin QuorumCommand.ControllerOptions controllers, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)
       throws InterruptedException {

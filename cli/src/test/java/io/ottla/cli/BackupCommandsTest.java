@@ -23,13 +23,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, API keys, access control entries and quotas in a backup, and their way back. The server is a broker and a controller. */
+/**
+ * Users, API keys, access control entries and quotas in a backup, and their way back. The server is a broker and a
+ * controller.
+ */
 class BackupCommandsTest {
   private static final String CREDENTIALS = "/cluster/v1/credentials";
   private static final String ADMIN = user("admin", "pbkdf2-sha256$1$old$x");
   private static final String ALICE = user("alice", "pbkdf2-sha256$1$a$x");
-  private static final String ACL = "{\"type\":\"TOPIC\",\"name\":\"t\",\"pattern\":\"LITERAL\",\"principal\":\"User:alice\","
-      + "\"host\":\"*\",\"operation\":\"READ\",\"permission\":\"ALLOW\"}";
+  private static final String ACL =
+      "{\"type\":\"TOPIC\",\"name\":\"t\",\"pattern\":\"LITERAL\",\"principal\":\"User:alice\","
+          + "\"host\":\"*\",\"operation\":\"READ\",\"permission\":\"ALLOW\"}";
 
   @RegisterExtension
   private static final StubbedServer SERVER = new StubbedServer();

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code ottla bench} against a server that keeps nothing but the number of records in each topic, which has one partition. */
+/**
+ * {@code ottla bench} against a server that keeps nothing but the number of records in each topic, which has one
+ * partition.
+ */
 class BenchCommandTest {
   private static final String PASSWORD = "changeit";
   private static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";

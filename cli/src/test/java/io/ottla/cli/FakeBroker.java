@@ -20,8 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A broker's produce and read as the command sees them, for tests of order and completeness: records go to the partition of their key, and
- * two requests that carry the same key at the same time are noted as a fault.
+ * A broker's produce and read as the command sees them, for tests of order and completeness: records go to the
+ * partition of their key, and two requests that carry the same key at the same time are noted as a fault.
  */
 final class FakeBroker implements AutoCloseable {
   private final HttpServer server;

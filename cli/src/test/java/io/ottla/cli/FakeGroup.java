@@ -13,7 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Consumer group {@code g} as the command sees it: one member at a time, which has all partitions of topic {@code t}. */
+/**
+ * Consumer group {@code g} as the command sees it: one member at a time, which has all partitions of topic {@code t}.
+ */
 final class FakeGroup {
   private static final int PAGE = 300;
   private final FakeBroker broker;

@@ -33,7 +33,10 @@ class GroupCommandsTest {
   @TempDir
   private Path home;
 
-  /** Group g has read topic t: partition 0 in part, 1 not yet, 2 has no leader; 3 has no reader, 4 no record. Group idle has nothing. */
+  /**
+   * Group g has read topic t: partition 0 in part, 1 not yet, 2 has no leader; 3 has no reader, 4 no record. Group idle
+   * has nothing.
+   */
   @BeforeEach
   void cluster() {
     String group = "{\"consumer_group_id\":\"g\",\"state\":\"STABLE\"}";
@@ -120,10 +123,12 @@ class GroupCommandsTest {
   @Test
   void aResetIsCarriedOutUnlessMembersRead() {
     SERVER.stubFor(put(urlPathEqualTo(OFFSETS)).withRequestBody(equalToJson(
-        "{\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":10},{\"topic\":\"t\",\"partition\":1,\"offset\":0}]}"))
+        "{\"offsets\":[{\"topic\":\"t\",\"partition\":0,\"offset\":10},{\"topic\":\"t\",\"partition\":1,"
+            + "\"offset\":0}]}"))
         .willReturn(noContent()));
     assertThat(run("reset-offsets g --topic t --to-earliest --execute --json").out()).isEqualTo(
-        "{\"group\":\"g\",\"dryRun\":false,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"before\":40,\"after\":10},"
+        "{\"group\":\"g\",\"dryRun\":false,\"partitions\":[{\"topic\":\"t\",\"partition\":0,\"before\":40,"
+            + "\"after\":10},"
             + "{\"topic\":\"t\",\"partition\":1,\"before\":null,\"after\":0}]}\n");
     SERVER.stubFor(put(urlPathEqualTo(OFFSETS))
         .willReturn(jsonResponse("{\"error_code\":40903,\"message\":\"The group has members.\"}", 409)));

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The {@code ottla} script in an archive, with a {@code java} that prints its AOT cache and its jar instead of running them. */
+/**
+ * The {@code ottla} script in an archive, with a {@code java} that prints its AOT cache and its jar instead of running
+ * them.
+ */
 class LauncherTest {
   @TempDir
   private Path place;

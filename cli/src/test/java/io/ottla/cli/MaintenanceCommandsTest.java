@@ -66,7 +66,8 @@ class MaintenanceCommandsTest {
   @Test
   void settingsAndPartitionsOfATopicAreChanged() {
     answers(post(urlPathEqualTo(TOPIC + "/configs:alter")).withRequestBody(equalToJson(
-        "{\"data\":[{\"name\":\"a\",\"value\":\"1\"},{\"name\":\"b\",\"operation\":\"DELETE\"}],\"validate_only\":false}")),
+        "{\"data\":[{\"name\":\"a\",\"value\":\"1\"},{\"name\":\"b\",\"operation\":\"DELETE\"}],"
+            + "\"validate_only\":false}")),
         noContent());
     answers(patch(urlPathEqualTo(TOPIC)).withRequestBody(equalToJson("{\"partitions_count\":12}")), okJson("{}"));
     Outcome outcome = run("topics", "alter", "t", "--config", "a=1", "--reset", "b", "--partitions", "12");
@@ -157,7 +158,8 @@ class MaintenanceCommandsTest {
   void settingsOfTheClusterAreChangedAllOrNone() {
     String alter = StubbedServer.CLUSTER + "/broker-configs:alter";
     answers(post(urlPathEqualTo(alter)).withRequestBody(equalToJson(
-        "{\"data\":[{\"name\":\"a\",\"value\":\"1\"},{\"name\":\"b\",\"operation\":\"DELETE\"}],\"validate_only\":false}")),
+        "{\"data\":[{\"name\":\"a\",\"value\":\"1\"},{\"name\":\"b\",\"operation\":\"DELETE\"}],"
+            + "\"validate_only\":false}")),
         noContent());
     assertThat(run("configs", "alter", "--config", "a=1", "--reset", "b").lines())
         .containsExactly("changed a=1, b back to its default");
@@ -213,7 +215,8 @@ class MaintenanceCommandsTest {
   @Test
   void aPlanOfKafkasToolsIsRead() throws IOException {
     Path plan = Files.writeString(home.resolve("plan.json"),
-        "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":7,\"replicas\":[2,1],\"log_dirs\":[\"any\",\"any\"]}]}");
+        "{\"version\":1,\"partitions\":[{\"topic\":\"t\",\"partition\":7,\"replicas\":[2,1],\"log_dirs\":[\"any\","
+            + "\"any\"]}]}");
     answers(post(urlPathEqualTo(MOVES)).withRequestBody(equalToJson(
         "{\"reassignments\":[{\"topic_name\":\"t\",\"partition_id\":7,\"replicas\":[2,1]}]}")),
         jsonResponse("{\"successes\":[{\"topic_name\":\"t\",\"partition_id\":7}],\"failures\":[]}", 207));
@@ -227,7 +230,8 @@ class MaintenanceCommandsTest {
 
   @Test
   void refusedMovesAreSaidOneByOne() {
-    String failure = "{\"topic_name\":\"t\",\"partition_id\":1,\"error_code\":40002,\"message\":\"Broker 9 is not there.\"}";
+    String failure =
+        "{\"topic_name\":\"t\",\"partition_id\":1,\"error_code\":40002,\"message\":\"Broker 9 is not there.\"}";
     answers(post(urlPathEqualTo(MOVES)), jsonResponse("{\"successes\":[{\"topic_name\":\"t\",\"partition_id\":0}],"
         + "\"failures\":[" + failure + "]}", 207));
     Outcome partly = run("partitions", "reassign", "t:0=1", "t:1=9");

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores a backup in the format of the previous release, into a broker of that release that accepts one record per request. */
+/**
+ * Restores a backup in the format of the previous release, into a broker of that release that accepts one record per
+ * request.
+ */
 class RestoreTopicsTest {
   private static final String C = StubbedServer.CLUSTER;
 

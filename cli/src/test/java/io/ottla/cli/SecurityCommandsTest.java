@@ -190,8 +190,9 @@ class SecurityCommandsTest {
 
   @Test
   void aKeysSecretIsShownWhenItIsMade() {
-    String key = "{\"key_id\":\"k1\",\"user_name\":\"a\",\"description\":\"x\",\"created_at\":\"now\",\"expires_at\":null,"
-        + "\"secret\":\"s3\"}";
+    String key =
+        "{\"key_id\":\"k1\",\"user_name\":\"a\",\"description\":\"x\",\"created_at\":\"now\",\"expires_at\":null,"
+            + "\"secret\":\"s3\"}";
     SERVER.stubFor(post(C + "/api-keys")
         .withRequestBody(equalToJson("{\"user_name\":\"a\",\"description\":\"x\",\"lifetime_ms\":86400000}"))
         .willReturn(jsonResponse(key, 201)));

@@ -35,7 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Slow, broken, refusing and lying servers, and what each means to a script. */
 class ServerAnswersTest {
-  private static final String WRITTEN = "{\"offsets\":[{\"partition\":0,\"offset\":0,\"error_code\":null,\"error\":null}]}";
+  private static final String WRITTEN =
+      "{\"offsets\":[{\"partition\":0,\"offset\":0,\"error_code\":null,\"error\":null}]}";
   private static final ResponseDefinitionBuilder LOST = aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER);
   /** Seconds: the first attempt of a cold JVM alone may take one. */
   private static final String SEVERAL_ATTEMPTS = "3";
@@ -136,7 +137,9 @@ class ServerAnswersTest {
 
   @Test
   void onlyTheRefusedRecordsOfABatchAreSentAgain() throws IOException {
-    String second = "{\"offsets\":[{\"partition\":0,\"offset\":7,\"error_code\":null},{\"partition\":null,\"offset\":null,\"error_code\":50302,\"error\":\"no leader\"}]}";
+    String second =
+        "{\"offsets\":[{\"partition\":0,\"offset\":7,\"error_code\":null},{\"partition\":null,\"offset\":null,"
+            + "\"error_code\":50302,\"error\":\"no leader\"}]}";
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(containing("YQ==")).willReturn(okJson(second)));
     SERVER.stubFor(post(urlPathEqualTo("/topics/t"))
         .withRequestBody(equalToJson("{\"records\":[{\"value\":\"Yg==\"}]}")).atPriority(1)
@@ -201,7 +204,8 @@ class ServerAnswersTest {
   @Test
   void creatingATopicSendsWhatWasAsked() {
     SERVER.stubFor(post(urlPathEqualTo("/v3/clusters/c1/topics")).withRequestBody(equalToJson(
-        "{\"topic_name\":\"n\",\"partitions_count\":6,\"replication_factor\":3,\"configs\":[{\"name\":\"a\",\"value\":\"b\"}]}"))
+        "{\"topic_name\":\"n\",\"partitions_count\":6,\"replication_factor\":3,\"configs\":[{\"name\":\"a\","
+            + "\"value\":\"b\"}]}"))
         .willReturn(aResponse().withStatus(201)
             .withBody("{\"topic_name\":\"n\",\"partitions_count\":6,\"replication_factor\":3}")));
     Outcome outcome = run("", "topics", "create", "n", "--partitions", "6", "--rf", "3", "--config", "a=b");
@@ -423,10 +427,12 @@ class ServerAnswersTest {
   void metadataDumpPagesUpToTheCommitIndex() {
     SERVER.stubFor(get(urlPathEqualTo("/cluster/v1/metadata")).withQueryParam("fromIndex", equalTo("1"))
         .willReturn(okJson(
-            "{\"commitIndex\":3,\"entries\":[{\"index\":1,\"term\":1,\"records\":[]},{\"index\":2,\"term\":1,\"records\":[]}]}")));
+            "{\"commitIndex\":3,\"entries\":[{\"index\":1,\"term\":1,\"records\":[]},{\"index\":2,\"term\":1,"
+                + "\"records\":[]}]}")));
     SERVER.stubFor(get(urlPathEqualTo("/cluster/v1/metadata")).withQueryParam("fromIndex", equalTo("3"))
         .willReturn(okJson(
-            "{\"commitIndex\":4,\"entries\":[{\"index\":3,\"term\":2,\"records\":[]},{\"index\":4,\"term\":2,\"records\":[]}]}")));
+            "{\"commitIndex\":4,\"entries\":[{\"index\":3,\"term\":2,\"records\":[]},{\"index\":4,\"term\":2,"
+                + "\"records\":[]}]}")));
     Outcome outcome = new Cli(home).run("metadata", "dump", "--controller", SERVER.baseUrl());
     assertThat(outcome.lines()).hasSize(3).last().isEqualTo("{\"index\":3,\"term\":2,\"records\":[]}");
   }
@@ -457,7 +463,8 @@ class ServerAnswersTest {
     Outcome outcome = run("", "consume", "t", "--from-beginning");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.OK);
     assertThat(outcome.out()).isEqualTo(
-        "{\"topic\":\"t\",\"partition\":0,\"offset\":0,\"key\":null,\"value\":\"gA==\",\"value_encoding\":\"base64\"}\n");
+        "{\"topic\":\"t\",\"partition\":0,\"offset\":0,\"key\":null,\"value\":\"gA==\","
+            + "\"value_encoding\":\"base64\"}\n");
   }
 
   @Test

@@ -39,8 +39,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Alerts fire for what they are there for, on a cluster that is hurt on purpose. They do so as soon as their expressions hold: how long these have
- * to is left out.
+ * Alerts fire for what they are there for, on a cluster that is hurt on purpose. They do so as soon as their
+ * expressions hold: how long these have to is left out.
  */
 @Tag("slow")
 class AlertsIT {
@@ -270,7 +270,10 @@ class AlertsIT {
     cluster.api(cluster.brokers().getFirst()).produce(topic, records, LIMIT);
   }
 
-  /** Waits for all of them, and says how long each took. The test goes on without those that do not fire, and fails at its end. */
+  /**
+   * Waits for all of them, and says how long each took. The test goes on without those that do not fire, and fails at
+   * its end.
+   */
   private void fires(Prometheus prometheus, Runnable meanwhile, String... alerts) {
     long began = System.nanoTime();
     Set<String> missing = new TreeSet<>(Arrays.asList(alerts));

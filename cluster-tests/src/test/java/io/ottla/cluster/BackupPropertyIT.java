@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Property: after any history of settings, records and groups, a restore into a cluster with other defaults yields the same records, the same
- * effective settings and the same next record for each group. Each topic has a history of its own; {@code -Dottla.backup.seed=N} selects others.
+ * Property: after any history of settings, records and groups, a restore into a cluster with other defaults yields the
+ * same records, the same effective settings and the same next record for each group. Each topic has a history of its
+ * own; {@code -Dottla.backup.seed=N} selects others.
  */
 class BackupPropertyIT {
   private static final long SEED = Long.getLong("ottla.backup.seed", 1);
@@ -159,7 +160,10 @@ class BackupPropertyIT {
       return records;
     }
 
-    /** Everything that a restore must preserve. Offsets change, so a group's position is the number of records that it has left. */
+    /**
+     * Everything that a restore must preserve. Offsets change, so a group's position is the number of records that it
+     * has left.
+     */
     Map<String, Object> state(List<String> names) {
       Map<String, Object> state = new TreeMap<>();
       for (String topic : names) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A leader's wall clock jumps by more than {@code retention.ms}, back and ahead: writes go on, and nothing young is deleted (P47). */
+/**
+ * A leader's wall clock jumps by more than {@code retention.ms}, back and ahead: writes go on, and nothing young is
+ * deleted (P47).
+ */
 class ClockIT {
   private static final String TOPIC = "young-and-old";
   private static final Duration JUMP = Duration.ofDays(8);

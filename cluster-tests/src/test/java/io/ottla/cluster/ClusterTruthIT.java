@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Whichever broker is asked, and whatever just happened to it, its answer is what the cluster is like now. Everything over the client API. */
+/**
+ * Whichever broker is asked, and whatever just happened to it, its answer is what the cluster is like now. Everything
+ * over the client API.
+ */
 @Tag("slow")
 class ClusterTruthIT {
   private static final Duration CALL = Duration.ofSeconds(15);

@@ -45,7 +45,10 @@ class CommandSecretsTest {
     };
   }
 
-  /** What a command asks with is what a node would be told; while a cluster changes over, nodes with and without TLS answer. */
+  /**
+   * What a command asks with is what a node would be told; while a cluster changes over, nodes with and without TLS
+   * answer.
+   */
   @ParameterizedTest
   @CsvSource({"'', '', 200", "'', changing, 200", "'', tls, only TLS", "changing, '', 200", "changing, tls, 200",
       "tls, changing, 200", "tls, tls, 200", "tls, '', unrecognized"})

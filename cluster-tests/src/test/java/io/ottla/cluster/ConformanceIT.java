@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clients of Kafka's REST proxies get from three brokers what they know, whichever of them answers: each call goes to another, by chance. {@code
- * -Dottla.conformance.seed=N} repeats a run.
+ * Clients of Kafka's REST proxies get from three brokers what they know, whichever of them answers: each call goes to
+ * another, by chance. {@code -Dottla.conformance.seed=N} repeats a run.
  */
 class ConformanceIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code ottla consume --group} while one broker after the other is killed: nothing is missing, and what was printed is committed. */
+/**
+ * {@code ottla consume --group} while one broker after the other is killed: nothing is missing, and what was printed is
+ * committed.
+ */
 class ConsumeGroupIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 6;

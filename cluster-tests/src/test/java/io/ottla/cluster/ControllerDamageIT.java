@@ -32,9 +32,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every kind of file of a controller, damaged in every way while the controller is dead (F2, F4): it heals where that loses nothing
- * acknowledged, and refuses to take part where it might (Q41, Q44, Q45). The others go on. The documented repair brings it back as another
- * voter (Q1, Q36).
+ * Every kind of file of a controller, damaged in every way while the controller is dead (F2, F4): it heals where that
+ * loses nothing acknowledged, and refuses to take part where it might (Q41, Q44, Q45). The others go on. The documented
+ * repair brings it back as another voter (Q1, Q36).
  *
  * <p>
  * What only one controller holds is put back between two refusals; it took no part in between.
@@ -54,9 +54,14 @@ class ControllerDamageIT {
 
   /** What is damaged. */
   enum Target {
-    /** A last frame that was being written when the process died, and that was never acknowledged: a torn write (Q44). */
+    /**
+     * A last frame that was being written when the process died, and that was never acknowledged: a torn write (Q44).
+     */
     LOG_TAIL,
-    /** The last frame, confirmed once, and nothing on this disk proves it: a disk that lies. It heals, and the leader says so. */
+    /**
+     * The last frame, confirmed once, and nothing on this disk proves it: a disk that lies. It heals, and the leader
+     * says so.
+     */
     LOG_TAIL_CONFIRMED,
     /** The last frame, and the hint proves that it had been forced. */
     LOG_TAIL_FORCED,

@@ -10,7 +10,10 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A seeded generator of group, ACL and admin requests whose names, texts and lists are mostly as long as the API allows. */
+/**
+ * A seeded generator of group, ACL and admin requests whose names, texts and lists are mostly as long as the API
+ * allows.
+ */
 final class ExtremeRequests {
   /** The topic that the generated offsets refer to. */
   static final String TOPIC = "wide";

@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A property test on real processes with the default heaps: requests of extreme but legal sizes stop no process, and one broker restarts with all
- * that they stored. {@code -Dottla.extreme.seed} and {@code -Dottla.extreme.rounds} choose other and more requests.
+ * A property test on real processes with the default heaps: requests of extreme but legal sizes stop no process, and
+ * one broker restarts with all that they stored. {@code -Dottla.extreme.seed} and {@code -Dottla.extreme.rounds} choose
+ * other and more requests.
  */
 class ExtremeRequestsIT {
   private static final long SEED = Long.getLong("ottla.extreme.seed", 1);

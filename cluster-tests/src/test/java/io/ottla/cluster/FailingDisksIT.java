@@ -37,8 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Disks of real brokers with two directories each fail in one way after the other (F19, F20): what lies there goes offline or is refused, all the
- * rest serves on, and what was lost is filled again from the others (P43, P44, P45). Nothing acknowledged is missing afterwards.
+ * Disks of real brokers with two directories each fail in one way after the other (F19, F20): what lies there goes
+ * offline or is refused, all the rest serves on, and what was lost is filled again from the others (P43, P44, P45).
+ * Nothing acknowledged is missing afterwards.
  */
 @Tag("slow")
 class FailingDisksIT {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The manual's console examples, word for word and in their order, on a machine that has the archive and a Java runtime and nothing else.
- * What a page shows below a command has to come out of it; "…" stands for anything.
+ * The manual's console examples, word for word and in their order, on a machine that has the archive and a Java runtime
+ * and nothing else. What a page shows below a command has to come out of it; "…" stands for anything.
  */
 class FirstCommandsIT {
   private static final List<String> PAGES = List.of("README.md", "docs/command-line.md", "docs/rest-api.md",

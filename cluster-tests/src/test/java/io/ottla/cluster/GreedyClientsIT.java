@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Clients ask for as much as they may, at once, of brokers with the heap that {@code ottla up} gives them: no process ends, and small requests
- * go on beside them. {@code -Dottla.greedy.seconds=600} keeps at it for longer.
+ * Clients ask for as much as they may, at once, of brokers with the heap that {@code ottla up} gives them: no process
+ * ends, and small requests go on beside them. {@code -Dottla.greedy.seconds=600} keeps at it for longer.
  */
 class GreedyClientsIT {
   private static final String TOPIC = "large";
@@ -80,7 +80,9 @@ class GreedyClientsIT {
         + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", new byte[0]);
   }
 
-  /** Returns the head of the answer. By hand, since a client that does more would take the processor from the brokers. */
+  /**
+   * Returns the head of the answer. By hand, since a client that does more would take the processor from the brokers.
+   */
   private static String exchange(Node broker, String head, byte[] body) throws IOException {
     try (Socket socket = send(broker, head)) {
       socket.setSoTimeout((int) LIMIT.toMillis());
@@ -123,7 +125,10 @@ class GreedyClientsIT {
     return answer.split(" ", 3)[1];
   }
 
-  /** On threads of the system, which share the processor justly: virtual ones that always have something to read would keep it. */
+  /**
+   * On threads of the system, which share the processor justly: virtual ones that always have something to read would
+   * keep it.
+   */
   private static <T> List<T> together(List<Callable<T>> calls) throws InterruptedException, ExecutionException {
     List<T> results = new ArrayList<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(calls.size())) {

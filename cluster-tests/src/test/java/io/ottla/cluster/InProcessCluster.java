@@ -41,8 +41,8 @@ import java.util.stream.IntStream;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Three controllers and three brokers in this JVM, over real sockets and real files, without Spring: the quickest cluster that is one. A node
- * that fails fatally is remembered in {@link #failures}.
+ * Three controllers and three brokers in this JVM, over real sockets and real files, without Spring: the quickest
+ * cluster that is one. A node that fails fatally is remembered in {@link #failures}.
  */
 final class InProcessCluster implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(90);

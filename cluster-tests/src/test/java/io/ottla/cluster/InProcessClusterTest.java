@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Brokers against a real quorum, all in one JVM: replication, hand-over on an orderly stop, and the way back into the ISR. */
+/**
+ * Brokers against a real quorum, all in one JVM: replication, hand-over on an orderly stop, and the way back into the
+ * ISR.
+ */
 class InProcessClusterTest {
   private static final int TIMEOUT_MS = 20_000;
 
@@ -145,7 +148,10 @@ class InProcessClusterTest {
     return state(cluster, partition, askedBroker).leader();
   }
 
-  /** One record per batch, each tried at the leader until it is acknowledged; only refusals that prove nothing was written are retried. */
+  /**
+   * One record per batch, each tried at the leader until it is acknowledged; only refusals that prove nothing was
+   * written are retried.
+   */
   private static void produce(InProcessCluster cluster, TopicIdPartition partition, Map<Long, String> acknowledged,
       int from, int to) {
     for (int i = from; i < to; i++) {

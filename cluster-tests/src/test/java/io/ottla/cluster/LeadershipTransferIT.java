@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * An active controller that is asked to end hands over first (Q39). With election timeouts of many seconds here, only that can be the
- * reason when another acts soon.
+ * An active controller that is asked to end hands over first (Q39). With election timeouts of many seconds here, only
+ * that can be the reason when another acts soon.
  */
 @Tag("slow")
 class LeadershipTransferIT {

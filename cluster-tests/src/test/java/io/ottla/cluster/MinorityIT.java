@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A controller that cannot reach a majority acknowledges no metadata write (I10, I11), whether it led or followed. The others are stopped
- * with their connections open, so that nothing but missing answers tells it.
+ * A controller that cannot reach a majority acknowledges no metadata write (I10, I11), whether it led or followed. The
+ * others are stopped with their connections open, so that nothing but missing answers tells it.
  */
 @Tag("slow")
 class MinorityIT {

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Nodes of two versions work in one cluster. The older one is this build without the newest level of the metadata, so that it does not know the
- * records of users: they are written only after every node has been replaced and the level was raised.
+ * Nodes of two versions work in one cluster. The older one is this build without the newest level of the metadata, so
+ * that it does not know the records of users: they are written only after every node has been replaced and the level
+ * was raised.
  */
 class MixedVersionsIT {
   private static final String OLDER = "-Dottla.metadata.level.newest=1";

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Real processes run out of file descriptors, by a lower limit and clients that hold connections: what needs a new file is refused or waits,
- * no disk counts as broken, and nothing is left of it once there are descriptors again (P44).
+ * Real processes run out of file descriptors, by a lower limit and clients that hold connections: what needs a new file
+ * is refused or waits, no disk counts as broken, and nothing is left of it once there are descriptors again (P44).
  */
 @EnabledIf("canLimitProcesses")
 @Tag("slow")

@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Controllers whose network fails in one or both directions (F6, F7, F21): nothing is acknowledged without a majority, there is one leader
- * soon, terms stand still as long as nothing changes, and a controller that comes back disturbs no other (I11, I14). Clients and the broker reach every
- * controller all the time.
+ * Controllers whose network fails in one or both directions (F6, F7, F21): nothing is acknowledged without a majority,
+ * there is one leader soon, terms stand still as long as nothing changes, and a controller that comes back disturbs no
+ * other (I11, I14). Clients and the broker reach every controller all the time.
  *
  * <p>
  * {@code -Dottla.partition.seed=N} chooses other faults in the last test and other followers in the others.
@@ -42,7 +42,10 @@ class PartitionIT {
   private static final Duration CALL = Duration.ofMillis(1_500);
   private static final Duration RECOVERY = Duration.ofMinutes(1);
   private static final Duration NEW_LEADER = Duration.ofSeconds(3);
-  /** Longer than the longest election timeout and another attempt: time enough for a quorum that is not stable to show it. */
+  /**
+   * Longer than the longest election timeout and another attempt: time enough for a quorum that is not stable to show
+   * it.
+   */
   private static final Duration QUIET = Duration.ofMillis(1_500);
   private static final int WARM_UP = 30;
   private static final Duration CHANGING = Duration.ofSeconds(6);

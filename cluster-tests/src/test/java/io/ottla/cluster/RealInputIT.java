@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This repository's own history goes in through {@code ottla produce} and through curl, and comes back complete, in order per key. */
+/**
+ * This repository's own history goes in through {@code ottla produce} and through curl, and comes back complete, in
+ * order per key.
+ */
 class RealInputIT {
   private static final int PARTITIONS = 6;
   private static final int REPLICAS = 3;

@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that cannot start says why in one line, also when it is Spring Boot that cannot go on, and ends with status 1. */
+/**
+ * A node that cannot start says why in one line, also when it is Spring Boot that cannot go on, and ends with status 1.
+ */
 class RefusedStartIT {
   private static final int LIMIT_SECONDS = 60;
 

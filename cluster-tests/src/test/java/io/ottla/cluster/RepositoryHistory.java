@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Real input: every line that a commit of this repository added, oldest first, as one JSON object; without a history, the lines of its
- * source files. The field {@code file} is the key.
+ * Real input: every line that a commit of this repository added, oldest first, as one JSON object; without a history,
+ * the lines of its source files. The field {@code file} is the key.
  */
 final class RepositoryHistory {
   /** One line of NDJSON and its key. */

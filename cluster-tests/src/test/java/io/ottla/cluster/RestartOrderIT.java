@@ -36,9 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A sample of the restart matrix on real processes (F12, F14, F22): brokers are killed, stopped or lose their disks in some order and come back in
- * another; after each step three partitions, with min ISR 1, 2 and 3, are online exactly when {@link RestartRules} says so. In the end everything
- * acknowledged is there, on every replica, or the partition waits for a decision: it is never lossy by itself.
+ * A sample of the restart matrix on real processes (F12, F14, F22): brokers are killed, stopped or lose their disks in
+ * some order and come back in another; after each step three partitions, with min ISR 1, 2 and 3, are online exactly
+ * when {@link RestartRules} says so. In the end everything acknowledged is there, on every replica, or the partition
+ * waits for a decision: it is never lossy by itself.
  *
  * <p>{@code -Dottla.restart.seed=N} draws other cells, {@code -Dottla.restart.minutes=N} more of them.
  */
@@ -204,7 +205,8 @@ class RestartOrderIT {
   private void goDown(List<Cell> cells, Down down) throws IOException {
     Node node = cluster.node(down.broker());
     if (down.fate() == Fate.ROTTEN) {
-      // What was forced a while ago is known to be forced: only there a bad batch is damage and not the end of an interrupted write.
+      // What was forced a while ago is known to be forced: only there a bad batch is damage and not the end of an
+      // interrupted write.
       Waiting.until("recovery points of " + node, STEP,
           () -> cells.stream().allMatch(cell -> isRecoveryPointKnown(node, cell)));
     }

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * A cluster that runs open gets secrets and TLS between its nodes, then new secrets, while clients write: no record fails, and new secrets cost no
- * election.
+ * A cluster that runs open gets secrets and TLS between its nodes, then new secrets, while clients write: no record
+ * fails, and new secrets cost no election.
  */
 @Tag("slow")
 class SecretsIT {

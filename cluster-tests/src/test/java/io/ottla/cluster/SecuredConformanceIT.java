@@ -30,8 +30,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The conformance table and waiting requests on three brokers with authentication and ACLs. The client is an ordinary user, so leaders, coordinators and
- * controllers authorize its forwarded requests as well. The test harness is the anonymous super user.
+ * The conformance table and waiting requests on three brokers with authentication and ACLs. The client is an ordinary
+ * user, so leaders, coordinators and controllers authorize its forwarded requests as well. The test harness is the
+ * anonymous super user.
  */
 class SecuredConformanceIT {
   private static final Duration LIMIT = Duration.ofSeconds(60);

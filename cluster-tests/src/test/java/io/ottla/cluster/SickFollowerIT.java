@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A follower that is slow, hangs or has no room delays the partitions that it holds, and no other of the same leader. */
+/**
+ * A follower that is slow, hangs or has no room delays the partitions that it holds, and no other of the same leader.
+ */
 @Tag("slow")
 class SickFollowerIT {
   private static final String BESIDE = "beside";

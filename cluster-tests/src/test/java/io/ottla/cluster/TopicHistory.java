@@ -21,8 +21,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a random history to one new topic: changes of settings, records, deletions, more partitions, commits and start positions. Keys are unique
- * and retention is unlimited, so the topic stays unchanged after its history ends.
+ * Applies a random history to one new topic: changes of settings, records, deletions, more partitions, commits and
+ * start positions. Keys are unique and retention is unlimited, so the topic stays unchanged after its history ends.
  */
 final class TopicHistory {
   static final String BINARY = "application/vnd.kafka.binary.v2+json";

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Settings of topics are in force. One that an earlier version committed and no log can apply stops no node: nodes start and serve with it, say
- * so, and the command line replaces it (M7).
+ * Settings of topics are in force. One that an earlier version committed and no log can apply stops no node: nodes
+ * start and serve with it, say so, and the command line replaces it (M7).
  */
 class TopicSettingsIT {
   private static final String TOPIC = "orders";

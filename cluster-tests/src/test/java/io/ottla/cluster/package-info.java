@@ -1,4 +1,7 @@
-/** Black-box tests on real processes: nodes are killed, paused and restarted while clients keep a history that a checker judges. */
+/**
+ * Black-box tests on real processes: nodes are killed, paused and restarted while clients keep a history that a checker
+ * judges.
+ */
 @NullMarked
 package io.ottla.cluster;
 

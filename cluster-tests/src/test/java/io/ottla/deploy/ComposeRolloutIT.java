@@ -33,9 +33,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code docker/rollout} on the containers of docker-compose.yml while clients write and read: no request fails, and nothing is lost.
- * {@code -Dottla.images=a,b} names tags of the image {@code ottla}: the first is started, and upgraded to each of the others; the same one twice is
- * a restart.
+ * {@code docker/rollout} on the containers of docker-compose.yml while clients write and read: no request fails, and
+ * nothing is lost. {@code -Dottla.images=a,b} names tags of the image {@code ottla}: the first is started, and upgraded
+ * to each of the others; the same one twice is a restart.
  */
 @Tag("slow")
 @EnabledIfSystemProperty(named = "ottla.images", matches = ".+")
@@ -116,7 +116,10 @@ class ComposeRolloutIT {
     assertThat(verdict.isClean()).as(verdict.text()).isTrue();
   }
 
-  /** Six JVMs that have just started on a small machine can lose each other for a moment; that is not what is tried here. */
+  /**
+   * Six JVMs that have just started on a small machine can lose each other for a moment; that is not what is tried
+   * here.
+   */
   private void warmUp() {
     assertThat(brokers.getFirst().createTopic(WARM_UP, PARTITIONS, 3, LIMIT).kind())
         .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);

@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What `kubectl` asks of a Kubernetes API to restart pods of two stateful sets. Time passes with each request: a deleted pod is there again
- * at once with the new revision, ready a few requests later, and its replicas are in sync some more requests later.
+ * What `kubectl` asks of a Kubernetes API to restart pods of two stateful sets. Time passes with each request: a
+ * deleted pod is there again at once with the new revision, ready a few requests later, and its replicas are in sync
+ * some more requests later.
  */
 final class FakeKubernetes implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();

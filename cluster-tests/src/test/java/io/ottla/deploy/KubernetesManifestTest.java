@@ -284,7 +284,10 @@ class KubernetesManifestTest {
         .containsEntry("prometheus.io/path", "/actuator/prometheus");
   }
 
-  /** Kubernetes rejects a change of these fields, so an installation of an earlier release could not be upgraded in place. */
+  /**
+   * Kubernetes rejects a change of these fields, so an installation of an earlier release could not be upgraded in
+   * place.
+   */
   @ParameterizedTest
   @MethodSource("nodes")
   void theImmutableFieldsOfASetAreThoseOfTheFirstRelease(Nodes nodes) throws IOException {

@@ -18,7 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What is applied to a Kubernetes cluster, made by the real tools: a kustomization by {@code kubectl}, or the chart by Helm's own library.
+ * What is applied to a Kubernetes cluster, made by the real tools: a kustomization by {@code kubectl}, or the chart by
+ * Helm's own library.
  *
  * @param documents the objects as trees
  * @param objects the same in the API's model

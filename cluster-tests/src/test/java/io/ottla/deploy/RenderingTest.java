@@ -40,7 +40,10 @@ class RenderingTest {
     assertThat(comparable(pair.chart())).isNotEmpty().isEqualTo(comparable(pair.kustomization()));
   }
 
-  /** Without what must differ: who manages it, where the settings are kept, the namespace, which Helm is told elsewhere; lists by name. */
+  /**
+   * Without what must differ: who manages it, where the settings are kept, the namespace, which Helm is told elsewhere;
+   * lists by name.
+   */
   private static Map<String, JsonNode> comparable(Rendering rendering) {
     Map<String, JsonNode> objects = new TreeMap<>();
     for (JsonNode document : rendering.documents()) {

@@ -64,11 +64,14 @@ class ScaleTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-      "controllers | 3 | 123 | 5 | controller 5; wait controller-4; controller-1: quorum add-voter 4; wait controller-5; controller-1: quorum add-voter 5",
+      "controllers | 3 | 123 | 5 | controller 5; wait controller-4; controller-1: quorum add-voter 4; wait "
+          + "controller-5; controller-1: quorum add-voter 5",
       "controllers | 5 | 1234 | 5 | wait controller-4; wait controller-5; controller-1: quorum add-voter 5",
-      "controllers | 5 | 12345 | 3 | controller-1: quorum remove-voter 5; controller 4; controller-1: quorum remove-voter 4; controller 3",
+      "controllers | 5 | 12345 | 3 | controller-1: quorum remove-voter 5; controller 4; controller-1: quorum "
+          + "remove-voter 4; controller 3",
       "controllers | 3 | 123 | 3 | ''", "brokers | 3 | 123 | 5 | broker 5; wait broker-104; wait broker-105",
-      "brokers | 3 | 123 | 2 | broker-101: brokers decommission 104 --wait; broker 3; broker-101: brokers decommission 103 --wait; broker 2"})
+      "brokers | 3 | 123 | 2 | broker-101: brokers decommission 104 --wait; broker 3; broker-101: brokers "
+          + "decommission 103 --wait; broker 2"})
   void nodesComeAndGoOneAtATime(String role, int controllers, String voters, String number, String steps)
       throws Exception {
     quorum(controllers, voters);

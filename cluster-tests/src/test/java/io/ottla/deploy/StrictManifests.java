@@ -26,8 +26,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Reads Kubernetes manifests into the API's own model and refuses every field the model does not have at that place. (The model's classes
- * keep unknown fields aside by themselves; that is switched off here, since the API server would drop or refuse them.)
+ * Reads Kubernetes manifests into the API's own model and refuses every field the model does not have at that place.
+ * (The model's classes keep unknown fields aside by themselves; that is switched off here, since the API server would
+ * drop or refuse them.)
  */
 final class StrictManifests {
   private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.of("v1/Service", Service.class,

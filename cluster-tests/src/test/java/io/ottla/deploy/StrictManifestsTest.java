@@ -20,7 +20,8 @@ class StrictManifestsTest {
       "controllers.yaml | '      enableServiceLinks: false' | '      replicas: 3' | a field of the set in the pod",
       "controllers.yaml | '  replicas: 3' | '  terminationGracePeriodSeconds: 3' | a field of the pod in the set",
       "controllers.yaml | '            httpGet:' | '            httpget:' | a field in the wrong case",
-      "controllers.yaml | '            allowPrivilegeEscalation: false' | '            fsGroup: 10001' | a pod's field in a container",
+      "controllers.yaml | '            allowPrivilegeEscalation: false' | '            fsGroup: 10001' | a pod's "
+          + "field in a container",
       "brokers.yaml | sleep: {seconds: 5} | sleep: {secs: 5} | an unknown field deep inside",
       "services.yaml | clusterIP: None | clusterIp: None | a field in the wrong case",
       "disruption-budgets.yaml | maxUnavailable: 1 | maxUnavailble: 1 | a mistyped field",

@@ -2,7 +2,9 @@ package io.ottla.sim;
 
 import java.util.PriorityQueue;
 
-/** Everything that will happen, by time and then by the order in which it was scheduled; the only thing that moves time. */
+/**
+ * Everything that will happen, by time and then by the order in which it was scheduled; the only thing that moves time.
+ */
 public final class EventScheduler {
   private final PriorityQueue<Event> queue = new PriorityQueue<>();
   private long nowUs;

@@ -3,8 +3,8 @@ package io.ottla.sim;
 import io.ottla.common.random.RandomSource;
 
 /**
- * All chance in a simulation. Split by component name, so that one more draw in the network does not change what the disks do: a failing seed
- * stays alike while its plan is being reduced.
+ * All chance in a simulation. Split by component name, so that one more draw in the network does not change what the
+ * disks do: a failing seed stays alike while its plan is being reduced.
  */
 public final class SeededRandom implements RandomSource {
   private final long seed;

@@ -3,7 +3,8 @@ package io.ottla.sim;
 import java.util.function.BiConsumer;
 
 /**
- * A bag of messages between numbered nodes: each may be lost, repeated, delayed and so overtaken; links can be cut one way or both.
+ * A bag of messages between numbered nodes: each may be lost, repeated, delayed and so overtaken; links can be cut one
+ * way or both.
  *
  * @param <M> messages
  */

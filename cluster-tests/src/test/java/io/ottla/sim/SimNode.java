@@ -1,8 +1,8 @@
 package io.ottla.sim;
 
 /**
- * A process on a machine: runs, stands still (SIGSTOP, a long collection), is killed, comes back. Whatever was scheduled for an earlier life
- * does not happen in a later one.
+ * A process on a machine: runs, stands still (SIGSTOP, a long collection), is killed, comes back. Whatever was
+ * scheduled for an earlier life does not happen in a later one.
  */
 public abstract class SimNode {
   private final EventScheduler scheduler;
@@ -18,7 +18,9 @@ public abstract class SimNode {
   /** The process starts from what is on disk. */
   protected abstract void onStart();
 
-  /** The process is gone; the disk keeps what was forced and, unless the power went too, everything that was written. */
+  /**
+   * The process is gone; the disk keeps what was forced and, unless the power went too, everything that was written.
+   */
   protected abstract void onCrash(boolean powerLost);
 
   /** The process may go on with what has been waiting. */

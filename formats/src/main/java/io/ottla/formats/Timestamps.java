@@ -10,15 +10,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A point in time as people and programs write it: milliseconds since 1970, ISO 8601, and what {@code date}, mail, JavaScript, Python and
- * spreadsheets print. No zone is UTC. Whatever could be two things is refused.
+ * A point in time as people and programs write it: milliseconds since 1970, ISO 8601, and what {@code date}, mail,
+ * JavaScript, Python and spreadsheets print. No zone is UTC. Whatever could be two things is refused.
  */
 public final class Timestamps {
-  private static final String TIME = "(?<hour>\\d{1,2})(?::?(?<minute>\\d{2})(?::?(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)?)?"
-      + "(?:\\s*(?<half>[ap]m))?";
+  private static final String TIME =
+      "(?<hour>\\d{1,2})(?::?(?<minute>\\d{2})(?::?(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)?)?"
+          + "(?:\\s*(?<half>[ap]m))?";
   /** A plus arrives as a blank when a URL does not escape it. Behind the offset, some repeat the zone's name. */
-  private static final String ZONE = "\\s*(?:z|utc|gmt)?(?:\\s*(?<sign>[+\\s\\u2212-])(?<zoneHour>\\d{2}):?(?<zoneMinute>\\d{2})?)?"
-      + "(?:\\s*\\(.*\\)|\\[.*\\])?";
+  private static final String ZONE =
+      "\\s*(?:z|utc|gmt)?(?:\\s*(?<sign>[+\\s\\u2212-])(?<zoneHour>\\d{2}):?(?<zoneMinute>\\d{2})?)?"
+          + "(?:\\s*\\(.*\\)|\\[.*\\])?";
   private static final String WEEKDAY = "(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,?\\s+)?";
   private static final String MONTH = "(?<month>jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
   private static final String MONTHS = "janfebmaraprmayjunjulaugsepoctnovdec";

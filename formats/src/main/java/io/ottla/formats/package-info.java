@@ -1,4 +1,7 @@
-/** From what people send to keys and values, and back, the same for the brokers' REST API and the command line. Pure: bytes in, bytes out. */
+/**
+ * From what people send to keys and values, and back, the same for the brokers' REST API and the command line. Pure:
+ * bytes in, bytes out.
+ */
 @NullMarked
 package io.ottla.formats;
 

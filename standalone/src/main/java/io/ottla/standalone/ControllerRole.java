@@ -14,7 +14,10 @@ import io.ottla.controller.runtime.NodeState;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
-/** The controller in Spring's lifecycle: up before the broker, and down after it, since a broker that leaves asks its controller first. */
+/**
+ * The controller in Spring's lifecycle: up before the broker, and down after it, since a broker that leaves asks its
+ * controller first.
+ */
 final class ControllerRole implements SmartLifecycle {
   private static final NodeState NOT_STARTED = new NodeState(NodeState.Stage.STARTING, "");
   private static final int EXIT_FATAL = 2;

@@ -5,7 +5,10 @@ import io.ottla.common.config.Role;
 import java.util.EnumSet;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Entry point of a process with both roles, {@code process.roles=controller,broker}. Without roles it is a node for development. */
+/**
+ * Entry point of a process with both roles, {@code process.roles=controller,broker}. Without roles it is a node for
+ * development.
+ */
 public final class OttlaApplication {
   private OttlaApplication() {
   }

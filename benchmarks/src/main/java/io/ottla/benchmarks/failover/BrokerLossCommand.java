@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code broker-loss}: many partitions on three real brokers; one is killed, and the leaders it had are counted until all are back. */
+/**
+ * {@code broker-loss}: many partitions on three real brokers; one is killed, and the leaders it had are counted until
+ * all are back.
+ */
 @Command(name = "broker-loss", mixinStandardHelpOptions = true, description = {
     "Kill a broker that leads a third of many partitions, and measure until all of them have leaders again.",
     "Fails when a survivor gets more of them than 1.5 times its share (M30), or replicas do not come back in sync."})
@@ -34,13 +37,17 @@ public final class BrokerLossCommand implements Callable<Integer> {
   private static final Duration ASK = Duration.ofSeconds(10);
   private static final double GREATEST_SHARE = 1.5;
 
-  @Option(names = "--root", required = true, paramLabel = "DIR", description = "The checkout whose packaged services are run.")
+  @Option(names = "--root", required = true, paramLabel = "DIR",
+      description = "The checkout whose packaged services are run.")
   private Path root = Path.of("");
-  @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "Where the nodes keep data and logs.")
+  @Option(names = "--data-dir", required = true, paramLabel = "DIR",
+      description = "Where the nodes keep data and logs.")
   private Path dataDir = Path.of("");
-  @Option(names = "--base-port", defaultValue = "28000", description = "First of the ports used (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--base-port", defaultValue = "28000",
+      description = "First of the ports used (default: ${DEFAULT-VALUE}).")
   private int basePort;
-  @Option(names = "--partitions", defaultValue = "1000", description = "Partitions, with three replicas each (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--partitions", defaultValue = "1000",
+      description = "Partitions, with three replicas each (default: ${DEFAULT-VALUE}).")
   private int partitions;
   @Option(names = "--kills", defaultValue = "3", description = "How often (default: ${DEFAULT-VALUE}).")
   private int kills;

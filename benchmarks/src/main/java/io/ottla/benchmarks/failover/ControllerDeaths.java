@@ -18,7 +18,10 @@ final class ControllerDeaths {
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
   private static final long WAIT_SECONDS = 60;
   private static final int CREATIONS_AROUND = 10;
-  /** On each broker before the first round: those just started take several times as long, and they are not what is measured. */
+  /**
+   * On each broker before the first round: those just started take several times as long, and they are not what is
+   * measured.
+   */
   private static final int WARM_UP_CREATIONS = 100;
   private static final int MOST_DELAY_MS = 200;
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code failover}: ends the active controller, then the leader of a partition, again and again, measures what clients notice, and
- * compares what they were told with what is there.
+ * {@code failover}: ends the active controller, then the leader of a partition, again and again, measures what clients
+ * notice, and compares what they were told with what is there.
  */
 @Command(name = "failover", mixinStandardHelpOptions = true, description = {
     "End leaders and measure the gaps between acknowledgements that a client of a surviving broker sees.",
@@ -29,18 +29,26 @@ import picocli.CommandLine.Option;
 public final class FailoverCommand implements Callable<Integer> {
   /** Which process ends, and how. */
   enum Kind {
-    CONTROLLER_KILL, CONTROLLER_STOP, CONTROLLER_TERM, LEADER_KILL, LEADER_TERM
+    CONTROLLER_KILL,
+    CONTROLLER_STOP,
+    CONTROLLER_TERM,
+    LEADER_KILL,
+    LEADER_TERM
   }
 
-  @Option(names = "--root", required = true, paramLabel = "DIR", description = "The checkout that the cluster was started from.")
+  @Option(names = "--root", required = true, paramLabel = "DIR",
+      description = "The checkout that the cluster was started from.")
   private Path root = Path.of("");
   @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "Directory of the running cluster.")
   private Path dataDir = Path.of("");
   @Option(names = "--kills", defaultValue = "50", description = "Rounds of each kind (default: ${DEFAULT-VALUE}).")
   private int kills;
-  @Option(names = "--kinds", split = ",", defaultValue = "CONTROLLER_KILL,CONTROLLER_STOP,CONTROLLER_TERM,LEADER_KILL,LEADER_TERM", description = "Which kinds: ${COMPLETION-CANDIDATES} (default: all).")
+  @Option(names = "--kinds", split = ",",
+      defaultValue = "CONTROLLER_KILL,CONTROLLER_STOP,CONTROLLER_TERM,LEADER_KILL,LEADER_TERM",
+      description = "Which kinds: ${COMPLETION-CANDIDATES} (default: all).")
   private List<Kind> kinds = List.of();
-  @Option(names = "--seed", defaultValue = "1", description = "Seed of the moments of death (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--seed", defaultValue = "1",
+      description = "Seed of the moments of death (default: ${DEFAULT-VALUE}).")
   private long seed;
   @Option(names = "--json", paramLabel = "FILE", description = "Also write the results there as JSON.")
   private @Nullable Path jsonFile;

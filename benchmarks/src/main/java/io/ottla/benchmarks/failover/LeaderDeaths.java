@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** Deaths of the leader of a partition while a client of a surviving broker produces back to back, acks=all. One thread. */
+/**
+ * Deaths of the leader of a partition while a client of a surviving broker produces back to back, acks=all. One thread.
+ */
 final class LeaderDeaths {
   private static final int REPLICAS = 3;
   private static final Duration PRODUCE_LIMIT = Duration.ofSeconds(35);

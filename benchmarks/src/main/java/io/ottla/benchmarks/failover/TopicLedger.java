@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a client was told about every topic it created, and the comparison with what the cluster has: acknowledged topics exist, refused ones
- * do not, those of unknown outcome either way, and each that exists is whole. One thread at a time.
+ * What a client was told about every topic it created, and the comparison with what the cluster has: acknowledged
+ * topics exist, refused ones do not, those of unknown outcome either way, and each that exists is whole. One thread at
+ * a time.
  *
- * <p>
- * Topics are deleted once they have survived the failover after their own, so that thousands of them do not slow down what is measured. A
- * deleted one must not come back.
+ * <p> Topics are deleted once they have survived the failover after their own, so that thousands of them do not slow
+ * down what is measured. A deleted one must not come back.
  */
 final class TopicLedger {
   private static final Duration CALL = Duration.ofSeconds(20);

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * When a client was acknowledged, on the clock of {@link System#nanoTime()}, and what it was told otherwise. Written by one thread, read by
- * another.
+ * When a client was acknowledged, on the clock of {@link System#nanoTime()}, and what it was told otherwise. Written by
+ * one thread, read by another.
  */
 public final class AckTimeline {
   private static final double NANOS_PER_MS = 1e6;
@@ -60,7 +60,9 @@ public final class AckTimeline {
     return new TreeMap<>(problems);
   }
 
-  /** The longest time between one acknowledgement and the next that lies partly after the given time, in milliseconds. */
+  /**
+   * The longest time between one acknowledgement and the next that lies partly after the given time, in milliseconds.
+   */
   public double longestGapMs(long afterNanos) {
     return longestGapMs(afterNanos, Long.MAX_VALUE);
   }

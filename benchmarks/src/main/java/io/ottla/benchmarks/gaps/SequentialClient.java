@@ -28,7 +28,8 @@ public final class SequentialClient implements AutoCloseable {
   /**
    * An answer.
    *
-   * @param what why it is no acknowledgement, in the server's words; without names and numbers, so that equal reasons are equal
+   * @param what why it is no acknowledgement, in the server's words; without names and numbers, so that equal reasons
+   *     are equal
    */
   public record Answer(Meaning meaning, String what) {
     /** It happened. */

@@ -27,8 +27,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The floor of one produce: nothing but its messages and forces. A caller writes to a broker, which passes the bytes on to the leader, which sends
- * them to two followers; these three each overwrite a part of a file and force it. Each has one thread, all in one process, and none looks at a byte.
+ * The floor of one produce: nothing but its messages and forces. A caller writes to a broker, which passes the bytes on
+ * to the leader, which sends them to two followers; these three each overwrite a part of a file and force it. Each has
+ * one thread, all in one process, and none looks at a byte.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)

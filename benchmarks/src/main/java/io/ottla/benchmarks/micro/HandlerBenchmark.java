@@ -40,8 +40,9 @@ import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * The bare HTTP exchange of a produce, answered by a plain servlet, a functional endpoint and an annotated controller: Tomcat on virtual threads,
- * one caller, no filters, nothing parsed or written. No produce can be cheaper than the first of them.
+ * The bare HTTP exchange of a produce, answered by a plain servlet, a functional endpoint and an annotated controller:
+ * Tomcat on virtual threads, one caller, no filters, nothing parsed or written. No produce can be cheaper than the
+ * first of them.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)

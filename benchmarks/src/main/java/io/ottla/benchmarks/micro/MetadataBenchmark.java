@@ -41,8 +41,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What one change costs the controller among few and among very many partitions: a leader takes a replica out of the ISR, and back in. Judged,
- * encoded, appended, decoded, committed and applied; all but the quorum and the disk.
+ * What one change costs the controller among few and among very many partitions: a leader takes a replica out of the
+ * ISR, and back in. Judged, encoded, appended, decoded, committed and applied; all but the quorum and the disk.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)

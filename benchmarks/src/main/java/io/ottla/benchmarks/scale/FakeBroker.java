@@ -26,8 +26,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as far as controllers see one: registered, heard of in time, and listening on a socket of its own, so that a controller that looks whether
- * its process is there finds it. It holds no logs and answers nothing. Owns a few virtual threads.
+ * A broker as far as controllers see one: registered, heard of in time, and listening on a socket of its own, so that a
+ * controller that looks whether its process is there finds it. It holds no logs and answers nothing. Owns a few virtual
+ * threads.
  */
 final class FakeBroker implements AutoCloseable {
   private static final long BEAT_MS = 300;
@@ -130,7 +131,7 @@ final class FakeBroker implements AutoCloseable {
           applied = Math.max(applied, done.value().commitIndex());
         }
         case Reply.Refused<HeartbeatResponse> refused when refused.code() != ErrorCode.NOT_CONTROLLER ->
-          throw new BenchmarkFailure("heartbeat of broker " + id + ": " + refused);
+            throw new BenchmarkFailure("heartbeat of broker " + id + ": " + refused);
         case Reply.Refused<HeartbeatResponse> _,Reply.Unknown<HeartbeatResponse> _ -> missed.incrementAndGet();
       }
       Api.pause(BEAT_MS);

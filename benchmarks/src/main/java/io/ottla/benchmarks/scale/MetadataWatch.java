@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the committed metadata as a broker does, from the first entry on, and tells when something came true. Owns one thread. */
+/**
+ * Follows the committed metadata as a broker does, from the first entry on, and tells when something came true. Owns
+ * one thread.
+ */
 final class MetadataWatch implements AutoCloseable {
   private static final int PAGE_BYTES = 4 << 20;
   private static final int WAIT_MS = 500;

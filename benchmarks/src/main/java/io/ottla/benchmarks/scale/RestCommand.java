@@ -18,8 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What a cluster without clients takes, beside its floor: as many bare HTTP exchanges as three controllers have Raft heartbeats. */
-@Command(name = "rest", mixinStandardHelpOptions = true, description = "Processor time of nodes at rest, and the time of their heartbeats' HTTP alone.")
+/**
+ * What a cluster without clients takes, beside its floor: as many bare HTTP exchanges as three controllers have Raft
+ * heartbeats.
+ */
+@Command(name = "rest", mixinStandardHelpOptions = true,
+    description = "Processor time of nodes at rest, and the time of their heartbeats' HTTP alone.")
 public final class RestCommand implements Callable<Integer> {
   private static final long HEARTBEAT_NANOS = 50_000_000;
   private static final int FOLLOWERS = 2;
@@ -29,10 +33,12 @@ public final class RestCommand implements Callable<Integer> {
   @Parameters(arity = "1..*", paramLabel = "FILE", description = "Files with the nodes' process ids.")
   private List<Path> pidFiles = List.of();
 
-  @Option(names = "--settle", defaultValue = "120", description = "Seconds before anything is measured, in which the JVMs compile (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--settle", defaultValue = "120",
+      description = "Seconds before anything is measured, in which the JVMs compile (default: ${DEFAULT-VALUE}).")
   private int settleSeconds;
 
-  @Option(names = "--seconds", defaultValue = "30", description = "How long each is measured (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--seconds", defaultValue = "30",
+      description = "How long each is measured (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Override

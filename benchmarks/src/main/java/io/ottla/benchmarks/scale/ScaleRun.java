@@ -97,7 +97,9 @@ final class ScaleRun {
     }
   }
 
-  /** What was refused for now, or may have happened, is tried again, as a client would: leadership may move at any time. */
+  /**
+   * What was refused for now, or may have happened, is tried again, as a client would: leadership may move at any time.
+   */
   private void mustCreate(String name, int partitions, int replicas) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     Reply<CreateTopicResponse> reply = createOnce(name, partitions, replicas);
@@ -241,9 +243,9 @@ final class ScaleRun {
     return switch (createOnce(topic, 1, replicas)) {
       case Reply.Done<CreateTopicResponse> _ -> SequentialClient.Answer.acknowledged();
       case Reply.Refused<CreateTopicResponse> refused ->
-        new SequentialClient.Answer(SequentialClient.Meaning.REFUSED, refused.code().name());
+          new SequentialClient.Answer(SequentialClient.Meaning.REFUSED, refused.code().name());
       case Reply.Unknown<CreateTopicResponse> unknown ->
-        new SequentialClient.Answer(SequentialClient.Meaning.UNKNOWN, unknown.why());
+          new SequentialClient.Answer(SequentialClient.Meaning.UNKNOWN, unknown.why());
     };
   }
 

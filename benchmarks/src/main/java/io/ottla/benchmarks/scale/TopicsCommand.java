@@ -17,7 +17,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** How long new partitions take, on a cluster that runs. */
-@Command(name = "topics", mixinStandardHelpOptions = true, description = "Creates 100 topics of 10 partitions, then one of 1,000 and writes to each of these.")
+@Command(name = "topics", mixinStandardHelpOptions = true,
+    description = "Creates 100 topics of 10 partitions, then one of 1,000 and writes to each of these.")
 public final class TopicsCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int SMALL_TOPICS = 100;
@@ -38,7 +39,8 @@ public final class TopicsCommand implements Callable<Integer> {
     String cluster = api.clusterId(url);
     System.out
         .println(
-            "| topics of 10 partitions a second | 1,000 partitions created, s | each has taken a write, s | changes of a setting a second |");
+            "| topics of 10 partitions a second | 1,000 partitions created, s | each has taken a write, s | changes "
+                + "of a setting a second |");
     System.out.println("|---|---|---|---|");
     for (int round = 0; round < rounds; round++) {
       String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);

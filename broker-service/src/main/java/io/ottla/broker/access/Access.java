@@ -49,9 +49,11 @@ public final class Access {
   }
 
   /**
-   * Returns only if the credentials are still valid and the ACLs allow the operation. Long-lived requests call this method repeatedly.
+   * Returns only if the credentials are still valid and the ACLs allow the operation. Long-lived requests call this
+   * method repeatedly.
    *
-   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED; or NOT_AUTHORIZED, whether the resource exists or not
+   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED; or NOT_AUTHORIZED, whether the resource exists
+   *     or not
    */
   public void require(RequestContext context, AclOperation operation, ResourceType type, String name) {
     context.authentication().revalidate();

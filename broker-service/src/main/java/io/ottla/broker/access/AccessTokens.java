@@ -35,7 +35,10 @@ import org.springframework.security.oauth2.jwt.Jwt;
 import org.springframework.security.oauth2.jwt.JwtException;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
-/** Verifies the JWT access tokens of one issuer against its published keys. Keys or key URLs in a token are ignored. Thread-safe; callers may block. */
+/**
+ * Verifies the JWT access tokens of one issuer against its published keys. Keys or key URLs in a token are ignored.
+ * Thread-safe; callers may block.
+ */
 public final class AccessTokens {
   private static final Set<JWSAlgorithm> RSA_AND_ECDSA = Set.of(JWSAlgorithm.RS256, JWSAlgorithm.RS384,
       JWSAlgorithm.RS512, JWSAlgorithm.PS256, JWSAlgorithm.PS384, JWSAlgorithm.PS512, JWSAlgorithm.ES256,
@@ -74,7 +77,8 @@ public final class AccessTokens {
   /**
    * Verifies a token.
    *
-   * @throws OttlaException AUTHENTICATION_FAILED, or BUSY if the token's key is unknown and the issuer's keys cannot be fetched
+   * @throws OttlaException AUTHENTICATION_FAILED, or BUSY if the token's key is unknown and the issuer's keys cannot be
+   *     fetched
    */
   Login check(String token, long wallMs) {
     Jwt verified;

@@ -15,7 +15,8 @@ public final class Admission {
   }
 
   /**
-   * Admits a request and returns its context. The adapter must close {@link RequestContext#usage} when the request ends.
+   * Admits a request and returns its context. The adapter must close {@link RequestContext#usage} when the request
+   * ends.
    *
    * @throws ThrottledException if the user has too many connections or exceeds the request rate
    */

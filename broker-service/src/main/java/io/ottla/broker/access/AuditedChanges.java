@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Runs a change and writes it to the audit log. A change whose outcome is unknown is logged too, because it may have taken effect. */
+/**
+ * Runs a change and writes it to the audit log. A change whose outcome is unknown is logged too, because it may have
+ * taken effect.
+ */
 final class AuditedChanges {
   private AuditedChanges() {
   }
@@ -25,9 +28,10 @@ final class AuditedChanges {
     return switch (call) {
       case GroupCall.DeleteGroup delete -> run(caller, List.of("delete group " + delete.group()), change);
       case GroupCall.DeleteOffsets delete ->
-        run(caller, List.of("delete the offsets of group " + delete.group() + " in topic " + delete.topic()), change);
+          run(caller, List.of("delete the offsets of group " + delete.group() + " in topic " + delete.topic()), change);
       case GroupCall.CommitForGroup commit ->
-        run(caller, List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())), change);
+          run(caller, List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())),
+              change);
       default -> change.get();
     };
   }

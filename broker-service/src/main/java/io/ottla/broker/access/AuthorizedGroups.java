@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets clients use the groups that they may. A consumer belongs to the principal that made it, which its settings say; for others it does not exist. One
- * that nobody had to log in for belongs to all.
+ * Lets clients use the groups that they may. A consumer belongs to the principal that made it, which its settings say;
+ * for others it does not exist. One that nobody had to log in for belongs to all.
  */
 final class AuthorizedGroups implements GroupGateway {
   private final GroupGateway groups;
@@ -92,7 +92,7 @@ final class AuthorizedGroups implements GroupGateway {
       case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
       case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> DELETE;
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
-        null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
+          null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
     };
     if (operation != null) {
       rights.require(operation, ResourceType.GROUP, call.group());
@@ -105,7 +105,7 @@ final class AuthorizedGroups implements GroupGateway {
     return switch (call) {
       case GroupCall.Subscribe(var _, var _, Subscription.Names(var names)) -> names.stream();
       case GroupCall.Subscribe(var _, var _, Subscription.Partitions(var chosen)) ->
-        chosen.stream().map(TopicPartition::topic);
+          chosen.stream().map(TopicPartition::topic);
       case GroupCall.Commit(var _, var _, var offsets) -> offsets.stream().map(one -> one.partition().topic());
       case GroupCall.CommitForGroup(var _, var offsets, var _) -> offsets.stream().map(one -> one.partition().topic());
       case GroupCall.DeleteOffsets delete -> Stream.of(delete.topic());
@@ -121,7 +121,10 @@ final class AuthorizedGroups implements GroupGateway {
         MemberOwner.set(create.settings(), context.caller()));
   }
 
-  /** Returns the user whose half of the memory for offsets applies. An administrator has none, because a restore writes the groups of all users. */
+  /**
+   * Returns the user whose half of the memory for offsets applies. An administrator has none, because a restore writes
+   * the groups of all users.
+   */
   private @Nullable String limitedUser() {
     boolean administrator = access.isLimited()
         && access.allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);

@@ -27,7 +27,10 @@ import java.util.function.Function;
 
 /** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
-  /** Without security, a waiting read only checks that its client is connected. Each check costs a request to the leader. */
+  /**
+   * Without security, a waiting read only checks that its client is connected. Each check costs a request to the
+   * leader.
+   */
   private static final long CONNECTION_CHECK_MS = 5_000;
 
   private final RecordGateway records;

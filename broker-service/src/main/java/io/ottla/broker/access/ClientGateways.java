@@ -5,7 +5,10 @@ import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
 
-/** The operations that protocol adapters call. Each gateway is bound to one {@link RequestContext} and authorizes every operation for it. Thread-safe. */
+/**
+ * The operations that protocol adapters call. Each gateway is bound to one {@link RequestContext} and authorizes every
+ * operation for it. Thread-safe.
+ */
 public final class ClientGateways {
   private final Access access;
   private final BrokerView view;

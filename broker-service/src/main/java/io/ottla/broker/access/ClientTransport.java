@@ -11,7 +11,10 @@ public interface ClientTransport {
   /** Returns the connection that carries the request. */
   Connection connection();
 
-  /** Returns whether the client has closed or reset the connection. Only the thread that handles the request may call this method. */
+  /**
+   * Returns whether the client has closed or reset the connection. Only the thread that handles the request may call
+   * this method.
+   */
   boolean isClientGone();
 
   /** Returns the size of the request body after decompression, as far as it is known now. */

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Slows down who guesses passwords: after some failures for a user from one address, each further one doubles the time until the next try from there.
- * Others log in as that user all the same. Any thread.
+ * Slows down who guesses passwords: after some failures for a user from one address, each further one doubles the time
+ * until the next try from there. Others log in as that user all the same. Any thread.
  */
 final class FailedLogins {
   private static final int FREE = 3;

@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides again what clients of other brokers may do here. A call without clients is of a broker itself, or of one that does not say for whom it is. The
- * other broker may know of a right that this one does not know yet, so nothing is denied before this one has caught up. Blocks then. Any thread.
+ * Decides again what clients of other brokers may do here. A call without clients is of a broker itself, or of one that
+ * does not say for whom it is. The other broker may know of a right that this one does not know yet, so nothing is
+ * denied before this one has caught up. Blocks then. Any thread.
  */
 public final class ForwardedRights {
   private static final Duration PATIENCE = Duration.ofMillis(200);

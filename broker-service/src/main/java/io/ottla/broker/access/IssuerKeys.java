@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Fetches the issuer's JSON Web Key Set. Any client can trigger a fetch with an unknown key id, so fetches are rate-limited. While the issuer is
- * unreachable, the keys that were fetched last stay in use. Thread-safe.
+ * Fetches the issuer's JSON Web Key Set. Any client can trigger a fetch with an unknown key id, so fetches are
+ * rate-limited. While the issuer is unreachable, the keys that were fetched last stay in use. Thread-safe.
  */
 final class IssuerKeys implements JWKSetSource<SecurityContext> {
   static final int TIMEOUT_MS = 10_000;

@@ -7,7 +7,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of verifying one credential. It stays valid until the credential expires or the metadata it was verified against changes.
+ * The result of verifying one credential. It stays valid until the credential expires or the metadata it was verified
+ * against changes.
  *
  * @param name the user name, without {@code User:}
  * @param groups {@code Group:name} of each group

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of verified credentials by fingerprint, with arbitrary eviction. The bound is on estimated memory, because a token can name hundreds of
- * groups. Thread-safe; lookups take no lock.
+ * A cache of verified credentials by fingerprint, with arbitrary eviction. The bound is on estimated memory, because a
+ * token can name hundreds of groups. Thread-safe; lookups take no lock.
  */
 final class LoginCache {
   private static final int BYTES_PER_ENTRY = 256;

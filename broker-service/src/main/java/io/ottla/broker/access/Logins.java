@@ -27,8 +27,8 @@ import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authenticates requests. Every request carries its credentials, so a verified credential is cached by its HMAC until it expires or its user or API key
- * changes. Thread-safe; callers may block.
+ * Authenticates requests. Every request carries its credentials, so a verified credential is cached by its HMAC until
+ * it expires or its user or API key changes. Thread-safe; callers may block.
  */
 public final class Logins implements AutoCloseable {
   private static final long CACHE_BYTES = 8L << 20;
@@ -81,13 +81,16 @@ public final class Logins implements AutoCloseable {
   }
 
   /**
-   * Authenticates a new request. A long-lived request checks its credentials again with {@link Authentication#revalidate}.
+   * Authenticates a new request. A long-lived request checks its credentials again with
+   * {@link Authentication#revalidate}.
    *
    * @param credentials the value of the {@code Authorization} header, or null
    * @param host the client's address
    * @param certificate the client's verified certificate, or null; it is used only if there are no other credentials
-   * @param connection an object that is the same for all requests of one connection, and unreachable after the connection is closed
-   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures; BUSY if the credentials cannot be verified at the moment
+   * @param connection an object that is the same for all requests of one connection, and unreachable after the
+   *     connection is closed
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures; BUSY if the credentials cannot be
+   *     verified at the moment
    */
   public Authentication authenticate(@Nullable String credentials, String host, @Nullable X509Certificate certificate,
       Object connection) {

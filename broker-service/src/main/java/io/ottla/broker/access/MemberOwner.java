@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Stores the owner of a consumer in the member's properties, where every broker and the group's coordinator can read it. */
+/**
+ * Stores the owner of a consumer in the member's properties, where every broker and the group's coordinator can read
+ * it.
+ */
 final class MemberOwner {
   private static final String PRINCIPAL = "principal";
   /** The owner's groups as a JSON array. */
@@ -56,7 +59,10 @@ final class MemberOwner {
     }
   }
 
-  /** A line without the prefix is the rest of a group name that contained a line break. It must not count as a principal. */
+  /**
+   * A line without the prefix is the rest of a group name that contained a line break. It must not count as a
+   * principal.
+   */
   private static Set<String> legacyGroups(String lines) {
     return Arrays.stream(lines.split("\n")).filter(line -> line.startsWith("Group:")).collect(Collectors.toSet());
   }

@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Password authentication with exponential back-off per user and client address. During back-off, a correct and a wrong password get the same
- * response, except on a connection that had already authenticated with the correct password. Thread-safe.
+ * Password authentication with exponential back-off per user and client address. During back-off, a correct and a wrong
+ * password get the same response, except on a connection that had already authenticated with the correct password.
+ * Thread-safe.
  */
 final class PasswordLogins implements AutoCloseable {
   static final String WRONG = "The user name and password, or the API key and secret, are not valid.";
@@ -56,7 +57,8 @@ final class PasswordLogins implements AutoCloseable {
    * Verifies a password. Blocks while the hash is computed.
    *
    * @param user null if there is no enabled user of this name
-   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED during back-off; BUSY if too many passwords are waiting to be verified
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED during back-off; BUSY if too many passwords are waiting to
+   *     be verified
    */
   Login verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
       Object connection) {

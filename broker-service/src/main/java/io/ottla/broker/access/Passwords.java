@@ -16,8 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords, which takes a processor for some tenths of a second each: on threads of its own, half as many as there are processors, so that
- * requests that need none are not slowed. After a wrong one its thread rests: who guesses gets less of the processors than who works. Any thread.
+ * Checks passwords, which takes a processor for some tenths of a second each: on threads of its own, half as many as
+ * there are processors, so that requests that need none are not slowed. After a wrong one its thread rests: who guesses
+ * gets less of the processors than who works. Any thread.
  */
 final class Passwords implements AutoCloseable {
   /** Checked for users that do not exist, so that nobody learns from the time whether they do. */

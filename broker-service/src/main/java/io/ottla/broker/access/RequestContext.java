@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The input of every authorization and quota decision about a request. A protocol adapter gets the context from {@link Admission}.
+ * The input of every authorization and quota decision about a request. A protocol adapter gets the context from
+ * {@link Admission}.
  *
  * @param authentication the principal, its groups, the client's address, and the validity of its credentials
  * @param listener the name of the listener that received the request
@@ -20,7 +21,10 @@ public record RequestContext(Authentication authentication, String listener, Cli
     return authentication.caller();
   }
 
-  /** Runs an operation so that the requests it forwards to other nodes name this caller. Those nodes authorize the operation again. */
+  /**
+   * Runs an operation so that the requests it forwards to other nodes name this caller. Those nodes authorize the
+   * operation again.
+   */
   <A> A forwarding(Supplier<A> operation) {
     List<Caller> before = Clients.current();
     Clients.workFor(List.of(caller()));

@@ -5,8 +5,8 @@ import io.ottla.common.security.Caller;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accounts one request against its user's quotas and limits. The operation selects the byte quota; the adapter only reports sizes, and closes this object
- * when the request ends. Thread-safe, because a produce stream uses two threads.
+ * Accounts one request against its user's quotas and limits. The operation selects the byte quota; the adapter only
+ * reports sizes, and closes this object when the request ends. Thread-safe, because a produce stream uses two threads.
  */
 public final class RequestUsage implements AutoCloseable {
   private final Caller caller;
@@ -25,7 +25,8 @@ public final class RequestUsage implements AutoCloseable {
   }
 
   /**
-   * Applies a byte quota to the request, and waits briefly if the user has exceeded it. Only the first call has an effect.
+   * Applies a byte quota to the request, and waits briefly if the user has exceeded it. Only the first call has an
+   * effect.
    *
    * @throws ThrottledException if the wait would be too long
    */
@@ -64,7 +65,10 @@ public final class RequestUsage implements AutoCloseable {
     }
   }
 
-  /** Returns whether the size of the response is charged, in which case the adapter must flush the response before it closes this object. */
+  /**
+   * Returns whether the size of the response is charged, in which case the adapter must flush the response before it
+   * closes this object.
+   */
   public synchronized boolean chargesResponse() {
     return Quotas.CONSUME.equals(quota) && throttle.isOn();
   }

@@ -11,7 +11,9 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Holds clients to their quotas: who is a little above it waits, and is refused beyond that. Any thread that may block. */
+/**
+ * Holds clients to their quotas: who is a little above it waits, and is refused beyond that. Any thread that may block.
+ */
 public final class Throttle {
   private static final long MAX_WAIT_MS = 1_000;
 

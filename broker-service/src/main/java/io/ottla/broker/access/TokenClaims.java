@@ -63,8 +63,8 @@ final class TokenClaims {
   }
 
   /**
-   * Looks up a claim by its name or by a dotted path such as {@code realm_access.roles}. Names may themselves contain dots, as URLs and
-   * {@code kubernetes.io} do, so an exact match has precedence at each level.
+   * Looks up a claim by its name or by a dotted path such as {@code realm_access.roles}. Names may themselves contain
+   * dots, as URLs and {@code kubernetes.io} do, so an exact match has precedence at each level.
    */
   private static @Nullable Object find(Map<?, ?> claims, String path) {
     Object found = claims.get(path);

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Limits each authenticated user to half of the connections and half of the long-lived requests that a broker can hold. Anonymous clients cannot be told
- * apart, so only the broker's own limits apply to them. Thread-safe.
+ * Limits each authenticated user to half of the connections and half of the long-lived requests that a broker can hold.
+ * Anonymous clients cannot be told apart, so only the broker's own limits apply to them. Thread-safe.
  */
 public final class UserLimits {
   private static final long RETRY_MS = 1_000;

@@ -44,7 +44,10 @@ import org.springframework.boot.autoconfigure.web.servlet.DispatcherServletAutoC
 import org.springframework.boot.autoconfigure.web.servlet.ServletWebServerFactoryAutoConfiguration;
 import org.springframework.boot.autoconfigure.web.servlet.WebMvcAutoConfiguration;
 
-/** The parts of Spring Boot and springdoc a broker uses. Named one by one, since looking through all there are costs seconds at start. */
+/**
+ * The parts of Spring Boot and springdoc a broker uses. Named one by one, since looking through all there are costs
+ * seconds at start.
+ */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ImportAutoConfiguration({PropertyPlaceholderAutoConfiguration.class, ConfigurationPropertiesAutoConfiguration.class,

@@ -16,7 +16,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
-/** What a broker tells of its health and in numbers, on the management server and at {@code /livez} and {@code /readyz} for clients. */
+/**
+ * What a broker tells of its health and in numbers, on the management server and at {@code /livez} and {@code /readyz}
+ * for clients.
+ */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/management.properties")
 public class BrokerHealthWiring {

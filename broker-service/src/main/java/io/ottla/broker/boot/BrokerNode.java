@@ -60,11 +60,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker without its client API: log directory, membership, metadata, replicas, and their part of the internal server. A plain object, for
- * the broker's application and for a process with both roles. {@link #start} is called once, {@link #close} counts once; the rest by any thread.
+ * A broker without its client API: log directory, membership, metadata, replicas, and their part of the internal
+ * server. A plain object, for the broker's application and for a process with both roles. {@link #start} is called
+ * once, {@link #close} counts once; the rest by any thread.
  *
- * <p>Start: open and recover the logs, register, follow the metadata up to the own registration, be unfenced. Stop: hand leaderships over,
- * force and close the logs, write the clean-shutdown mark last.
+ * <p>Start: open and recover the logs, register, follow the metadata up to the own registration, be unfenced. Stop:
+ * hand leaderships over, force and close the logs, write the clean-shutdown mark last.
  */
 public final class BrokerNode implements HealthSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);

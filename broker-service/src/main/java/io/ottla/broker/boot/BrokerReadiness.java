@@ -7,8 +7,9 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 
 /**
- * Whether requests should go to this broker now. Looks only at this broker: registered and not fenced, its log directory usable, its
- * replicas back, not leaving. The state of the quorum and of other brokers is a matter for alerts, not for load balancers.
+ * Whether requests should go to this broker now. Looks only at this broker: registered and not fenced, its log
+ * directory usable, its replicas back, not leaving. The state of the quorum and of other brokers is a matter for
+ * alerts, not for load balancers.
  */
 final class BrokerReadiness implements HealthIndicator {
   static final Status DRAINING = new Status("DRAINING");

@@ -44,7 +44,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 
-/** A broker process: the node, the gateways over it, and the client API over these. Needs {@link NodeConfig} in the context. */
+/**
+ * A broker process: the node, the gateways over it, and the client API over these. Needs {@link NodeConfig} in the
+ * context.
+ */
 @Configuration(proxyBeanMethods = false)
 @BrokerAutoConfiguration
 @Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class})
@@ -163,8 +166,8 @@ public class BrokerWiring {
   }
 
   /**
-   * Starts the node after, and stops it before, the web servers: while leaderships move away, clients are still answered, and logs close when
-   * nothing is under way any more.
+   * Starts the node after, and stops it before, the web servers: while leaderships move away, clients are still
+   * answered, and logs close when nothing is under way any more.
    */
   static final class BrokerLifecycle implements SmartLifecycle {
     private final BrokerNode node;

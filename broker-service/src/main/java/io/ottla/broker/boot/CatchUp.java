@@ -6,9 +6,10 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.function.Supplier;
 
 /**
- * Whether the replicas here have come back since this process started: every one was once in its ISR, or ten minutes have passed. Once so,
- * it stays so, since a slow disk later must not turn every broker away at once. A replica whose partition has no leader has nobody to catch up
- * with, so the broker serves without it, until a leader is there. Any thread.
+ * Whether the replicas here have come back since this process started: every one was once in its ISR, or ten minutes
+ * have passed. Once so, it stays so, since a slow disk later must not turn every broker away at once. A replica whose
+ * partition has no leader has nobody to catch up with, so the broker serves without it, until a leader is there. Any
+ * thread.
  */
 final class CatchUp {
   static final long PATIENCE_MS = 600_000;

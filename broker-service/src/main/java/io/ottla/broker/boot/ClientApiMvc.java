@@ -23,7 +23,10 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
-/** How Spring MVC serves the client API: each path has one natural type, and the API's own rules decide whether it is acceptable. */
+/**
+ * How Spring MVC serves the client API: each path has one natural type, and the API's own rules decide whether it is
+ * acceptable.
+ */
 @Configuration(proxyBeanMethods = false)
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",

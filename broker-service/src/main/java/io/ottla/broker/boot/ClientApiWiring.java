@@ -78,8 +78,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The client API of a broker: its controllers over the gateways, its filter and error pages in front of them. Needs {@link NodeConfig},
- * {@link BrokerView}, {@link RecordGateway}, {@link GroupGateway} and {@link AdminGateway} in the context.
+ * The client API of a broker: its controllers over the gateways, its filter and error pages in front of them. Needs
+ * {@link NodeConfig}, {@link BrokerView}, {@link RecordGateway}, {@link GroupGateway} and {@link AdminGateway} in the
+ * context.
  */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
@@ -275,7 +276,10 @@ public class ClientApiWiring {
     return registration;
   }
 
-  /** First of all other filters, so that metrics and controllers see paths in one form. The web server makes it before most other beans. */
+  /**
+   * First of all other filters, so that metrics and controllers see paths in one form. The web server makes it before
+   * most other beans.
+   */
   @Bean
   FilterRegistrationBean<ApiFilter> apiFilter(NodeConfig config, MemoryBudget memory,
       ObjectProvider<Entrance> entrance, ObjectProvider<DirectHandler> direct, ObjectProvider<ErrorCounters> errors) {
@@ -289,7 +293,9 @@ public class ClientApiWiring {
     return registration;
   }
 
-  /** What belongs to a client listener, by the port of a request. The web server may have another port for the main one. */
+  /**
+   * What belongs to a client listener, by the port of a request. The web server may have another port for the main one.
+   */
   static <T> IntFunction<T> byPort(NodeConfig config, BiFunction<Listener, Dialect, T> of) {
     Map<Integer, T> byPort = new HashMap<>();
     config.clientListeners().forEach((at, dialect) -> byPort.put(at.port(), of.apply(at, dialect)));

@@ -26,8 +26,9 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The connections of the client API, and the memory that clients can take: both fit the heap, and connections also fit the file descriptors this
- * process may have. When the broker stops, clients have a moment to leave their connections before these are closed.
+ * The connections of the client API, and the memory that clients can take: both fit the heap, and connections also fit
+ * the file descriptors this process may have. When the broker stops, clients have a moment to leave their connections
+ * before these are closed.
  */
 final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebServerFactory>, SmartLifecycle {
   private static final Logger LOG = LoggerFactory.getLogger(ClientServer.class);
@@ -67,7 +68,8 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
     this.memory = new MemoryBudget(heapBytes / 5 * 2, () -> open() * BYTES_PER_CONNECTION);
     if (maxFiles / 2 < MIN_CONNECTIONS) {
       LOG.warn(
-          "event=few_file_descriptors limit={} remedy=\"raise nofile (ulimit -n); each connection needs one descriptor, and each active log segment three\"",
+          "event=few_file_descriptors limit={} remedy=\"raise nofile (ulimit -n); each connection needs one "
+              + "descriptor, and each active log segment three\"",
           maxFiles);
     }
   }
@@ -161,8 +163,9 @@ final class ClientServer implements WebServerFactoryCustomizer<TomcatServletWebS
   }
 
   /**
-   * New connections are refused from now on, which tells clients for certain that nothing was sent; the others have a moment to follow the answers,
-   * which have asked them to leave since the stop began. A request that comes later would have no answer.
+   * New connections are refused from now on, which tells clients for certain that nothing was sent; the others have a
+   * moment to follow the answers, which have asked them to leave since the stop began. A request that comes later would
+   * have no answer.
    */
   @Override
   public void stop() {

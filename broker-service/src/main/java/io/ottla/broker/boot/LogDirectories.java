@@ -39,11 +39,13 @@ import org.slf4j.LoggerFactory;
  * Opens the log directories at a start, recovers their logs, and says what each proves about them.
  *
  * <ul>
- * <li>A directory that another process uses, that belongs to another broker or cluster, or that is a copy of another one stops the start.
- * <li>One that cannot be read is left out, as long as another can: the broker registers without it, and the controllers take it from there.
+ * <li>A directory that another process uses, that belongs to another broker or cluster, or that is a copy of another
+ * one stops the start.
+ * <li>One that cannot be read is left out, as long as another can: the broker registers without it, and the controllers
+ * take it from there.
  * <li>One that failed under an earlier process holds old logs: they stay closed until their replicas are begun anew.
- * <li>Of a replica found in two directories the copy in a directory that never failed counts; between two such the longer log does, and the
- * start proves nothing about its logs any more.
+ * <li>Of a replica found in two directories the copy in a directory that never failed counts; between two such the
+ * longer log does, and the start proves nothing about its logs any more.
  * </ul>
  */
 final class LogDirectories {
@@ -117,7 +119,10 @@ final class LogDirectories {
     settleTwins();
   }
 
-  /** The log directories share three eighths of the descriptors. Half are for clients, and the rest for other nodes and the JVM. */
+  /**
+   * The log directories share three eighths of the descriptors. Half are for clients, and the rest for other nodes and
+   * the JVM.
+   */
   static int maxOpenFiles(long descriptorLimit, int directories) {
     return Math.clamp(descriptorLimit / 8 * 3 / directories, MIN_OPEN_FILES, Integer.MAX_VALUE);
   }

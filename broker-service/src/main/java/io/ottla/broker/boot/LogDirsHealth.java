@@ -6,7 +6,10 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 
-/** Whether the log directories can be used, and how far reading them at start has come: UP, DEGRADED when one is lost, DOWN when all are. */
+/**
+ * Whether the log directories can be used, and how far reading them at start has come: UP, DEGRADED when one is lost,
+ * DOWN when all are.
+ */
 final class LogDirsHealth implements HealthIndicator {
   private final Supplier<BrokerStatus> status;
 

@@ -7,8 +7,8 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
 /**
- * Whether this process is stuck, so that only a restart helps: the heartbeat loop went round in the last minute (whether anyone answered does
- * not matter), and no threads wait for each other.
+ * Whether this process is stuck, so that only a restart helps: the heartbeat loop went round in the last minute
+ * (whether anyone answered does not matter), and no threads wait for each other.
  */
 final class LoopsHealth implements HealthIndicator {
   private static final long MAX_AGE_MS = 60_000;

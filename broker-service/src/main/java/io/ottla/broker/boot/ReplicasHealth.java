@@ -8,8 +8,8 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 
 /**
- * How the replicas hosted here are: UP, CATCHING_UP after a start, or DEGRADED when some never came back. Topics with metadata that
- * cannot be carried out are named and change nothing about that.
+ * How the replicas hosted here are: UP, CATCHING_UP after a start, or DEGRADED when some never came back. Topics with
+ * metadata that cannot be carried out are named and change nothing about that.
  */
 final class ReplicasHealth implements HealthIndicator {
   static final Status CATCHING_UP = new Status("CATCHING_UP");

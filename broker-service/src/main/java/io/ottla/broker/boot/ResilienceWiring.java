@@ -17,7 +17,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
-/** Configures circuit breakers and retries from the {@code resilience4j.*} properties, and publishes them in health and metrics. */
+/**
+ * Configures circuit breakers and retries from the {@code resilience4j.*} properties, and publishes them in health and
+ * metrics.
+ */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/resilience.properties")
 @ImportAutoConfiguration({CircuitBreakerAutoConfiguration.class, CircuitBreakerMetricsAutoConfiguration.class,

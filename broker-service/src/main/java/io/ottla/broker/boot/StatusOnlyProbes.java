@@ -14,7 +14,10 @@ import org.springframework.boot.actuate.health.HttpCodeStatusMapper;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.http.MediaType;
 
-/** Serves the probes on the client port without details. Probes need no credentials, and the details describe the quorum. */
+/**
+ * Serves the probes on the client port without details. Probes need no credentials, and the details describe the
+ * quorum.
+ */
 final class StatusOnlyProbes extends HttpFilter {
   private static final Map<String, String> GROUPS = Map.of("/livez", "liveness", "/readyz", "readiness");
 

@@ -17,9 +17,9 @@ import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataReplayException;
 
 /**
- * Follows the committed metadata by long poll from any controller, from the first entry on, or from a snapshot where the entries are gone.
- * Applies each entry, and what a snapshot skips, as a whole: the replicas act on it first, then the image used for routing shows it. Never
- * goes backwards. One named platform thread.
+ * Follows the committed metadata by long poll from any controller, from the first entry on, or from a snapshot where
+ * the entries are gone. Applies each entry, and what a snapshot skips, as a whole: the replicas act on it first, then
+ * the image used for routing shows it. Never goes backwards. One named platform thread.
  */
 public final class MetadataFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
@@ -27,10 +27,15 @@ public final class MetadataFollower implements AutoCloseable {
   private static final int MAX_WAIT_MS = 500;
   /** When more is known to be committed than is here, a controller that keeps up has it, or is about to. */
   private static final int MISSING_WAIT_MS = 50;
-  /** After the first failure the next controller is asked at once; only when that fails too it may be a matter of time. */
+  /**
+   * After the first failure the next controller is asked at once; only when that fails too it may be a matter of time.
+   */
   private static final long SECOND_RETRY_MS = 20;
   private static final long MAX_RETRY_MS = 1_000;
-  /** One controller may have a snapshot that makes no sense; when so many in a row do not, it is this broker that does not understand. */
+  /**
+   * One controller may have a snapshot that makes no sense; when so many in a row do not, it is this broker that does
+   * not understand.
+   */
   private static final int MAX_UNUSABLE_SNAPSHOTS = 10;
 
   private final MetadataSource source;

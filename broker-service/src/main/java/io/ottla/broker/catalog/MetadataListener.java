@@ -3,8 +3,8 @@ package io.ottla.broker.catalog;
 import io.ottla.common.metadata.MetadataDelta;
 
 /**
- * Acts on each applied entry before the image with it is published. Called by the follower's thread, in order, once per entry; for all
- * entries that a snapshot skips, once with their joint effect.
+ * Acts on each applied entry before the image with it is published. Called by the follower's thread, in order, once per
+ * entry; for all entries that a snapshot skips, once with their joint effect.
  */
 @FunctionalInterface
 public interface MetadataListener {

@@ -9,7 +9,8 @@ import java.util.List;
  * @param term the term it knows
  * @param commitIndex the last entry it has committed and applied
  * @param logStartIndex the first entry it can give; below it there is only a snapshot
- * @param hearsLeader whether it knows the leader; one that does not may be cut off, and learn nothing for as long as that lasts
+ * @param hearsLeader whether it knows the leader; one that does not may be cut off, and learn nothing for as long as
+ *     that lasts
  * @param entries without gaps from the index asked for, or none
  */
 public record MetadataPage(String clusterId, long term, long commitIndex, long logStartIndex, boolean hearsLeader,

@@ -63,14 +63,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The groups of one partition of the offsets topic, for one leadership of this broker: calls are carried out one after the other, and answered
- * when what they rest on is committed. Calls that wait for a change take no thread. Any thread.
+ * The groups of one partition of the offsets topic, for one leadership of this broker: calls are carried out one after
+ * the other, and answered when what they rest on is committed. Calls that wait for a change take no thread. Any thread.
  */
 final class CoordinatorShard {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
   /**
-   * How long a member's next call waits for word whether the client has the answer of its last poll. A client calls again when it has, so the word
-   * is on its way, or the broker that would send it is gone: then the poll delivers the same records again.
+   * How long a member's next call waits for word whether the client has the answer of its last poll. A client calls
+   * again when it has, so the word is on its way, or the broker that would send it is gone: then the poll delivers the
+   * same records again.
    */
   private static final long CONFIRMATION_MS = 500;
   /** Word that has not come by then does not come. */
@@ -169,7 +170,10 @@ final class CoordinatorShard {
     return GroupCallJson.write(name).toString();
   }
 
-  /** Closes the shard so that its memory can be freed, and returns its last list of groups; null, and no change, if it is not serving. */
+  /**
+   * Closes the shard so that its memory can be freed, and returns its last list of groups; null, and no change, if it
+   * is not serving.
+   */
   @Nullable
   Answer<List<GroupDescription.Summary>> closeForUnloading() {
     lock.lock();
@@ -332,7 +336,10 @@ final class CoordinatorShard {
     });
   }
 
-  /** Lets calls look again that wait in groups where something has changed. What they take or give up changes the group in turn. */
+  /**
+   * Lets calls look again that wait in groups where something has changed. What they take or give up changes the group
+   * in turn.
+   */
   private void resumeChanged() {
     for (Set<String> changed = groups.takeChangedGroups(); !changed.isEmpty(); changed = groups.takeChangedGroups()) {
       rebalances.add(changed.size());

@@ -18,8 +18,9 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker asks of a group's coordinator. The same record goes all the way, as JSON where the coordinator is another broker, so names stay as
- * they are. What each does is said at the methods of {@link io.ottla.broker.group.GroupCoordinator}.
+ * What a broker asks of a group's coordinator. The same record goes all the way, as JSON where the coordinator is
+ * another broker, so names stay as they are. What each does is said at the methods of
+ * {@link io.ottla.broker.group.GroupCoordinator}.
  *
  * @param <A> the answer
  */
@@ -55,12 +56,18 @@ public sealed interface GroupCall<A> {
     return 0;
   }
 
-  /** Whether the response grows with the stored state, so that it must be charged to the memory budget. Such a call changes nothing. */
+  /**
+   * Whether the response grows with the stored state, so that it must be charged to the memory budget. Such a call
+   * changes nothing.
+   */
   default boolean hasLargeResponse() {
     return this instanceof Committed || this instanceof DescribeGroup || this instanceof ListGroups;
   }
 
-  /** A call for one member. It takes its turn: the client must have the answer of the member's last poll, or not get it any more. */
+  /**
+   * A call for one member. It takes its turn: the client must have the answer of the member's last poll, or not get it
+   * any more.
+   */
   sealed interface OfMember<A> extends GroupCall<A> {
     /** The member. */
     String member();
@@ -105,7 +112,10 @@ public sealed interface GroupCall<A> {
    */
   record AwaitChange(String group, String member, long poll, long epoch, long waitMs) implements GroupCall<Poll> {}
 
-  /** Ends a poll; the answer are the partitions whose records the client may have. If there are any, {@link Confirm} follows. */
+  /**
+   * Ends a poll; the answer are the partitions whose records the client may have. If there are any, {@link Confirm}
+   * follows.
+   */
   record Deliver(String group, String member, long poll, List<Read> read)
       implements
         GroupCall<SortedSet<TopicIdPartition>> {}
@@ -171,7 +181,8 @@ public sealed interface GroupCall<A> {
   record DeleteOffsets(String group, String topic) implements GroupCall<Boolean> {}
 
   /**
-   * All groups of some partitions of the offsets topic. The broker must coordinate each of them, so that none is left out.
+   * All groups of some partitions of the offsets topic. The broker must coordinate each of them, so that none is left
+   * out.
    *
    * @param partitions their numbers
    */

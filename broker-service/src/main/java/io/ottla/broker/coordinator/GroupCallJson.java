@@ -46,7 +46,9 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Calls for coordinators, and their answers, between brokers. Fields that are not known here are ignored. Any thread. */
+/**
+ * Calls for coordinators, and their answers, between brokers. Fields that are not known here are ignored. Any thread.
+ */
 public final class GroupCallJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class);
   /** The serializer's buffers, their concatenation, and the frame. */
@@ -127,7 +129,7 @@ public final class GroupCallJson {
       case ListGroups _ -> types.constructCollectionType(List.class, GroupDescription.Summary.class);
       case DescribeGroup _ -> types.constructType(GroupDescription.class);
       case DeleteMember _,DeleteGroup _,DeleteOffsets _,Confirm _,Commit _,CommitDelivered _,CommitForGroup _ ->
-        types.constructType(Boolean.class);
+          types.constructType(Boolean.class);
     };
   }
 }

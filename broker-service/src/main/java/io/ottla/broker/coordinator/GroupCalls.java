@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 @FunctionalInterface
 public interface GroupCalls {
   /**
-   * Calls a group's coordinator once. The answer fails with an {@link io.ottla.common.error.OttlaException} only: NOT_COORDINATOR or
-   * COORDINATOR_LOAD_IN_PROGRESS when another broker, or another moment, is the right one. Its dependents must be short.
+   * Calls a group's coordinator once. The answer fails with an {@link io.ottla.common.error.OttlaException} only:
+   * NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS when another broker, or another moment, is the right one. Its
+   * dependents must be short.
    *
    * @param timeoutMs when to give up on another broker, beside what the call itself waits for
    */

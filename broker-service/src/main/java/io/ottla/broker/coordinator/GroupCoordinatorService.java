@@ -30,9 +30,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a coordinator for each partition of the offsets topic that this broker leads, from soon after the leadership begins until it ends. One
- * thread looks after them: it follows the metadata, and ends sessions. That thread takes no lock of a partition itself, because a hung disk can block the holder; it starts {@link PartitionTasks}.
- * Any thread.
+ * Has a coordinator for each partition of the offsets topic that this broker leads, from soon after the leadership
+ * begins until it ends. One thread looks after them: it follows the metadata, and ends sessions. That thread takes no
+ * lock of a partition itself, because a hung disk can block the holder; it starts {@link PartitionTasks}. Any thread.
  */
 public final class GroupCoordinatorService implements GroupCalls, MetadataListener, AutoCloseable {
   private static final long TICK_MS = 1_000;
@@ -41,7 +41,10 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private static final long MINUTE_MS = 60_000;
   /** Each load holds a page of the log in memory. */
   private static final int CONCURRENT_LOADS = 8;
-  /** A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from loading. */
+  /**
+   * A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from
+   * loading.
+   */
   private static final long LOAD_PERMIT_SECONDS = 30;
   /** The key of the swapper's task, which spans all partitions. */
   private static final int SWAPPER = -1;

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition of the offsets topic that this broker leads, for one load of its groups. The groups are in memory unless {@link PartitionSwapper} has
- * unloaded them. Thread-safe.
+ * A partition of the offsets topic that this broker leads, for one load of its groups. The groups are in memory unless
+ * {@link PartitionSwapper} has unloaded them. Thread-safe.
  */
 final class OffsetsPartition {
   private final Leadership leadership;

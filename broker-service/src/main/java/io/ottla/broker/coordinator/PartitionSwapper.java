@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Least-recently-used eviction for the partitions of the offsets topic. It acts only when the stored groups are far above the broker's limits, for
- * example because an older version or a broker with a larger heap accepted them. The broker then loads one partition at a time, on demand, so it
- * stays up and users can delete groups.
+ * Least-recently-used eviction for the partitions of the offsets topic. It acts only when the stored groups are far
+ * above the broker's limits, for example because an older version or a broker with a larger heap accepted them. The
+ * broker then loads one partition at a time, on demand, so it stays up and users can delete groups.
  */
 final class PartitionSwapper {
   private final GroupMemory memory;
@@ -19,7 +19,9 @@ final class PartitionSwapper {
     this.memory = memory;
   }
 
-  /** Unloads partitions until the rest fits into memory, and returns the number of the partition to load next, if any. */
+  /**
+   * Unloads partitions until the rest fits into memory, and returns the number of the partition to load next, if any.
+   */
   Optional<Integer> swap(Map<Integer, OffsetsPartition> partitions) {
     if (partitions.values().stream().anyMatch(OffsetsPartition::isLoading)) {
       return Optional.empty();

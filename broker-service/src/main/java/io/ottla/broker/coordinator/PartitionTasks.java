@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
- * A bulkhead for the upkeep of the partitions of the offsets topic, which can block on a hung disk. Each partition has at most one task in flight,
- * and the caller waits for the tasks only for a short time. Thread-safe.
+ * A bulkhead for the upkeep of the partitions of the offsets topic, which can block on a hung disk. Each partition has
+ * at most one task in flight, and the caller waits for the tasks only for a short time. Thread-safe.
  */
 final class PartitionTasks {
   private final Executor executor;
@@ -21,7 +21,10 @@ final class PartitionTasks {
     this.executor = executor;
   }
 
-  /** Runs the task for each partition that has none in flight. A task that outlasts the wait continues in the background. */
+  /**
+   * Runs the task for each partition that has none in flight. A task that outlasts the wait continues in the
+   * background.
+   */
   void run(Collection<Integer> partitions, IntConsumer task) {
     CountDownLatch remaining = new CountDownLatch(partitions.size());
     for (int partition : partitions) {

@@ -31,7 +31,10 @@ public interface AccessCheck {
     return Math.min(waitMs, INTERVAL_MS);
   }
 
-  /** Returns whether the client has closed its connection. A read then stops waiting and returns what it has, which releases the socket. */
+  /**
+   * Returns whether the client has closed its connection. A read then stops waiting and returns what it has, which
+   * releases the socket.
+   */
   default boolean isClientGone() {
     return false;
   }

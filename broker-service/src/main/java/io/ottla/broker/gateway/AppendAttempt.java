@@ -8,9 +8,14 @@ import io.ottla.common.metadata.PartitionState;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** A batch, sent once to the leader of the moment. No thread waits for the answer: {@link #check} ends an attempt that gets none. Any thread. */
+/**
+ * A batch, sent once to the leader of the moment. No thread waits for the answer: {@link #check} ends an attempt that
+ * gets none. Any thread.
+ */
 final class AppendAttempt {
-  /** What may be sent again is, after this much time without an answer: the connection may be dead without saying so. */
+  /**
+   * What may be sent again is, after this much time without an answer: the connection may be dead without saying so.
+   */
   private static final long REPEAT_AFTER_MS = 5_000;
 
   /** A leader that hands over still answers, and its answer is the more certain one. */
@@ -52,7 +57,10 @@ final class AppendAttempt {
     return outcome;
   }
 
-  /** Gives up when the time is over or another leadership has begun: the old leader may stand still, and not say so for long. */
+  /**
+   * Gives up when the time is over or another leadership has begun: the old leader may stand still, and not say so for
+   * long.
+   */
   void check(long nowMs) {
     if (repeatable && nowMs - sentMs >= ANSWER_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)) {
       fail(ErrorCode.INDETERMINATE, "The leadership moved before the answer; the records may have been written.");

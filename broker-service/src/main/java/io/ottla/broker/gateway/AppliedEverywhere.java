@@ -19,8 +19,9 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.time.MonotonicClock;
 
 /**
- * Acknowledges a change of the metadata once every broker in service has applied it, so that a client's next request finds the change in
- * force on any broker. A broker that does not answer is waited for until it is fenced; when it comes back it first catches up.
+ * Acknowledges a change of the metadata once every broker in service has applied it, so that a client's next request
+ * finds the change in force on any broker. A broker that does not answer is waited for until it is fenced; when it
+ * comes back it first catches up.
  */
 public final class AppliedEverywhere {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedEverywhere.class);
@@ -35,7 +36,10 @@ public final class AppliedEverywhere {
   /** Asks other brokers. */
   @FunctionalInterface
   public interface Peers {
-    /** Whether the broker at an INTERNAL endpoint has applied an entry, or does so within that time; false also when it does not answer. */
+    /**
+     * Whether the broker at an INTERNAL endpoint has applied an entry, or does so within that time; false also when it
+     * does not answer.
+     */
     CompletableFuture<Boolean> haveApplied(Endpoint at, long index, long maxWaitMs);
   }
 
@@ -47,8 +51,8 @@ public final class AppliedEverywhere {
   }
 
   /**
-   * Waits, but not for ever: the change is committed, and a broker that has not applied it yet asks the controllers when a request names
-   * something unknown.
+   * Waits, but not for ever: the change is committed, and a broker that has not applied it yet asks the controllers
+   * when a request names something unknown.
    */
   void await(long index) {
     long deadlineMs = clock.millis() + PATIENCE_MS;

@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * Whole record batches as they are stored, all of them committed. The first may begin before the offset that was asked for.
+ * Whole record batches as they are stored, all of them committed. The first may begin before the offset that was asked
+ * for.
  *
  * @param startOffset the offset that was asked for, as a number
  * @param nextOffset where to read on

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends the batches of all partitions that are ready together, so that each leader gets them in one write, and watches over the deadlines of all
- * of them with one timer. Its virtual threads exist only while there is work. Any thread.
+ * Sends the batches of all partitions that are ready together, so that each leader gets them in one write, and watches
+ * over the deadlines of all of them with one timer. Its virtual threads exist only while there is work. Any thread.
  */
 final class BatchSender {
   private static final long CHECK_NANOS = 20_000_000;

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds coordinators by the leaders of the offsets topic, which the first call makes. Every call may be repeated after an unknown outcome: carried
- * out twice, it leaves the same behind.
+ * Finds coordinators by the leaders of the offsets topic, which the first call makes. Every call may be repeated after
+ * an unknown outcome: carried out twice, it leaves the same behind.
  */
 public final class ClusterGroupGateway implements GroupGateway {
   /** Longer than another broker takes to lead the partition and to load its groups. */
@@ -51,8 +51,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   /**
    * @param local the coordinators on this broker, null while it starts
    * @param peers a peer's coordinators by its INTERNAL endpoint
-   * @param clientWaits whether the client for whom this thread works is still there. One that has gone may have asked for something else meanwhile,
-   *     and what it asked for before must not come after that
+   * @param clientWaits whether the client for whom this thread works is still there. One that has gone may have asked
+   *     for something else meanwhile, and what it asked for before must not come after that
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
       Function<Endpoint, GroupCalls> peers,

@@ -32,8 +32,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Produce and read from this broker: records are placed ({@link ProduceRequest}), joined into batches per partition ({@link PartitionBatcher})
- * and sent to the leader ({@link InFlightBatch}), here or elsewhere. Any thread that may block.
+ * Produce and read from this broker: records are placed ({@link ProduceRequest}), joined into batches per partition
+ * ({@link PartitionBatcher}) and sent to the leader ({@link InFlightBatch}), here or elsewhere. Any thread that may
+ * block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
   private static final long BEYOND_END_POLL_MS = 50;
@@ -135,8 +136,9 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   /**
-   * Fetches batches from the partition's leader; the result is empty if the timeout expires. A wait can consist of several requests, because of access
-   * checks, a leader change or a shutdown. A relative position such as {@code latest} is therefore resolved once, before the wait.
+   * Fetches batches from the partition's leader; the result is empty if the timeout expires. A wait can consist of
+   * several requests, because of access checks, a leader change or a shutdown. A relative position such as
+   * {@code latest} is therefore resolved once, before the wait.
    */
   private ReadOutcome.Ok fetch(ReadCommand command, TopicIdPartition partition, OffsetSpec start, long waitUntilMs,
       HeldMemory memory) {
@@ -180,7 +182,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   private static void requireId(String topic, @Nullable UUID wanted, UUID id) {
     if (wanted != null && !wanted.equals(id)) {
       throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "Topic " + topic + " with id " + wanted
-          + " was deleted. The topic that has the name now has offsets of its own; read it from offset=earliest, with topic_id="
+          + " was deleted. The topic that has the name now has offsets of its own; read it from offset=earliest, with "
+          + "topic_id="
           + id + ".");
     }
   }
@@ -227,7 +230,10 @@ public final class ClusterRecordGateway implements RecordGateway {
         memory);
   }
 
-  /** False when the time is over. A read beyond the end waits for records that do not exist yet, so coarse looks are enough. */
+  /**
+   * False when the time is over. A read beyond the end waits for records that do not exist yet, so coarse looks are
+   * enough.
+   */
   private static boolean pause(long ms) {
     if (ms == 0) {
       return false;

@@ -34,8 +34,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One poll of a consumer: reads the partitions that its group has given it until there is something, and settles with the group's coordinator what
- * the client gets. One thread, which may block; closed in any case, or the consumer could not poll again for a while.
+ * One poll of a consumer: reads the partitions that its group has given it until there is something, and settles with
+ * the group's coordinator what the client gets. One thread, which may block; closed in any case, or the consumer could
+ * not poll again for a while.
  *
  * <pre>
  *  read ──► deliver ──► the answer is written ──► confirm
@@ -51,7 +52,10 @@ public final class ConsumerPoll implements AutoCloseable {
   private static final long TURN_MS = 4 * LOOK_MS;
   /** For all that is not waiting. */
   private static final long WORK_MS = 30_000;
-  /** Every reset is reported in a response header, and proxies limit headers to about 4 KiB. Further resets wait for the next poll. */
+  /**
+   * Every reset is reported in a response header, and proxies limit headers to about 4 KiB. Further resets wait for the
+   * next poll.
+   */
   private static final int MAX_RESET_CHARACTERS = 2_000;
 
   private final GroupGateway groups;
@@ -77,7 +81,8 @@ public final class ConsumerPoll implements AutoCloseable {
    * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
    * @param maxRecords bound on the number of records
    * @param timeoutMs how long to wait for records
-   * @param received the {@link #receiptId} of the last response that the client has, 0 for none, or null if it does not name one
+   * @param received the {@link #receiptId} of the last response that the client has, 0 for none, or null if it does not
+   *     name one
    * @param connected whether the client still waits for the answer
    */
   public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int maxRecords,
@@ -183,7 +188,8 @@ public final class ConsumerPoll implements AutoCloseable {
   private boolean look(HeldMemory memory) {
     List<TopicRecords> all = new ArrayList<>();
     found = List.of();
-    places.values().forEach(place -> place.reached = place.next); // what was found before is found again, or does not count
+    // what was found before is found again, or does not count
+    places.values().forEach(place -> place.reached = place.next);
     incomplete = lacksPositions();
     long room = request.maxBytes();
     for (List<Place> topic : topics()) {
@@ -228,7 +234,10 @@ public final class ConsumerPoll implements AutoCloseable {
     return topics;
   }
 
-  /** With a bound on records, each poll starts with a random partition, so that a backlog in one partition does not starve the others. */
+  /**
+   * With a bound on records, each poll starts with a random partition, so that a backlog in one partition does not
+   * starve the others.
+   */
   private List<Place> inTurn(List<Place> topic) {
     List<Place> rotated = new ArrayList<>(topic);
     if (request.maxRecords() != Integer.MAX_VALUE) {
@@ -390,7 +399,8 @@ public final class ConsumerPoll implements AutoCloseable {
    * Settles what the client gets; to be called just before it is written. Then {@link #confirm} follows.
    *
    * @param shown how many of the records that were read, from the first on
-   * @return false if it may have only those that {@link #given} returns: partitions have gone to others, or a new coordinator begins again
+   * @return false if it may have only those that {@link #given} returns: partitions have gone to others, or a new
+   *     coordinator begins again
    */
   public boolean deliver(int shown) {
     requireClient();
@@ -424,7 +434,9 @@ public final class ConsumerPoll implements AutoCloseable {
     return whole;
   }
 
-  /** The id by which the client's next poll can confirm this response; empty if the coordinator is too old to check it. */
+  /**
+   * The id by which the client's next poll can confirm this response; empty if the coordinator is too old to check it.
+   */
   public OptionalLong receiptId() {
     return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
   }

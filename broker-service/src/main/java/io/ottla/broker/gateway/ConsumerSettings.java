@@ -9,7 +9,8 @@ import java.util.TreeMap;
  * The settings of a consumer. They are stored with the group member, so that every broker finds them.
  *
  * @param format the embedded format of its records; opaque to this package
- * @param offsetReset where it starts without a valid offset: {@code earliest}, {@code latest}, {@code none}, or {@code by_duration:} and a duration
+ * @param offsetReset where it starts without a valid offset: {@code earliest}, {@code latest}, {@code none}, or
+ *     {@code by_duration:} and a duration
  * @param trimmedReset the policy that applies instead if its offset is below the log start
  * @param minBytes a poll returns as soon as this many bytes are available
  * @param maxRecords the most records that a poll returns

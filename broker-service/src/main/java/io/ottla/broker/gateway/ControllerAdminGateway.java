@@ -32,8 +32,9 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Administration carried to the active controller. A topic's id is chosen here, so that the controllers recognise a creation that is sent
- * again because its answer was lost: a failover of theirs is then invisible to a client that waits. Any thread that may block.
+ * Administration carried to the active controller. A topic's id is chosen here, so that the controllers recognise a
+ * creation that is sent again because its answer was lost: a failover of theirs is then invisible to a client that
+ * waits. Any thread that may block.
  */
 public final class ControllerAdminGateway implements AdminGateway {
   private static final Duration CATCH_UP_WAIT = Duration.ofMillis(500);
@@ -66,7 +67,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
       case CreateTopicRequest _,CreateOffsetsTopicRequest _,DeleteTopicRequest _,AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,DecommissionBrokerRequest _,UnregisterBrokerRequest _,AlterSecurityRequest _,UpdateFeaturesRequest _ ->
-        controllers.administer(request);
+          controllers.administer(request);
     };
     if (response.metadataIndex() > 0) {
       applied.await(response.metadataIndex());
@@ -74,7 +75,10 @@ public final class ControllerAdminGateway implements AdminGateway {
     return response;
   }
 
-  /** With a fresh id each time that a topic was deleted between the image here and the controller's: then nothing was done. */
+  /**
+   * With a fresh id each time that a topic was deleted between the image here and the controller's: then nothing was
+   * done.
+   */
   private CreateTopicResponse create(CreateTopicRequest request) {
     for (int ids = 1;; ids++) {
       MetadataImage image = view.image();

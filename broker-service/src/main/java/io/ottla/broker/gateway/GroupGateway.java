@@ -5,7 +5,9 @@ import io.ottla.broker.group.GroupDescription;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Consumer groups through any broker: calls go to the group's coordinator, wherever that is. Any thread that may block. */
+/**
+ * Consumer groups through any broker: calls go to the group's coordinator, wherever that is. Any thread that may block.
+ */
 public interface GroupGateway {
   /**
    * Calls the coordinator, and repeats what may be repeated until one serves, for some seconds.
@@ -14,7 +16,10 @@ public interface GroupGateway {
    */
   <A> A call(GroupCall<A> call);
 
-  /** Calls the coordinator once, for callers that have more to wait for. Fails with an {@link io.ottla.common.error.OttlaException}. */
+  /**
+   * Calls the coordinator once, for callers that have more to wait for. Fails with an
+   * {@link io.ottla.common.error.OttlaException}.
+   */
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 
   /** The epoch of this broker, with which its polls end. */

@@ -5,9 +5,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotent producer under whose name one batch at a time of a partition is sent, and sent again until its outcome is known. Sequences
- * go on only behind a batch that was acknowledged; after any other outcome the producer's epoch rises, so that there is never a gap that the
- * leader would refuse, and an attempt that is still on its way somewhere cannot follow a later batch. One thread at a time.
+ * The idempotent producer under whose name one batch at a time of a partition is sent, and sent again until its outcome
+ * is known. Sequences go on only behind a batch that was acknowledged; after any other outcome the producer's epoch
+ * rises, so that there is never a gap that the leader would refuse, and an attempt that is still on its way somewhere
+ * cannot follow a later batch. One thread at a time.
  */
 final class IdempotentProducer {
   private static final long NO_ID = -1;

@@ -15,14 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A batch from its first attempt to its outcome. When the first attempt succeeds, no thread has waited for it; otherwise a virtual thread tries
- * again, within the requests' time, what certainly had no effect. A batch of an idempotent producer is also sent again when its outcome is unknown:
- * the leader recognises it. Any other is not, since its records might be written twice. Once an attempt's outcome was unknown, only an
- * acknowledgement makes it known. One thread at a time, but for {@link #check}.
+ * A batch from its first attempt to its outcome. When the first attempt succeeds, no thread has waited for it;
+ * otherwise a virtual thread tries again, within the requests' time, what certainly had no effect. A batch of an
+ * idempotent producer is also sent again when its outcome is unknown: the leader recognises it. Any other is not, since
+ * its records might be written twice. Once an attempt's outcome was unknown, only an acknowledgement makes it known.
+ * One thread at a time, but for {@link #check}.
  */
 final class InFlightBatch {
   private static final Logger LOG = LoggerFactory.getLogger(InFlightBatch.class);
-  /** A request whose deadline is at most so much before the batch's waits for the batch's outcome, which may be a certain one. */
+  /**
+   * A request whose deadline is at most so much before the batch's waits for the batch's outcome, which may be a
+   * certain one.
+   */
   private static final long NEARLY_MS = 500;
   /** The first new id can come from an old block and be rejected too; the next one comes from a new block. */
   private static final int MAX_NEW_IDS = 3;
@@ -142,9 +146,9 @@ final class InFlightBatch {
   }
 
   /**
-   * Sends a batch under a new identity if the leader has rejected its identity and the batch was certainly not written. A leader may remember
-   * another history of this producer after an unclean election, which a new epoch resolves. It may also have evicted the producer, which needs
-   * a new producer id.
+   * Sends a batch under a new identity if the leader has rejected its identity and the batch was certainly not written.
+   * A leader may remember another history of this producer after an unclean election, which a new epoch resolves. It
+   * may also have evicted the producer, which needs a new producer id.
    */
   private AppendOutcome conclude(Sent first) {
     Sent sent = first;

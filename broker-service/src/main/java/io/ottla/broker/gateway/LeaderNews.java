@@ -10,8 +10,9 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadPosition;
 
 /**
- * Waits for news of partitions, one at a leader for all readers that stand at the same offsets. A reader whose wait ended elsewhere comes back soon
- * and finds the old one here, so that quiet leaders are not asked again and again. Also knows which leaders do not answer. Any thread.
+ * Waits for news of partitions, one at a leader for all readers that stand at the same offsets. A reader whose wait
+ * ended elsewhere comes back soon and finds the old one here, so that quiet leaders are not asked again and again. Also
+ * knows which leaders do not answer. Any thread.
  */
 final class LeaderNews {
   private final Map<Wait, CompletableFuture<Boolean>> waits = new ConcurrentHashMap<>();
@@ -36,7 +37,10 @@ final class LeaderNews {
     return begun;
   }
 
-  /** A leader takes long over this answer. Until it comes, or is given up, no other reader needs to wait for that leader. */
+  /**
+   * A leader takes long over this answer. Until it comes, or is given up, no other reader needs to wait for that
+   * leader.
+   */
   void markSlow(int leader, CompletableFuture<?> answer) {
     unanswered.put(leader, answer);
   }

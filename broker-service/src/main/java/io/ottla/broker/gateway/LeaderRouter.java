@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partition's leader and tries again, within the caller's time, what certainly had no effect: during a failover a client then
- * sees latency, not an error. Appends are repeated by {@link InFlightBatch}. Blocks the calling virtual thread.
+ * Finds the partition's leader and tries again, within the caller's time, what certainly had no effect: during a
+ * failover a client then sees latency, not an error. Appends are repeated by {@link InFlightBatch}. Blocks the calling
+ * virtual thread.
  */
 final class LeaderRouter {
   static final long ANSWER_GRACE_MS = 1_000;
@@ -147,15 +148,18 @@ final class LeaderRouter {
     }
   }
 
-  /** Refusals that a change of leadership may cure. Room on a disk does not come back while a client waits, nor memory that the client itself holds. */
+  /**
+   * Refusals that a change of leadership may cure. Room on a disk does not come back while a client waits, nor memory
+   * that the client itself holds.
+   */
   static boolean mayTryAgain(ErrorCode code) {
     return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
         && code != ErrorCode.BUSY;
   }
 
   /**
-   * Whatever is unknown, but for what a bug of this system may do again. A gap in the sequence is only what a broker sees that does not know yet
-   * that it was deposed and elected again: it lacks what came in between.
+   * Whatever is unknown, but for what a bug of this system may do again. A gap in the sequence is only what a broker
+   * sees that does not know yet that it was deposed and elected again: it lacks what came in between.
    */
   static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)

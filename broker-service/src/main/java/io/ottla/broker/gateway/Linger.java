@@ -1,9 +1,9 @@
 package io.ottla.broker.gateway;
 
 /**
- * How long batches that are ready wait for more requests, as with Kafka's {@code linger.ms}: not at all while this broker has no batch in flight,
- * otherwise a sixth of the time that batches have lately taken for each one in flight, and half of it at most.
- * So a client that is alone never waits, and a quick cluster hardly. Any thread.
+ * How long batches that are ready wait for more requests, as with Kafka's {@code linger.ms}: not at all while this
+ * broker has no batch in flight, otherwise a sixth of the time that batches have lately taken for each one in flight,
+ * and half of it at most. So a client that is alone never waits, and a quick cluster hardly. Any thread.
  */
 final class Linger {
   /** For each batch in flight. */

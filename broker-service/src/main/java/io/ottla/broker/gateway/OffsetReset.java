@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** Finds where consumers begin in partitions without an offset, or with one that the log has no longer. Any thread that may block. */
+/**
+ * Finds where consumers begin in partitions without an offset, or with one that the log has no longer. Any thread that
+ * may block.
+ */
 public final class OffsetReset {
   /** Policy that begins so long ago: the duration follows. */
   public static final String BY_DURATION = "by_duration:";

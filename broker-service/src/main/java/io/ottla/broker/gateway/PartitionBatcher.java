@@ -11,8 +11,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins concurrent produces to one partition into shared batches. While a batch is on its way, requests gather; the next takes all that fit. A batch
- * costs more than a request, so another goes beside it only when it would be large, asks for other acks, has little time, or the first is slow. Any thread.
+ * Joins concurrent produces to one partition into shared batches. While a batch is on its way, requests gather; the
+ * next takes all that fit. A batch costs more than a request, so another goes beside it only when it would be large,
+ * asks for other acks, has little time, or the first is slow. Any thread.
  */
 final class PartitionBatcher {
   /** Beside the work on so many bytes a thread costs little, and so does a batch. */

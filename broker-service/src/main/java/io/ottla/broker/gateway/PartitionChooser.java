@@ -3,8 +3,9 @@ package io.ottla.broker.gateway;
 import java.util.random.RandomGenerator;
 
 /**
- * Where the records of one request go: as the record says, else by its key's hash as any client of the field would place it, else to one
- * partition drawn at random for the whole request, so that key-less records of a request share a batch. One thread.
+ * Where the records of one request go: as the record says, else by its key's hash as any client of the field would
+ * place it, else to one partition drawn at random for the whole request, so that key-less records of a request share a
+ * batch. One thread.
  */
 final class PartitionChooser {
   /** The record names a partition that does not exist. */

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one request for one partition, written in order, in as many batches as the size limit asks for. One thread at a time. */
+/**
+ * The records of one request for one partition, written in order, in as many batches as the size limit asks for. One
+ * thread at a time.
+ */
 final class PartitionWrite {
   /** What a batch takes beside its records, at most. */
   static final int BATCH_OVERHEAD = 128;
@@ -20,7 +23,10 @@ final class PartitionWrite {
   private final long deadlineMs;
   private final ProducerRecords all;
   private final RecordResults results;
-  /** Places of the records in the request. Those before {@link #from} have their results, those from there to {@link #to} are on their way. */
+  /**
+   * Places of the records in the request. Those before {@link #from} have their results, those from there to
+   * {@link #to} are on their way.
+   */
   private int[] indexes = new int[4];
   private int count;
   private int from;

@@ -48,7 +48,10 @@ final class PendingProduce {
     return records;
   }
 
-  /** The request is about to be answered, and its batch goes on: that must not keep the request's body, which no budget counts any more. */
+  /**
+   * The request is about to be answered, and its batch goes on: that must not keep the request's body, which no budget
+   * counts any more.
+   */
   void outliveRequest() {
     Part shared = records;
     List<ProducerRecord> copies = Arrays.stream(shared.indexes()).mapToObj(shared.all()::get).toList();
@@ -85,7 +88,9 @@ final class PendingProduce {
     return clients;
   }
 
-  /** Completed by one of the broker's own threads, never exceptionally, and at the latest shortly after the deadline. */
+  /**
+   * Completed by one of the broker's own threads, never exceptionally, and at the latest shortly after the deadline.
+   */
   CompletableFuture<AppendOutcome> outcome() {
     return outcome;
   }

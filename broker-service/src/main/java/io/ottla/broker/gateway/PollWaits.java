@@ -7,15 +7,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Waits of polls. They end with an answer, or all together when this broker is about to stop. A wait that has ended leaves nothing here: thousands
- * of polls come back again and again. Any thread.
+ * Waits of polls. They end with an answer, or all together when this broker is about to stop. A wait that has ended
+ * leaves nothing here: thousands of polls come back again and again. Any thread.
  */
 final class PollWaits {
   private final Map<Long, CompletableFuture<Object>> waits = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
   private volatile boolean ended;
 
-  /** Completes with the first of these answers, even a failure, or when polls end. Whoever waits no longer completes it. */
+  /**
+   * Completes with the first of these answers, even a failure, or when polls end. Whoever waits no longer completes it.
+   */
   CompletableFuture<Object> any(List<? extends CompletableFuture<?>> answers) {
     CompletableFuture<Object> any = new CompletableFuture<>();
     Long number = numbers.incrementAndGet();

@@ -20,11 +20,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's produce under way: its records are placed, written to all their partitions at once, and each gets its result. The request's thread
- * does that alone, and sleeps until all outcomes are there or a partition has more to send. One use.
+ * A client's produce under way: its records are placed, written to all their partitions at once, and each gets its
+ * result. The request's thread does that alone, and sleeps until all outcomes are there or a partition has more to
+ * send. One use.
  */
 final class ProduceRequest {
-  /** A batch that is sent to its leader exists as it is built, as it is stored, as it is sent, and in the network's buffers. */
+  /**
+   * A batch that is sent to its leader exists as it is built, as it is stored, as it is sent, and in the network's
+   * buffers.
+   */
   private static final int COPIES = 4;
 
   private final ProduceCommand command;

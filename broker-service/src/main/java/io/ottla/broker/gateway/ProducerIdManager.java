@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands out producer ids from blocks of the active controller's. A block is asked for in good time, on a virtual thread of its own, and
- * used once the answer is there, which means that it is committed. Nothing is kept over a restart: what is left of a block is lost then.
- * While the controllers are away and all ids are used up there are none, and callers are not kept waiting for them. Any thread.
+ * Hands out producer ids from blocks of the active controller's. A block is asked for in good time, on a virtual thread
+ * of its own, and used once the answer is there, which means that it is committed. Nothing is kept over a restart: what
+ * is left of a block is lost then. While the controllers are away and all ids are used up there are none, and callers
+ * are not kept waiting for them. Any thread.
  */
 public final class ProducerIdManager implements ProducerIdSource {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIdManager.class);
@@ -83,7 +84,10 @@ public final class ProducerIdManager implements ProducerIdSource {
     }
   }
 
-  /** Discards the blocks at hand if the id is from the current one. A new block is above every id that any broker has used. */
+  /**
+   * Discards the blocks at hand if the id is from the current one. A new block is above every id that any broker has
+   * used.
+   */
   @Override
   public void rejected(long id) {
     lock.lock();

@@ -12,8 +12,8 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a client wants written, without an object for each: keys and values stay where they are, most often in the request's body, until they go
- * into a batch. {@link #get} makes a copy. Not changed once it is handed on.
+ * Records a client wants written, without an object for each: keys and values stay where they are, most often in the
+ * request's body, until they go into a batch. {@link #get} makes a copy. Not changed once it is handed on.
  */
 public final class ProducerRecords extends AbstractList<ProducerRecord> implements RandomAccess {
   /** A record names no partition, or no time. */

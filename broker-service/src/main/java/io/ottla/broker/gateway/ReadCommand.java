@@ -14,7 +14,8 @@ import io.ottla.broker.partition.OffsetSpec;
  * @param minBytes answer as soon as this much is there
  * @param maxRecords bound on the number of records
  * @param timeoutMs how long to wait for the first record; 0 does not wait
- * @param topicId the topic that the offset belongs to, null for the one that has the name now; another one under the name is UNKNOWN_TOPIC_ID
+ * @param topicId the topic that the offset belongs to, null for the one that has the name now; another one under the
+ *     name is UNKNOWN_TOPIC_ID
  * @param check runs while the read waits, and ends it with an exception
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,

@@ -11,12 +11,13 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Produce and read from any broker. Calls block; callers run on virtual threads. Failures of a whole call are
- * {@link io.ottla.common.error.OttlaException}s: UNKNOWN_TOPIC, UNKNOWN_PARTITION (reads), LEADER_NOT_AVAILABLE, OFFSET_TRIMMED,
- * OFFSET_OUT_OF_RANGE, BUSY, ….
+ * {@link io.ottla.common.error.OttlaException}s: UNKNOWN_TOPIC, UNKNOWN_PARTITION (reads), LEADER_NOT_AVAILABLE,
+ * OFFSET_TRIMMED, OFFSET_OUT_OF_RANGE, BUSY, ….
  */
 public interface RecordGateway {
   /**
-   * Writes the records and waits for the acks. Results are in the order of the records; one record's failure does not fail the others.
+   * Writes the records and waits for the acks. Results are in the order of the records; one record's failure does not
+   * fail the others.
    *
    * @param memory holds the records, and takes what the batches need
    * @throws io.ottla.common.error.OttlaException when the topic is unknown, or there is no memory: nothing was written
@@ -51,14 +52,14 @@ public interface RecordGateway {
   TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Looks once for records at the positions of the command, and at no others. What cannot be read now is told by the result, or, when that is all
-   * of it, by an exception; nothing waits for a leader.
+   * Looks once for records at the positions of the command, and at no others. What cannot be read now is told by the
+   * result, or, when that is all of it, by an exception; nothing waits for a leader.
    */
   TopicReadResult look(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Completes when {@link #look} may find more, when this broker is about to stop, or at the latest after that time. Whoever waits no
-   * longer completes it. The default looks again soon.
+   * Completes when {@link #look} may find more, when this broker is about to stop, or at the latest after that time.
+   * Whoever waits no longer completes it. The default looks again soon.
    *
    * @param command with offsets as positions
    */
@@ -105,7 +106,8 @@ public interface RecordGateway {
   long deleteRecords(String topic, int partition, long offset);
 
   /**
-   * Applies the producer quota before the request body is read. The call is optional: {@link #produce} applies the quota in any case.
+   * Applies the producer quota before the request body is read. The call is optional: {@link #produce} applies the
+   * quota in any case.
    *
    * @throws OttlaException THROTTLED
    */
@@ -114,8 +116,8 @@ public interface RecordGateway {
   }
 
   /**
-   * Starts a produce stream. The stream must run the returned check between its batches and while it is idle. The check blocks while the user is over the
-   * producer quota.
+   * Starts a produce stream. The stream must run the returned check between its batches and while it is idle. The check
+   * blocks while the user is over the producer quota.
    *
    * @throws OttlaException THROTTLED
    */

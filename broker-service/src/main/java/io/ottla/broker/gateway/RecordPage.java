@@ -53,7 +53,10 @@ final class RecordPage {
     return true;
   }
 
-  /** The page ends while there is still twice as much room as it has, so that many readers get smaller pages before one gets none. */
+  /**
+   * The page ends while there is still twice as much room as it has, so that many readers get smaller pages before one
+   * gets none.
+   */
   private boolean take(long wanted, boolean first) {
     if (first) {
       memory.add(wanted);

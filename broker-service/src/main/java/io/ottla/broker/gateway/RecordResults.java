@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/** What became of the records of one request, without an object for each that was written; {@link #get} makes one. One thread. */
+/**
+ * What became of the records of one request, without an object for each that was written; {@link #get} makes one. One
+ * thread.
+ */
 public final class RecordResults extends AbstractList<RecordResult> implements RandomAccess {
   private final int[] partitions;
   private final long[] offsets;
@@ -32,7 +35,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
     for (int i = 0; i < results.size(); i++) {
       switch (results.get(i)) {
         case RecordResult.Written(int partition, long offset, long timestamp) ->
-          all.written(i, partition, offset, timestamp);
+            all.written(i, partition, offset, timestamp);
         case RecordResult.Failed failed -> all.failed(i, failed);
       }
     }

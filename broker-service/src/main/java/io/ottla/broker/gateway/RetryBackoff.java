@@ -5,8 +5,8 @@ import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 
 /**
- * The waits between the attempts of one call to a leader. New metadata end a wait, and the next ones are short again: a new leader may learn of its role
- * a moment after this broker does. One thread at a time.
+ * The waits between the attempts of one call to a leader. New metadata end a wait, and the next ones are short again: a
+ * new leader may learn of its role a moment after this broker does. One thread at a time.
  */
 final class RetryBackoff {
   private static final long FIRST_MS = 5;
@@ -20,7 +20,10 @@ final class RetryBackoff {
     this.view = view;
   }
 
-  /** Until there are newer metadata than those of the last attempt, but not for long; false when no time is left to try again. */
+  /**
+   * Until there are newer metadata than those of the last attempt, but not for long; false when no time is left to try
+   * again.
+   */
   boolean await(MetadataImage triedUnder, long leftMs) {
     if (leftMs <= 0) {
       return false;

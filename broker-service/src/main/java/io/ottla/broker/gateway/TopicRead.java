@@ -24,14 +24,17 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for records of all partitions of a topic: a call to each leader, and another where one partition had more and the others left room.
- * When nothing is there, leaders are asked for news and then read again. A partition that cannot be read keeps its position and holds up no other.
- * One thread, which may block.
+ * One request for records of all partitions of a topic: a call to each leader, and another where one partition had more
+ * and the others left room. When nothing is there, leaders are asked for news and then read again. A partition that
+ * cannot be read keeps its position and holds up no other. One thread, which may block.
  */
 final class TopicRead {
   /** A leader that has not answered by then is left out this time. */
   private static final long SLOW_LEADER_MS = 500;
-  /** A reader that does not come back by itself would take an empty answer for the end, so it waits longer for a slow leader. */
+  /**
+   * A reader that does not come back by itself would take an empty answer for the end, so it waits longer for a slow
+   * leader.
+   */
   private static final long ONLY_LOOK_MS = 2_000;
   private static final long FIRST_RETRY_MS = 10;
   private static final long MAX_RETRY_MS = 1_000;

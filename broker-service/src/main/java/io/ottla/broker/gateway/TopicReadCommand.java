@@ -17,7 +17,8 @@ import io.ottla.broker.partition.ReadPosition;
  * @param minBytes answer as soon as this much is there
  * @param maxRecords bound on the number of records
  * @param timeoutMs how long to wait for the first record of any partition; 0 does not wait
- * @param topicId the topic that the positions belong to, null for the one that has the name now; another one under the name is UNKNOWN_TOPIC_ID
+ * @param topicId the topic that the positions belong to, null for the one that has the name now; another one under the
+ *     name is UNKNOWN_TOPIC_ID
  * @param check runs while the read waits, and ends it with an exception
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,

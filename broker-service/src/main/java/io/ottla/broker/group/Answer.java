@@ -1,9 +1,10 @@
 package io.ottla.broker.group;
 
 /**
- * An answer that must wait: it may rest on records that could still be lost. It is to be given when the high watermark has reached
- * {@code offset} in the leader epoch of the coordinator that made it. If that epoch ends first, the effect is unknown when something was
- * appended, and there was none otherwise. The last answer of a coordinator covers all before it.
+ * An answer that must wait: it may rest on records that could still be lost. It is to be given when the high watermark
+ * has reached {@code offset} in the leader epoch of the coordinator that made it. If that epoch ends first, the effect
+ * is unknown when something was appended, and there was none otherwise. The last answer of a coordinator covers all
+ * before it.
  *
  * @param offset end of all that the answer rests on
  * @param appended whether the call itself changed anything

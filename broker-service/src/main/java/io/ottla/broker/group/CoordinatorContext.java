@@ -16,7 +16,10 @@ import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the parts of a {@link GroupCoordinator} share: its life, the way in for every change, and the rules that planted bugs break. */
+/**
+ * What the parts of a {@link GroupCoordinator} share: its life, the way in for every change, and the rules that planted
+ * bugs break.
+ */
 class CoordinatorContext {
   private static final int MAX_NAME = 255;
 
@@ -73,7 +76,10 @@ class CoordinatorContext {
     return !state.fenced() && state.owned().contains(partition);
   }
 
-  /** The group's place in a partition. The topic's id finds it, so that a topic never gets the offsets of an earlier one of its name. */
+  /**
+   * The group's place in a partition. The topic's id finds it, so that a topic never gets the offsets of an earlier one
+   * of its name.
+   */
   @Nullable
   CommittedOffset committed(Group group, TopicIdPartition partition) {
     return group.offsets().get(partition);

@@ -19,7 +19,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Coordinates the groups that hash to one partition of the offsets topic, at its leader, for one leader epoch. Not thread-safe.
+ * Coordinates the groups that hash to one partition of the offsets topic, at its leader, for one leader epoch. Not
+ * thread-safe.
  *
  * <pre>
  *  loading  replays what its predecessors wrote up to the log end found at the election, and waits until the high watermark is there too and
@@ -28,8 +29,9 @@ import java.util.stream.Stream;
  *  closed   by {@link #close}, or by an append that may or may not have happened; refuses every call
  * </pre>
  *
- * <p>Members of a group share partitions so that each has one owner. A partition goes to another member only when its owner has given it up:
- * by its next poll, which says that it has worked through what it got, by ending its subscription or itself, or by a session of silence.
+ * <p>Members of a group share partitions so that each has one owner. A partition goes to another member only when its
+ * owner has given it up: by its next poll, which says that it has worked through what it got, by ending its
+ * subscription or itself, or by a session of silence.
  */
 public final class GroupCoordinator {
   private final CoordinatorContext context;
@@ -141,8 +143,8 @@ public final class GroupCoordinator {
   }
 
   /**
-   * Groups in which partitions have come free or are to be given up since the last call. Their waiting polls are to call
-   * {@link MemberPolls#resumePoll}, and those who wait for a complete {@link Assignment} ask for it again.
+   * Groups in which partitions have come free or are to be given up since the last call. Their waiting polls are to
+   * call {@link MemberPolls#resumePoll}, and those who wait for a complete {@link Assignment} ask for it again.
    */
   public Set<String> takeChangedGroups() {
     Set<String> taken = Set.copyOf(context.changedGroups());
@@ -151,7 +153,8 @@ public final class GroupCoordinator {
   }
 
   /**
-   * Fences and removes silent members, and removes expired offsets. To be called about once a second. Throws as {@link GroupLog#append}.
+   * Fences and removes silent members, and removes expired offsets. To be called about once a second. Throws as
+   * {@link GroupLog#append}.
    *
    * @return the unexpected failure of each group that had one; the other groups are not affected
    */

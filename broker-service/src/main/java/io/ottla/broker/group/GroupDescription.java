@@ -17,7 +17,8 @@ public record GroupDescription(String group, State state, List<MemberDescription
   /**
    * A group in short.
    *
-   * @param simple no member has subscribed to topics: there are only offsets, or readers that chose their partitions themselves
+   * @param simple no member has subscribed to topics: there are only offsets, or readers that chose their partitions
+   *     themselves
    */
   public record Summary(String group, State state, boolean simple) {}
 

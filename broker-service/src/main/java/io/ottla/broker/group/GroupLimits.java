@@ -10,9 +10,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Admission control for the changes that clients request. The coordinator's own writes, such as fencing a member, do not pass through here. */
+/**
+ * Admission control for the changes that clients request. The coordinator's own writes, such as fencing a member, do
+ * not pass through here.
+ */
 final class GroupLimits {
-  /** Older coordinators cannot write more than 500,000 bytes, and must be able to fence the member with a longer epoch. */
+  /**
+   * Older coordinators cannot write more than 500,000 bytes, and must be able to fence the member with a longer epoch.
+   */
   private static final int MAX_SUBSCRIBED_BYTES = 499_000;
   /** Leaves headroom for a member's assignment, and fits a batch of the offsets topic. */
   private static final int MAX_RECORD_BYTES = 1_000_000;
@@ -25,7 +30,10 @@ final class GroupLimits {
     this.memory = memory;
   }
 
-  /** Memory that is held from the check until the change is applied, so that concurrent changes in other partitions cannot take it too. */
+  /**
+   * Memory that is held from the check until the change is applied, so that concurrent changes in other partitions
+   * cannot take it too.
+   */
   final class Reservation {
     private final List<Runnable> releases = new ArrayList<>();
     private boolean addsOffsets;

@@ -54,8 +54,9 @@ public final class GroupMembers {
   }
 
   /**
-   * Replaces what a member reads. It gets at once what is free; what others hold it gets as they give it up, with its polls or with
-   * {@link #assignment}. With {@link Subscription.None} it gives up all; with auto commit, what was delivered to it is then committed.
+   * Replaces what a member reads. It gets at once what is free; what others hold it gets as they give it up, with its
+   * polls or with {@link #assignment}. With {@link Subscription.None} it gives up all; with auto commit, what was
+   * delivered to it is then committed.
    */
   public Answer<Assignment> subscribe(String groupId, String memberId, Subscription subscription, Now now) {
     return context.answer(() -> {

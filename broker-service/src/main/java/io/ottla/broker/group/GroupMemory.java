@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A memory budget for the state of all groups that one broker coordinates. Thread-safe.
  *
- * <p>The limit is for a broker that leads every partition of the offsets topic. A broker that leads only some of the partitions gets that fraction
- * of the limit, so it can take over the groups of all other brokers. Only growth is rejected: stored state is always loaded, and can always shrink.
+ * <p>The limit is for a broker that leads every partition of the offsets topic. A broker that leads only some of the
+ * partitions gets that fraction of the limit, so it can take over the groups of all other brokers. Only growth is
+ * rejected: stored state is always loaded, and can always shrink.
  */
 public final class GroupMemory {
   /** Offsets and consumers have separate limits, so that existing groups can still consume when no more offsets fit. */
@@ -21,7 +22,10 @@ public final class GroupMemory {
   }
 
   private static final int HEAP_FRACTION = 12;
-  /** The user of state that has none: authentication is disabled, or the offsets were loaded from the log, which does not store users. */
+  /**
+   * The user of state that has none: authentication is disabled, or the offsets were loaded from the log, which does
+   * not store users.
+   */
   private static final String NO_USER = "";
 
   private final long fullLimit;
@@ -63,7 +67,10 @@ public final class GroupMemory {
     return used.getOrDefault(kind, 0L);
   }
 
-  /** Whether the state in memory, with this many more bytes, stays within one and a half times the full limits: a quarter of the heap. */
+  /**
+   * Whether the state in memory, with this many more bytes, stays within one and a half times the full limits: a
+   * quarter of the heap.
+   */
   public synchronized boolean canKeepLoaded(long moreBytes) {
     return resident + moreBytes <= 3 * fullLimit;
   }
@@ -114,7 +121,8 @@ public final class GroupMemory {
     void reserve(Kind kind, @Nullable String user, long more, long adopted, @Nullable String from) {
       synchronized (GroupMemory.this) {
         String remedy = kind == Kind.OFFSETS
-            ? "Delete groups or offsets that are not needed, commit shorter metadata, or give the brokers a larger heap."
+            ? "Delete groups or offsets that are not needed, commit shorter metadata, or give the brokers a larger "
+                + "heap."
             : "Delete consumers that are not needed, subscribe to fewer topics, or give the brokers a larger heap.";
         String what = kind == Kind.OFFSETS ? "offsets" : "consumers";
         if (used(kind) + more > limit) {

@@ -48,7 +48,10 @@ public final class GroupOffsets {
     });
   }
 
-  /** Commits what was delivered to a member, as far as {@link MemberPolls#confirm} was called, and the positions it sought. */
+  /**
+   * Commits what was delivered to a member, as far as {@link MemberPolls#confirm} was called, and the positions it
+   * sought.
+   */
   public Answer<Boolean> commitDelivered(String groupId, String memberId, OptionalLong epoch, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);

@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of the offsets topic. A key begins with a byte for its type, a value with one for its version, which a change of its fields
- * raises. The fields are written by {@link RecordWriter}.
+ * The records of the offsets topic. A key begins with a byte for its type, a value with one for its version, which a
+ * change of its fields raises. The fields are written by {@link RecordWriter}.
  *
  * <pre>
  *  type        key                        value, version 1

@@ -7,7 +7,8 @@ package io.ottla.broker.group;
  * @param memberTimeoutMs after so much silence a member is removed
  * @param offsetsRetentionMs how long the offsets of a group without members are kept
  * @param maxMembers of one group
- * @param maxBytes memory for the offsets of one group, and as much again for its members; {@link GroupMemory} limits all groups together
+ * @param maxBytes memory for the offsets of one group, and as much again for its members; {@link GroupMemory} limits
+ *     all groups together
  */
 public record GroupSettings(long sessionTimeoutMs, long memberTimeoutMs, long offsetsRetentionMs, int maxMembers,
     long maxBytes) {

@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All groups of a coordinator, as the records of its partition make them. New records and those of predecessors take the same way in. */
+/**
+ * All groups of a coordinator, as the records of its partition make them. New records and those of predecessors take
+ * the same way in.
+ */
 final class GroupStore {
   private final GroupLog log;
   private final GroupMemory.Account memory;
@@ -140,7 +143,9 @@ final class GroupStore {
     }
   }
 
-  /** Appends and applies the coordinator's own changes, to which no limit applies. Throws as {@link GroupLog#append}. */
+  /**
+   * Appends and applies the coordinator's own changes, to which no limit applies. Throws as {@link GroupLog#append}.
+   */
   void writeOwn(List<? extends GroupEntry> entries) {
     if (!entries.isEmpty()) {
       append(encode(entries));

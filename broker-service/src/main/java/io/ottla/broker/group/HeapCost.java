@@ -2,7 +2,10 @@ package io.ottla.broker.group;
 
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the heap that group state retains, in bytes. The numbers include object headers, map entries and derived state. */
+/**
+ * Estimates the heap that group state retains, in bytes. The numbers include object headers, map entries and derived
+ * state.
+ */
 final class HeapCost {
   private static final int GROUP = 600;
   private static final int OFFSET = 170;

@@ -6,8 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member at its coordinator. Beside what is stored it has a session and the positions it has read to. These end with the coordinator: the
- * next one gives it a new session, and it reads on from where its group has committed, which repeats records and loses none.
+ * A member at its coordinator. Beside what is stored it has a session and the positions it has read to. These end with
+ * the coordinator: the next one gives it a new session, and it reads on from where its group has committed, which
+ * repeats records and loses none.
  */
 final class Member {
   private static final long NOT_YET = Long.MIN_VALUE;
@@ -92,7 +93,9 @@ final class Member {
     beforeLastPoll.remove(partition);
   }
 
-  /** Moves a position on behalf of the last poll. The move is undone if the client did not receive that poll's response. */
+  /**
+   * Moves a position on behalf of the last poll. The move is undone if the client did not receive that poll's response.
+   */
   void moveByPoll(TopicIdPartition partition, Position from, Position to) {
     Position first = beforeLastPoll.getOrDefault(partition, from);
     moveTo(partition, to);
@@ -102,7 +105,8 @@ final class Member {
   /**
    * Sets the positions to what the client has received. To be called before a poll begins.
    *
-   * @param lastReceived the last poll whose response the client has, or null if the client is assumed to have every response
+   * @param lastReceived the last poll whose response the client has, or null if the client is assumed to have every
+   *     response
    */
   void acknowledge(@Nullable Long lastReceived) {
     long named = lastReceived == null ? poll : lastReceived;

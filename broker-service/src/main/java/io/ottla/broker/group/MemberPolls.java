@@ -39,8 +39,9 @@ public final class MemberPolls {
   }
 
   /**
-   * Begins a poll, by which the member says that it has worked through what it got before. With auto commit that is committed, and what is to
-   * go to other members is given up. The same poll may begin twice; another one only when the first is over, or its broker is gone.
+   * Begins a poll, by which the member says that it has worked through what it got before. With auto commit that is
+   * committed, and what is to go to other members is given up. The same poll may begin twice; another one only when the
+   * first is over, or its broker is gone.
    *
    * @param id chosen at random
    * @param server the epoch of the broker that serves it
@@ -51,7 +52,8 @@ public final class MemberPolls {
   }
 
   /**
-   * Begins a poll that may name the last response that the client received. The records of a later response are delivered again, not committed.
+   * Begins a poll that may name the last response that the client received. The records of a later response are
+   * delivered again, not committed.
    *
    * @param received the id of that response's poll, 0 for none, or null if the client does not name it
    */
@@ -95,7 +97,8 @@ public final class MemberPolls {
   /**
    * Ends a poll with what was read for it, perhaps nothing.
    *
-   * @return the partitions whose records the client may have. The others are the member's no longer, or it was told to read elsewhere
+   * @return the partitions whose records the client may have. The others are the member's no longer, or it was told to
+   *     read elsewhere
    */
   public Answer<SortedSet<TopicIdPartition>> deliver(String groupId, String memberId, long poll,
       Map<TopicIdPartition, Delivery> read, Now now) {
@@ -110,8 +113,9 @@ public final class MemberPolls {
   }
 
   /**
-   * The client has the answer of a poll, as far as can be told. Without this the next poll delivers the same records again: an answer can be
-   * lost with a connection or a broker. A member's calls should therefore wait until the answer before them has been written or has failed.
+   * The client has the answer of a poll, as far as can be told. Without this the next poll delivers the same records
+   * again: an answer can be lost with a connection or a broker. A member's calls should therefore wait until the answer
+   * before them has been written or has failed.
    */
   public void confirm(String groupId, String memberId, long poll) {
     Group group = context.store().group(groupId);
@@ -147,8 +151,9 @@ public final class MemberPolls {
   }
 
   /**
-   * The member's reset policy has found where to begin in partitions without a position, or with one that their log has no longer. Where the
-   * group has no offset, it is the beginning for all members. A partition that has got another position meanwhile keeps that.
+   * The member's reset policy has found where to begin in partitions without a position, or with one that their log has
+   * no longer. Where the group has no offset, it is the beginning for all members. A partition that has got another
+   * position meanwhile keeps that.
    *
    * @param starts new positions for parts as an assignment gave them
    */

@@ -6,16 +6,17 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * Session expiry. A member that is silent for its session timeout is fenced and loses its partitions. If it returns before any other member has taken
- * them and before their offsets have changed, it resumes where it was. Otherwise a consumer that needs longer than a session for one poll's records
- * would get the same records forever.
+ * Session expiry. A member that is silent for its session timeout is fenced and loses its partitions. If it returns
+ * before any other member has taken them and before their offsets have changed, it resumes where it was. Otherwise a
+ * consumer that needs longer than a session for one poll's records would get the same records forever.
  */
 final class MemberSessions {
   private final CoordinatorContext context;
   private final Ownership ownership;
 
   /**
-   * What a fenced member had. It is kept in memory only, so after a failover the member continues from the committed offsets.
+   * What a fenced member had. It is kept in memory only, so after a failover the member continues from the committed
+   * offsets.
    *
    * @param offsets a fingerprint of the group's offsets in the owned partitions
    */

@@ -8,7 +8,8 @@ import java.util.TreeMap;
  * What a member was created with.
  *
  * @param autoCommit whether a poll commits what the one before it delivered
- * @param properties what those who answer the member's calls want to find again on any broker, such as its format; of no meaning here
+ * @param properties what those who answer the member's calls want to find again on any broker, such as its format; of
+ *     no meaning here
  */
 public record MemberSettings(boolean autoCommit, SortedMap<String, String> properties) {
   /** The property with the session timeout that the member requested. */

@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What is stored of a member, so that a new coordinator can go on with it.
  *
- * @param epoch number of the last change of what it owns; higher than any that the group has seen before, also under the same member id
+ * @param epoch number of the last change of what it owns; higher than any that the group has seen before, also under
+ *     the same member id
  * @param metadataIndex an image that has all topics of the owned partitions
- * @param fenced it was silent for a session: what it owned went to others, and what it says of it counts no longer, until it polls again
+ * @param fenced it was silent for a session: what it owned went to others, and what it says of it counts no longer,
+ *     until it polls again
  * @param owned the partitions it reads
  * @param seeks where it was told to read on, until it commits there
  */

@@ -16,20 +16,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the start position 0 for partitions that are newer than a group's subscription. Otherwise the policy {@code latest} would skip the records
- * that are written between the creation of a partition and the next poll.
+ * Stores the start position 0 for partitions that are newer than a group's subscription. Otherwise the policy
+ * {@code latest} would skip the records that are written between the creation of a partition and the next poll.
  *
- * <p>A partition is new if a member's {@link SubscriptionBaseline} lacks it, or if this coordinator sees it added to a topic in which the group had
- * a position in every partition. The second rule covers groups that have no members at that time.
+ * <p>A partition is new if a member's {@link SubscriptionBaseline} lacks it, or if this coordinator sees it added to a
+ * topic in which the group had a position in every partition. The second rule covers groups that have no members at
+ * that time.
  */
 final class NewPartitions {
   private static final int MAX_BATCH = 1_000;
 
   private final CoordinatorContext context;
   private @Nullable Topics seen;
-  /** The groups that may lack start positions, each with the former partition count of the topics that it read completely. */
+  /**
+   * The groups that may lack start positions, each with the former partition count of the topics that it read
+   * completely.
+   */
   private final Map<Group, Map<UUID, Integer>> pending = new HashMap<>();
-  /** The pending groups for which a limit has rejected the write. The timer skips them; their members' requests retry. */
+  /**
+   * The pending groups for which a limit has rejected the write. The timer skips them; their members' requests retry.
+   */
   private final Set<Group> rejected = new HashSet<>();
 
   NewPartitions(CoordinatorContext context) {
@@ -130,7 +136,10 @@ final class NewPartitions {
     }
   }
 
-  /** Returns the former partition count of each topic that has grown and in which the group had a position in every partition. */
+  /**
+   * Returns the former partition count of each topic that has grown and in which the group had a position in every
+   * partition.
+   */
   private static Map<UUID, Integer> grownTopics(Group group, Topics before, Topics after) {
     Map<UUID, Integer> grown = new HashMap<>();
     for (TopicIdPartition first : group.offsets().keySet()) {

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
  * A group's offset in one partition, as a client commits or reads it.
  *
  * @param metadata the client's own note, may be empty
- * @param start whether this is a start position (see {@link CommittedOffset#isStart}). An older broker ignores the flag and stores a commit
- * @param expected if set, the commit applies only if this is the committed offset, or {@link #NONE} and there is none. An older broker ignores it
+ * @param start whether this is a start position (see {@link CommittedOffset#isStart}). An older broker ignores the flag
+ *     and stores a commit
+ * @param expected if set, the commit applies only if this is the committed offset, or {@link #NONE} and there is none.
+ *     An older broker ignores it
  */
 public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
     @Nullable Long expected) {

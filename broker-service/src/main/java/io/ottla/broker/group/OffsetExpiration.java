@@ -21,7 +21,9 @@ final class OffsetExpiration {
     this.retentionMs = retentionMs;
   }
 
-  /** Removals that are due, some at a time. Looks through all offsets when topics have changed, and else now and then. */
+  /**
+   * Removals that are due, some at a time. Looks through all offsets when topics have changed, and else now and then.
+   */
   List<GroupEntry> due(Iterable<Group> groups, Topics topics, Now now) {
     List<GroupEntry> due = new ArrayList<>();
     if (topics.equals(lastTopics) && now.monotonicMs() < nextMs) {

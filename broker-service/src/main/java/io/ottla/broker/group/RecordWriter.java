@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Writes the fields of a record: numbers as varints of 7 bits a byte, lowest first; texts and lists with their length before them. */
+/**
+ * Writes the fields of a record: numbers as varints of 7 bits a byte, lowest first; texts and lists with their length
+ * before them.
+ */
 final class RecordWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
 

@@ -14,11 +14,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The partitions that a subscription covered when it was made. The metadata does not record when a partition was created, so this snapshot is what
- * lets any later coordinator recognize newer partitions.
+ * The partitions that a subscription covered when it was made. The metadata does not record when a partition was
+ * created, so this snapshot is what lets any later coordinator recognize newer partitions.
  *
- * <p>The snapshot is a property of the member, which older brokers store unchanged. It starts with a hash of the subscription, because an older
- * coordinator replaces a subscription without replacing its snapshot. For each topic, its id in base64 and its partition count follow.
+ * <p>The snapshot is a property of the member, which older brokers store unchanged. It starts with a hash of the
+ * subscription, because an older coordinator replaces a subscription without replacing its snapshot. For each topic,
+ * its id in base64 and its partition count follow.
  */
 final class SubscriptionBaseline {
   private static final String PROPERTY = "subscription.baseline";
@@ -28,7 +29,9 @@ final class SubscriptionBaseline {
   private SubscriptionBaseline() {
   }
 
-  /** Returns the member with a snapshot of what its subscription covers now, including topics that it may not read yet. */
+  /**
+   * Returns the member with a snapshot of what its subscription covers now, including topics that it may not read yet.
+   */
   static MemberState taken(MemberState state, Topics topics) {
     SortedMap<String, String> properties = new TreeMap<>(without(state.settings()).properties());
     if (!(state.subscription() instanceof Subscription.None)) {
@@ -45,7 +48,10 @@ final class SubscriptionBaseline {
         state.seeks());
   }
 
-  /** Returns the partition count of each topic in the snapshot, or empty if an older coordinator stored the subscription. */
+  /**
+   * Returns the partition count of each topic in the snapshot, or empty if an older coordinator stored the
+   * subscription.
+   */
   static Optional<Map<UUID, Integer>> of(MemberState state) {
     List<String> words = List.of(state.settings().properties().getOrDefault(PROPERTY, "").split(" ", -1));
     if (!words.getFirst().equals(hash(state.subscription()))) {
@@ -71,7 +77,7 @@ final class SubscriptionBaseline {
     switch (subscription) {
       case Subscription.Names(SortedSet<String> named) -> names.addAll(named);
       case Subscription.Partitions(SortedSet<TopicPartition> chosen) ->
-        chosen.stream().map(TopicPartition::topic).distinct().forEach(names::add);
+          chosen.stream().map(TopicPartition::topic).distinct().forEach(names::add);
       case Subscription.Pattern(String text) -> {
         TopicPattern pattern = TopicPattern.of(text);
         for (String name : candidates) {
@@ -92,7 +98,7 @@ final class SubscriptionBaseline {
     List<String> parts = switch (subscription) {
       case Subscription.Names(SortedSet<String> names) -> List.copyOf(names);
       case Subscription.Partitions(SortedSet<TopicPartition> chosen) ->
-        chosen.stream().map(one -> one.topic() + "/" + one.partition()).toList();
+          chosen.stream().map(one -> one.topic() + "/" + one.partition()).toList();
       case Subscription.Pattern(String pattern) -> List.of("/", pattern);
       case Subscription.None _ -> List.of("/");
     };

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the assignment that a group converges to. Only owned partitions are charged to {@link GroupMemory}, so the cache keeps a digest of the
- * subscriptions instead of their topics, and it is dropped when it is much larger than what the members own.
+ * Caches the assignment that a group converges to. Only owned partitions are charged to {@link GroupMemory}, so the
+ * cache keeps a digest of the subscriptions instead of their topics, and it is dropped when it is much larger than what
+ * the members own.
  */
 final class TargetAssignment {
   private static final int SMALL = 8;

@@ -7,9 +7,10 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A regular expression for whole topic names, in the part of the usual syntax that names need: characters, {@code .}, classes as
- * {@code [a-z]} and {@code \d}, groups, {@code |}, and {@code * + ? {2,5}}. Matching takes time in proportion to the name, whatever a client
- * sends; Java's own expressions can take years, and a coordinator matches under its lock.
+ * A regular expression for whole topic names, in the part of the usual syntax that names need: characters, {@code .},
+ * classes as {@code [a-z]} and {@code \d}, groups, {@code |}, and {@code * + ? {2,5}}. Matching takes time in
+ * proportion to the name, whatever a client sends; Java's own expressions can take years, and a coordinator matches
+ * under its lock.
  */
 public final class TopicPattern {
   private static final int MAX_LENGTH = 1_000;
@@ -279,6 +280,7 @@ public final class TopicPattern {
   private IllegalArgumentException refused(String reason) {
     return new IllegalArgumentException("The topic pattern is not understood: " + reason
         + ". A pattern may contain literal characters, '.', classes such as [a-z], [^_], \\d and \\w, groups, '|', "
-        + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not supported.");
+        + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not "
+        + "supported.");
   }
 }

@@ -3,7 +3,9 @@ package io.ottla.broker.group;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The topics that groups may read, as some metadata image has them. Immutable, and compared often: best by identity. */
+/**
+ * The topics that groups may read, as some metadata image has them. Immutable, and compared often: best by identity.
+ */
 public interface Topics {
   /** A topic by name. */
   Optional<Topic> topic(String name);

@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Shares partitions among the members of a group. Each goes to one of the members that subscribe to its topic. A partition stays where it
- * is, unless moving it makes the shares more equal; in the end no single move could. The same input always gives the same result.
+ * Shares partitions among the members of a group. Each goes to one of the members that subscribe to its topic. A
+ * partition stays where it is, unless moving it makes the shares more equal; in the end no single move could. The same
+ * input always gives the same result.
  */
 final class UniformAssignor {
   /** A member with its share so far. */
@@ -111,7 +112,10 @@ final class UniformAssignor {
     }
   }
 
-  /** Moves partitions of one topic from the largest shares that have some to the smallest. Each move makes the shares more equal, so it ends. */
+  /**
+   * Moves partitions of one topic from the largest shares that have some to the smallest. Each move makes the shares
+   * more equal, so it ends.
+   */
   private boolean balance(Topic topic) {
     NavigableSet<Share> takers = candidatesBySize(topic.name());
     NavigableSet<Share> givers = new TreeSet<>(takers);

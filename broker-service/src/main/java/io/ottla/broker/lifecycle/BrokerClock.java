@@ -8,8 +8,8 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.time.TimeInterval;
 
 /**
- * This broker's clocks: the monotonic one, by which all protocols go, and the time for records, which is the wall clock's as far as {@link
- * ClockTrust} believes it. Any thread.
+ * This broker's clocks: the monotonic one, by which all protocols go, and the time for records, which is the wall
+ * clock's as far as {@link ClockTrust} believes it. Any thread.
  */
 public class BrokerClock implements MonotonicClock {
   private final MonotonicClock monotonic;
@@ -55,7 +55,10 @@ public class BrokerClock implements MonotonicClock {
     return trust.at(wall.getAsLong(), monotonic.millis());
   }
 
-  /** The time that a leader gives records, and compares theirs with: in doubt the latest, or they would be deleted too early. */
+  /**
+   * The time that a leader gives records, and compares theirs with: in doubt the latest, or they would be deleted too
+   * early.
+   */
   public long forRecords() {
     return trust.isKnown() ? latestMs() : firstMs();
   }

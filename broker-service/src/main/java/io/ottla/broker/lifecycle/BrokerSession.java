@@ -11,12 +11,11 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.HeartbeatResponse;
 
 /**
- * This process's standing with the controllers: its registration, whether it is fenced, and its lease. Written by the lifecycle threads,
- * read by any.
+ * This process's standing with the controllers: its registration, whether it is fenced, and its lease. Written by the
+ * lifecycle threads, read by any.
  *
- * <p>
- * Every answer checks the lease, instead of a timer ending it: a process that was suspended (SIGSTOP, a long collection, a suspended
- * machine) must not answer from old metadata when it wakes up.
+ * <p> Every answer checks the lease, instead of a timer ending it: a process that was suspended (SIGSTOP, a long
+ * collection, a suspended machine) must not answer from old metadata when it wakes up.
  */
 public final class BrokerSession {
   /** Stands for "not registered". */
@@ -34,7 +33,10 @@ public final class BrokerSession {
   private volatile @Nullable Moment awake;
   private final CountDownLatch stop = new CountDownLatch(1);
 
-  /** A moment by both clocks: the monotonic one stands still while the machine is suspended, the wall clock is set anew then. */
+  /**
+   * A moment by both clocks: the monotonic one stands still while the machine is suspended, the wall clock is set anew
+   * then.
+   */
   record Moment(long monotonicMs, long wallMs) {
     boolean isWithin(int ms, Moment earlier) {
       return monotonicMs - earlier.monotonicMs < ms && wallMs - earlier.wallMs < ms;
@@ -89,8 +91,9 @@ public final class BrokerSession {
   }
 
   /**
-   * Whether the last acknowledged heartbeat was sent less than a session ago, and the metadata here are not from before. Without it another
-   * leader may exist, and this broker must not answer alone; what waits for the ISR needs no lease.
+   * Whether the last acknowledged heartbeat was sent less than a session ago, and the metadata here are not from
+   * before. Without it another leader may exist, and this broker must not answer alone; what waits for the ISR needs no
+   * lease.
    */
   public boolean leaseValid() {
     Lease now = lease;
@@ -98,8 +101,9 @@ public final class BrokerSession {
   }
 
   /**
-   * Whether what is known here of the cluster may be from before a time in which this process slept, or was cut off, and the controllers
-   * have not told more. One that is awake, and finds no controller that answers, goes on with what it knows.
+   * Whether what is known here of the cluster may be from before a time in which this process slept, or was cut off,
+   * and the controllers have not told more. One that is awake, and finds no controller that answers, goes on with what
+   * it knows.
    */
   public boolean outdated() {
     Lease now = lease;

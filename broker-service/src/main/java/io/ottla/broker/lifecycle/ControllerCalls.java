@@ -12,9 +12,9 @@ import io.ottla.common.wire.RegisterBrokerRequest;
 import io.ottla.common.wire.RegisterBrokerResponse;
 
 /**
- * Calls to the active controller, whichever node that is. They block; callers run on threads of their own or on virtual ones. Failures are
- * {@link io.ottla.common.error.OttlaException}s: the controller's own refusal, CONTROLLER_NOT_AVAILABLE when certainly nothing was done, or
- * INDETERMINATE when the answer was lost.
+ * Calls to the active controller, whichever node that is. They block; callers run on threads of their own or on virtual
+ * ones. Failures are {@link io.ottla.common.error.OttlaException}s: the controller's own refusal,
+ * CONTROLLER_NOT_AVAILABLE when certainly nothing was done, or INDETERMINATE when the answer was lost.
  */
 public interface ControllerCalls {
   /** Registers this process. Idempotent per incarnation. */

@@ -24,9 +24,10 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 
 /**
- * What a log directory remembers about the broker's membership: the last registration it belonged to, and the manifest of replicas it
- * holds, so that one that vanished is noticed. Each file is replaced as a whole and durable on return; without room for it the old one
- * stays, and the error is an OttlaException STORAGE_FULL; any other failure is a {@link LogFailedException}.
+ * What a log directory remembers about the broker's membership: the last registration it belonged to, and the manifest
+ * of replicas it holds, so that one that vanished is noticed. Each file is replaced as a whole and durable on return;
+ * without room for it the old one stays, and the error is an OttlaException STORAGE_FULL; any other failure is a
+ * {@link LogFailedException}.
  */
 public final class DirectoryState {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryState.class);
@@ -49,7 +50,8 @@ public final class DirectoryState {
    *
    * @param brokerEpoch its epoch
    * @param durability the mode this broker ran in under it
-   * @param machine boot and mount under which it ran, empty when unknown: as long as they are the same, the page cache has lost nothing
+   * @param machine boot and mount under which it ran, empty when unknown: as long as they are the same, the page cache
+   *     has lost nothing
    */
   public record Registration(long brokerEpoch, Durability durability, String machine) {}
 
@@ -121,8 +123,8 @@ public final class DirectoryState {
   }
 
   /**
-   * Directories of this broker that failed while it ran, and were not given new logs since. What lies in them is old. A file that cannot be
-   * read names none.
+   * Directories of this broker that failed while it ran, and were not given new logs since. What lies in them is old. A
+   * file that cannot be read names none.
    */
   public synchronized Set<UUID> failedDirectories() {
     return Set.copyOf(failed);

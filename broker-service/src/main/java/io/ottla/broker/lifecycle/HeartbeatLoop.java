@@ -16,8 +16,8 @@ import io.ottla.common.wire.HeartbeatRequest;
 import io.ottla.common.wire.HeartbeatResponse;
 
 /**
- * Tells the active controller at a steady pace that this broker lives, how far it has applied the metadata, and whether it wants to leave.
- * One named platform thread.
+ * Tells the active controller at a steady pace that this broker lives, how far it has applied the metadata, and whether
+ * it wants to leave. One named platform thread.
  */
 public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
@@ -49,7 +49,8 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   /**
    * @param appliedIndex last metadata entry applied, not merely received
-   * @param ready whether the replicas act on metadata with the own registration; until then this broker asks to stay fenced
+   * @param ready whether the replicas act on metadata with the own registration; until then this broker asks to stay
+   *     fenced
    * @param storage what the controllers must hear of this broker's logs
    * @param fatal told when another process took over this broker's identity
    */
@@ -77,8 +78,8 @@ public final class HeartbeatLoop implements AutoCloseable {
   }
 
   /**
-   * Asks the active controller how far the metadata are committed; the answer includes everything acknowledged before this call. Calls at
-   * the same time share one heartbeat.
+   * Asks the active controller how far the metadata are committed; the answer includes everything acknowledged before
+   * this call. Calls at the same time share one heartbeat.
    *
    * @return an index, or {@link #NO_ANSWER}
    */

@@ -4,7 +4,8 @@ package io.ottla.broker.lifecycle;
  * Idempotent producers as this broker's replicas know them.
  *
  * @param remembered producers, once for each replica that remembers them
- * @param duplicatesAnswered repeated batches that were answered with the offsets of the originals, since the process started
+ * @param duplicatesAnswered repeated batches that were answered with the offsets of the originals, since the process
+ *     started
  */
 public record ProducerCounts(long remembered, long duplicatesAnswered) {
   /** Nothing is hosted yet. */

@@ -22,7 +22,9 @@ import io.ottla.common.wire.RegisterBrokerRequest;
 import io.ottla.common.wire.RegisterBrokerResponse;
 import io.ottla.common.wire.RestartClass;
 
-/** Makes this process a member: tries until a controller takes it, or refuses it for good. Used by the starting thread. */
+/**
+ * Makes this process a member: tries until a controller takes it, or refuses it for good. Used by the starting thread.
+ */
 public final class Registrar {
   private static final Logger LOG = LoggerFactory.getLogger(Registrar.class);
   private static final long RETRY_MS = 200;
@@ -67,7 +69,10 @@ public final class Registrar {
     return previous.durability() == Durability.SYNC || cacheIntact ? RestartClass.CRASH_DURABLE : RestartClass.LOSSY;
   }
 
-  /** The oldest registration that any directory remembers as its last: a directory that missed one makes the broker's logs old. */
+  /**
+   * The oldest registration that any directory remembers as its last: a directory that missed one makes the broker's
+   * logs old.
+   */
   private static long previousEpoch(Collection<StartedDirectory> directories) {
     long oldest = Long.MAX_VALUE;
     for (StartedDirectory directory : directories) {

@@ -10,7 +10,8 @@ import java.util.UUID;
  * @param machine boot and mount it is used under now, empty when unknown
  * @param cleanShutdownEpoch broker epoch of the clean-shutdown mark, -1 without one
  * @param sound whether recovery found no corruption and every replica of the manifest is there
- * @param vouches whether it has a say: not so a new one, and one that failed before and was replaced by the others since
+ * @param vouches whether it has a say: not so a new one, and one that failed before and was replaced by the others
+ *     since
  */
 public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
     boolean sound, boolean vouches) {}

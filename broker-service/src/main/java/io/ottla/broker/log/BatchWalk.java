@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Walks the batch headers of a segment without reading the records. Stops at the end or at the first impossible header. One thread. */
+/**
+ * Walks the batch headers of a segment without reading the records. Stops at the end or at the first impossible header.
+ * One thread.
+ */
 final class BatchWalk {
   private static final int CHUNK_BYTES = 4096 + BatchFormat.RECORDS;
 

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Up to where a log was cleaned. It errs on the low side: what is cleaned again is none the worse. Changed by the appending thread,
- * read by any.
+ * Up to where a log was cleaned. It errs on the low side: what is cleaned again is none the worse. Changed by the
+ * appending thread, read by any.
  */
 final class CleanerPoint {
   private static final String FILE = "cleaner-checkpoint";

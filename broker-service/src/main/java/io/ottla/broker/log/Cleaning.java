@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One cleaning of a log: first the newest offset of every key is noted, from where the last cleaning ended as far as memory allows; then
- * groups of segments are written anew without what a newer record makes superfluous, each to be swapped in. Reads sealed segments only, so that
- * only {@link #swap} and {@link #finish} need a turn among the log's changes. One thread, one cleaning of a log at a time.
+ * One cleaning of a log: first the newest offset of every key is noted, from where the last cleaning ended as far as
+ * memory allows; then groups of segments are written anew without what a newer record makes superfluous, each to be
+ * swapped in. Reads sealed segments only, so that only {@link #swap} and {@link #finish} need a turn among the log's
+ * changes. One thread, one cleaning of a log at a time.
  */
 public final class Cleaning {
   private static final Logger LOG = LoggerFactory.getLogger(Cleaning.class);
@@ -50,7 +51,10 @@ public final class Cleaning {
     this.endOffset = scope.firstDirtyOffset();
   }
 
-  /** What part of what can be cleaned now was not cleaned before; -1 if the log is not to be cleaned, or that part is too small. */
+  /**
+   * What part of what can be cleaned now was not cleaned before; -1 if the log is not to be cleaned, or that part is
+   * too small.
+   */
   public static double dueRatio(PartitionLog log, long highWatermark, long nowMs) {
     Compaction compaction = log.config().compaction();
     if (compaction == null) {
@@ -67,7 +71,10 @@ public final class Cleaning {
         view -> CleaningScope.overdue(view, compaction, log.cleaned().offset(), highWatermark, nowMs));
   }
 
-  /** Rolls the active segment if a record in it must be cleaned by now: only sealed ones can be. One of the changes of a log. */
+  /**
+   * Rolls the active segment if a record in it must be cleaned by now: only sealed ones can be. One of the changes of a
+   * log.
+   */
   public static void rollIfOverdue(PartitionLog log, long highWatermark, long nowMs) {
     log.segments().checkUsable();
     Compaction compaction = log.config().compaction();
@@ -116,7 +123,10 @@ public final class Cleaning {
     T run() throws IOException;
   }
 
-  /** A cleaning works with segments, not with a view: it ends when the log was cut or reset under it, and goes on otherwise. */
+  /**
+   * A cleaning works with segments, not with a view: it ends when the log was cut or reset under it, and goes on
+   * otherwise.
+   */
   private <T> Optional<T> work(Work<@Nullable T> work) {
     log.segments().checkUsable();
     try {
@@ -133,7 +143,8 @@ public final class Cleaning {
   }
 
   /**
-   * Puts a cleaned group in the place of its segments, durable on return. Readers in those go on. One of the changes of a log.
+   * Puts a cleaned group in the place of its segments, durable on return. Readers in those go on. One of the changes of
+   * a log.
    *
    * @return false if the segments are not the log's any more; the group's files are removed then
    */

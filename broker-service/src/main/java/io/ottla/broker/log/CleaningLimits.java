@@ -3,7 +3,8 @@ package io.ottla.broker.log;
 /**
  * What a cleaning may use.
  *
- * @param keyMemoryBytes memory for keys and their newest offsets; with more keys a cleaning covers less of the log, and the next one the rest
+ * @param keyMemoryBytes memory for keys and their newest offsets; with more keys a cleaning covers less of the log, and
+ *     the next one the rest
  * @param pace told of work done
  */
 public record CleaningLimits(long keyMemoryBytes, Pace pace) {

@@ -3,8 +3,8 @@ package io.ottla.broker.log;
 import java.io.IOException;
 
 /**
- * What of a log can be cleaned now: the segments from the first to before {@code endIndex}, all of them sealed and wholly below the high
- * watermark.
+ * What of a log can be cleaned now: the segments from the first to before {@code endIndex}, all of them sealed and
+ * wholly below the high watermark.
  *
  * @param firstDirtyOffset records below it were cleaned before
  * @param dirtyBytes bytes from there on
@@ -29,8 +29,8 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
   }
 
   /**
-   * The first segment that was never cleaned, if a record in it is too old to wait for others; -1 if there is none that can be cleaned,
-   * or rolled to be cleaned next, as the active one is.
+   * The first segment that was never cleaned, if a record in it is too old to wait for others; -1 if there is none that
+   * can be cleaned, or rolled to be cleaned next, as the active one is.
    */
   static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs)
       throws IOException {

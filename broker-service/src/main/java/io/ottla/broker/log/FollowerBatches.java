@@ -18,7 +18,10 @@ import io.ottla.common.record.BatchValidator;
  * @param leaderEpoch epoch of that leader; no batch may have a higher one
  */
 record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
-  /** Whether the first batch begins before an empty log's end and reaches it: the leader's log starts inside that batch then. */
+  /**
+   * Whether the first batch begins before an empty log's end and reaches it: the leader's log starts inside that batch
+   * then.
+   */
   boolean beginBefore(long logEndOffset) {
     int at = bytes.position();
     boolean begins = BatchValidator.headerProblem(bytes, at, bytes.limit()) == null && firstOffset() < logEndOffset

@@ -7,9 +7,10 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A disk watermark for one log directory. Appends are rejected while free space is below the margin, because retention, record deletion and
- * truncation must write checkpoints before they can free anything. Committed offsets and new logs may use half of the margin, so consumer groups
- * keep working after producers have filled the disk. Safe for concurrent use.
+ * A disk watermark for one log directory. Appends are rejected while free space is below the margin, because retention,
+ * record deletion and truncation must write checkpoints before they can free anything. Committed offsets and new logs
+ * may use half of the margin, so consumer groups keep working after producers have filled the disk. Safe for concurrent
+ * use.
  */
 final class FreeSpaceMargin {
   private static final long MIB = 1024 * 1024;

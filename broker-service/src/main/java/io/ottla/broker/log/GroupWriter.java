@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a group of segments anew into one. Where batches go, the range they covered is stated by an empty batch, one per leader epoch, so
- * that batches still follow one another and epochs still start where they did. One use, one thread.
+ * Writes a group of segments anew into one. Where batches go, the range they covered is stated by an empty batch, one
+ * per leader epoch, so that batches still follow one another and epochs still start where they did. One use, one
+ * thread.
  */
 final class GroupWriter {
   private final Segment target;

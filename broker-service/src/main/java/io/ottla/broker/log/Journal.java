@@ -15,15 +15,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit across the logs of a directory: their new batches are copied to one file, and one force of that makes them all durable. A {@link
- * #checkpoint} forces the segments themselves and ends the <i>round</i>; meanwhile the next round goes to the other file. After a power cut {@link
- * JournalReplay} gives the segments back what they lack.
+ * Group commit across the logs of a directory: their new batches are copied to one file, and one force of that makes
+ * them all durable. A {@link #checkpoint} forces the segments themselves and ends the <i>round</i>; meanwhile the next
+ * round goes to the other file. After a power cut {@link JournalReplay} gives the segments back what they lack.
  *
- * <p>Invariant: bytes of which the journal has a copy do not change in their segment. So a log calls {@link #forget} before it cuts any. Any thread.
+ * <p>Invariant: bytes of which the journal has a copy do not change in their segment. So a log calls {@link #forget}
+ * before it cuts any. Any thread.
  */
 final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
-  /** Of one round. Beyond it logs are forced one by one, so that the journal takes a bounded part of a disk's room and bandwidth. */
+  /**
+   * Of one round. Beyond it logs are forced one by one, so that the journal takes a bounded part of a disk's room and
+   * bandwidth.
+   */
   static final int MAX_ROUND_BYTES = 32 * 1024 * 1024;
   private static final int WRITE_BYTES = 256 * 1024;
 
@@ -124,7 +128,9 @@ final class Journal {
     write(unwritten, bytes);
   }
 
-  /** The mark comes after both files and before any entry, so a file that is missing from a marked directory was lost. */
+  /**
+   * The mark comes after both files and before any entry, so a file that is missing from a marked directory was lost.
+   */
   private void createFiles() throws IOException {
     if (!created) {
       previous.file().create(salts.getAsLong());
@@ -173,7 +179,10 @@ final class Journal {
     }
   }
 
-  /** Drops the entries that this log has now. It has published its shorter view before, so it gets no new one of what is to be cut. */
+  /**
+   * Drops the entries that this log has now. It has published its shorter view before, so it gets no new one of what is
+   * to be cut.
+   */
   void forget(LogSegments log) {
     boolean held;
     lock.lock();
@@ -235,7 +244,10 @@ final class Journal {
     }
   }
 
-  /** Leaves the entries for the next start. Before logs are closed unforced: a checkpoint would take those for out of service. */
+  /**
+   * Leaves the entries for the next start. Before logs are closed unforced: a checkpoint would take those for out of
+   * service.
+   */
   void close() throws IOException {
     checkpointing.lock();
     lock.lock();

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param segment base offset of the segment
  * @param position of the first batch in the segment
  * @param nextOffset after the last batch
- * @param salt the random number of this round, which tells the entry from the bytes that earlier rounds left in the file; 0 in format 1
+ * @param salt the random number of this round, which tells the entry from the bytes that earlier rounds left in the
+ *     file; 0 in format 1
  * @param flushedBytes how much of the file was flushed before this entry was written; 0 in format 1
  */
 record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, long salt,

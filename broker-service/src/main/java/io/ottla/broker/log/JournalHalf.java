@@ -10,8 +10,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two files of a {@link Journal}, created before the first entry is written. Each round writes it from its beginning, over the round before: a force
- * that changes no file's length costs a disk about half as much. One thread at a time changes it; any may force it.
+ * One of the two files of a {@link Journal}, created before the first entry is written. Each round writes it from its
+ * beginning, over the round before: a force that changes no file's length costs a disk about half as much. One thread
+ * at a time changes it; any may force it.
  */
 final class JournalHalf {
   private final LogDirectory directory;

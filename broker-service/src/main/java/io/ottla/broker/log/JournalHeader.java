@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of a journal file, which hold the salt of the current round. The header lies within one disk sector, so a power cut leaves either
- * the old header or the new one, and an invalid header is always corruption.
+ * The first bytes of a journal file, which hold the salt of the current round. The header lies within one disk sector,
+ * so a power cut leaves either the old header or the new one, and an invalid header is always corruption.
  */
 final class JournalHeader {
   static final int BYTES = 20;

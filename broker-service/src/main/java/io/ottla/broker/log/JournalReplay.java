@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives segments back what a power cut took and the {@link Journal} has, before their logs are recovered. It may be interrupted and begun again. One
- * use, one thread.
+ * Gives segments back what a power cut took and the {@link Journal} has, before their logs are recovered. It may be
+ * interrupted and begun again. One use, one thread.
  */
 final class JournalReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
@@ -39,7 +39,9 @@ final class JournalReplay implements AutoCloseable {
    * @param endOffsets the offset that each replica's log had reached according to its entries
    */
   record Outcome(List<String> corruptions, Map<TopicIdPartition, Long> endOffsets) {
-    /** Returns the corruptions of the files, and one for each recovered log that has a gap before one of its entries. */
+    /**
+     * Returns the corruptions of the files, and one for each recovered log that has a gap before one of its entries.
+     */
     List<String> corruptionsAfter(List<RecoveryReport> recoveries) {
       List<String> all = new ArrayList<>(corruptions);
       for (RecoveryReport log : recoveries) {
@@ -59,7 +61,8 @@ final class JournalReplay implements AutoCloseable {
   /**
    * Replays what the journal has of these replicas.
    *
-   * @param failedBefore whether the directory failed under an earlier process, so that its logs are not going to be recovered
+   * @param failedBefore whether the directory failed under an earlier process, so that its logs are not going to be
+   *     recovered
    */
   static Outcome run(LogDirectory directory, List<PartitionDirectory> replicas, RecoveryPoints recoveryPoints,
       boolean failedBefore) throws IOException {
@@ -81,14 +84,18 @@ final class JournalReplay implements AutoCloseable {
           if (!failedBefore) {
             throw e;
           }
-          LOG.error("partition={} cannot be restored from the journal", replica.metadata().id(), e); // it counts as damaged
+          // it counts as damaged
+          LOG.error("partition={} cannot be restored from the journal", replica.metadata().id(), e);
         }
       }
       return new Outcome(journal.corruptions, endOffsets);
     }
   }
 
-  /** A directory without the mark can only have entries in format 1. Files in the current format are leftovers there, and scan as empty. */
+  /**
+   * A directory without the mark can only have entries in format 1. Files in the current format are leftovers there,
+   * and scan as empty.
+   */
   private void read(LogDirectory directory) throws IOException {
     boolean required = directory.isJournalRequired();
     for (String name : Journal.FILES) {
@@ -116,7 +123,8 @@ final class JournalReplay implements AutoCloseable {
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
       TailScan.Unproven from = restore(replica, segment, due);
-      // What a force has failed to write can still be read, and no later one writes it. Recovery copies it only in logs that it opens.
+      // What a force has failed to write can still be read, and no later one writes it. Recovery copies it only in logs
+      // that it opens.
       if (from != null && failedBefore) {
         SegmentSwap.copyEnd(replica, segment, from, (int) segment.size());
       }
@@ -126,8 +134,8 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Whether the entry belongs to the last segment, or starts a segment whose empty file a power cut has lost. False if an earlier start has replayed
-   * the journal and made a durable copy of the log's end.
+   * Whether the entry belongs to the last segment, or starts a segment whose empty file a power cut has lost. False if
+   * an earlier start has replayed the journal and made a durable copy of the log's end.
    */
   private static boolean isRestorable(PartitionDirectory replica, Found first) throws IOException {
     List<String> names = replica.list();
@@ -140,7 +148,10 @@ final class JournalReplay implements AutoCloseable {
     return first.segment() == last || (first.segment() > last && first.position() == 0);
   }
 
-  /** Returns where the entries begin; null if the segment ends before them. {@link Outcome#corruptionsAfter} reports such a gap. */
+  /**
+   * Returns where the entries begin; null if the segment ends before them. {@link Outcome#corruptionsAfter} reports
+   * such a gap.
+   */
   private static TailScan.@Nullable Unproven restore(PartitionDirectory replica, SegmentFile segment, List<Found> due)
       throws IOException {
     TailScan.Unproven from = null;

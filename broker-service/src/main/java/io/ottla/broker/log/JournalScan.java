@@ -10,8 +10,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The valid entries of one journal file. A power cut can lose any page written since the last flush, so a valid entry after an invalid one proves
- * nothing by itself. Invalid bytes are corruption only if a later entry records that they had been flushed; otherwise they are the torn end.
+ * The valid entries of one journal file. A power cut can lose any page written since the last flush, so a valid entry
+ * after an invalid one proves nothing by itself. Invalid bytes are corruption only if a later entry records that they
+ * had been flushed; otherwise they are the torn end.
  *
  * @param entries in the order of the file, including those after corrupt bytes
  * @param corruption a description of the first corruption, or null

@@ -9,8 +9,9 @@ import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A new file that is made when something is to be in it. For indexes only: those of a small log say nothing, a start makes what is not there, and
- * what a power cut takes is made anew from the batches. Thread rule as for any {@link SegmentFile}.
+ * A new file that is made when something is to be in it. For indexes only: those of a small log say nothing, a start
+ * makes what is not there, and what a power cut takes is made anew from the batches. Thread rule as for any
+ * {@link SegmentFile}.
  */
 final class LateFile implements SegmentFile {
   private final PartitionDirectory directory;

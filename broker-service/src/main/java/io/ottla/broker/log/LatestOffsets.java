@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The newest offset of each key in a stretch of a log, as far as memory allows. Keys are held whole: a hash that two keys share would make
- * the older one's record disappear. One thread.
+ * The newest offset of each key in a stretch of a log, as far as memory allows. Keys are held whole: a hash that two
+ * keys share would make the older one's record disappear. One thread.
  */
 final class LatestOffsets {
   /** Map entry, boxed offset, buffer and array header. */

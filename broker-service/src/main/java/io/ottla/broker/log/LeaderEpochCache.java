@@ -9,9 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which leader epoch starts where in one log; entries ascend strictly in epoch and in offset. Every change is durable when the method
- * returns, with one exception: on a full disk, a change at the log end stays in memory, and the log calls {@link #save} before its next append. A
- * crash before that call loses nothing that describes a record. Changes on the log's appending thread only; queries from any thread.
+ * Which leader epoch starts where in one log; entries ascend strictly in epoch and in offset. Every change is durable
+ * when the method returns, with one exception: on a full disk, a change at the log end stays in memory, and the log
+ * calls {@link #save} before its next append. A crash before that call loses nothing that describes a record. Changes
+ * on the log's appending thread only; queries from any thread.
  */
 final class LeaderEpochCache {
   static final String FILE = "leader-epoch-checkpoint";
@@ -89,8 +90,8 @@ final class LeaderEpochCache {
   }
 
   /**
-   * What the entries become when records of {@code epoch} are appended at {@code offset}, the log end: later epochs that start there have no
-   * records and are contradicted by these.
+   * What the entries become when records of {@code epoch} are appended at {@code offset}, the log end: later epochs
+   * that start there have no records and are contradicted by these.
    */
   static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
     if (!entries.isEmpty() && entries.getLast().epoch() == epoch) {

@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits that all logs of one broker share, so that clients cannot fill the heap with segments or producer state. Each log is entitled to
- * an equal share, whether it leads or follows. Thread-safe.
+ * The limits that all logs of one broker share, so that clients cannot fill the heap with segments or producer state.
+ * Each log is entitled to an equal share, whether it leads or follows. Thread-safe.
  */
 public final class LogBudget {
   /** No limits, and no clock to limit rolls by age. */

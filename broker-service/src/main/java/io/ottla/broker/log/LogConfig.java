@@ -74,8 +74,9 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
   }
 
   /**
-   * What producers sent, with the leader's time on records that have none, and compressed as the topic wants it stored. Expensive, so the
-   * caller does it before the append's turn comes. What was sent stays as it is, but for offsets and epoch: another leader may get it again.
+   * What producers sent, with the leader's time on records that have none, and compressed as the topic wants it stored.
+   * Expensive, so the caller does it before the append's turn comes. What was sent stays as it is, but for offsets and
+   * epoch: another leader may get it again.
    */
   @SuppressWarnings("ReferenceEquality") // asks whether it is still the sender's own buffer
   public ByteBuffer inStoredForm(ByteBuffer batches, long nowMs) {
@@ -88,7 +89,10 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
         : stored;
   }
 
-  /** The time that the segment at this offset may span: the jitter is spread by place, so that not all logs roll at once. */
+  /**
+   * The time that the segment at this offset may span: the jitter is spread by place, so that not all logs roll at
+   * once.
+   */
   long spanOf(TopicIdPartition partition, long baseOffset) {
     long most = Math.min(segmentJitterMs, segmentMs - 1);
     long mixed = (partition.hashCode() * 31L + baseOffset) * 0x9E3779B97F4A7C15L;

@@ -3,14 +3,17 @@ package io.ottla.broker.log;
 import io.ottla.common.record.MalformedBatchException;
 
 /**
- * The log's storage failed, or an invariant of it is broken. The log refuses everything from now on: what is durable is unknown.
+ * The log's storage failed, or an invariant of it is broken. The log refuses everything from now on: what is durable is
+ * unknown.
  */
 public final class LogFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** How far the trouble reaches. */
   public enum Scope {
-    /** What was stored is not what was written: this replica is to be rebuilt from its leader, others are not concerned. */
+    /**
+     * What was stored is not what was written: this replica is to be rebuilt from its leader, others are not concerned.
+     */
     REPLICA,
     /** A file could not be read, written or forced: nothing in this log directory can be relied on any more. */
     DIRECTORY

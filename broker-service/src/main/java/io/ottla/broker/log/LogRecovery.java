@@ -11,12 +11,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a replica's log after any kind of stop. First it only looks: segments must follow one another without a gap, and from the
- * recovery point on every batch is read and verified. A bad batch there is a torn write that was never acknowledged; it and all behind it
- * are cut off. Anything wrong below the recovery point is damage: then nothing is changed, unless the caller asked for a repair, so that the
- * damage is found again by a start that comes before the controller has heard of it.
+ * Opens a replica's log after any kind of stop. First it only looks: segments must follow one another without a gap,
+ * and from the recovery point on every batch is read and verified. A bad batch there is a torn write that was never
+ * acknowledged; it and all behind it are cut off. Anything wrong below the recovery point is damage: then nothing is
+ * changed, unless the caller asked for a repair, so that the damage is found again by a start that comes before the
+ * controller has heard of it.
  *
- * <p>A segment other than the last was forced before the next one was used, so the recovery point is never below the last segment.
+ * <p>A segment other than the last was forced before the next one was used, so the recovery point is never below the
+ * last segment.
  */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -41,7 +43,8 @@ final class LogRecovery {
   private final boolean deep;
   private long knownDurable;
 
-  // What the inspection found: the sound part ends in the segment `keep` (-1: there is none) at `position`, `endOffset`.
+  // What the inspection found: the sound part ends in the segment `keep` (-1: there is none) at `position`,
+  // `endOffset`.
   private int keep = -1;
   private int position;
   private long endOffset;
@@ -111,9 +114,9 @@ final class LogRecovery {
   }
 
   /**
-   * Writes what may never have reached the disk to a segment of its own. Where it was, the page cache may show what an earlier force failed to
-   * write, and count it as clean: no force of that file would write it. From when the copy has its name the next look at the directory
-   * puts it in the place of the original.
+   * Writes what may never have reached the disk to a segment of its own. Where it was, the page cache may show what an
+   * earlier force failed to write, and count it as clean: no force of that file would write it. From when the copy has
+   * its name the next look at the directory puts it in the place of the original.
    *
    * @return false if there is no room for it
    */
@@ -149,7 +152,9 @@ final class LogRecovery {
     inspectLast(segments.getLast());
   }
 
-  /** Index of the segment in which the log starts. Those before it left the log; only their files may still be there. */
+  /**
+   * Index of the segment in which the log starts. Those before it left the log; only their files may still be there.
+   */
   private int firstInUse(long[] bases) {
     int first = 0;
     while (first < bases.length - 1 && bases[first + 1] <= logStart) {
@@ -206,7 +211,9 @@ final class LogRecovery {
     return new BatchWalk(segment.file(), 0, segment.size());
   }
 
-  /** Rebuilds the index of a sealed segment from its batch headers, and returns a walk that goes over all of it again. */
+  /**
+   * Rebuilds the index of a sealed segment from its batch headers, and returns a walk that goes over all of it again.
+   */
   private BatchWalk rebuildIndex(Segment segment) throws IOException {
     segment.rebuildOffsetIndex(config.indexIntervalBytes());
     indexesRebuilt++;
@@ -310,7 +317,9 @@ final class LogRecovery {
         margin);
   }
 
-  /** The checkpoint below the part that was scanned, the scan from there on, and an epoch without records at the end. */
+  /**
+   * The checkpoint below the part that was scanned, the scan from there on, and an epoch without records at the end.
+   */
   private LeaderEpochCache recoverEpochs() throws IOException {
     List<EpochEntry> stored = LeaderEpochCache.load(directory);
     List<EpochEntry> epochs = stored == null ? epochsBelow(scannedFrom)

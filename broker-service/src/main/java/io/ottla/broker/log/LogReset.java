@@ -7,9 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a log starts, and the only way to change it. Restarting a log empty at a new offset touches many files, so the intention is written
- * down first: a start after a crash finishes what it finds begun. Moving the start forward needs the one file only: segments below it do not
- * belong to the log any more, whether their files are there or not. Stateless.
+ * Where a log starts, and the only way to change it. Restarting a log empty at a new offset touches many files, so the
+ * intention is written down first: a start after a crash finishes what it finds begun. Moving the start forward needs
+ * the one file only: segments below it do not belong to the log any more, whether their files are there or not.
+ * Stateless.
  */
 final class LogReset {
   private static final String FILE = "log-start-checkpoint";

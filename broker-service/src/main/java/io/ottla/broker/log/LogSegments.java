@@ -12,8 +12,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log: which of them readers see, how far they are forced, and whether their storage still works. What the batches in them
- * mean, {@link PartitionLog} knows; its thread rule holds here too.
+ * The segments of a log: which of them readers see, how far they are forced, and whether their storage still works.
+ * What the batches in them mean, {@link PartitionLog} knows; its thread rule holds here too.
  */
 final class LogSegments {
   private static final long LIMITED_DELETE_DELAY_MS = 60_000;
@@ -130,7 +130,10 @@ final class LogSegments {
     }
   }
 
-  /** Forces what was appended before the call in its segment, and returns the new durable offset. Appends may go on meanwhile. */
+  /**
+   * Forces what was appended before the call in its segment, and returns the new durable offset. Appends may go on
+   * meanwhile.
+   */
   long force() {
     while (!closed) {
       checkUsable();
@@ -161,8 +164,8 @@ final class LogSegments {
   }
 
   /**
-   * Forces what the journal is about to forget. Of a log that is damaged too: until that is noted on disk, a start would take it for whole. One that
-   * is closed is gone, or has left the journal before.
+   * Forces what the journal is about to forget. Of a log that is damaged too: until that is noted on disk, a start
+   * would take it for whole. One that is closed is gone, or has left the journal before.
    */
   void forceForJournal() throws IOException {
     try {
@@ -254,7 +257,10 @@ final class LogSegments {
     }
   }
 
-  /** Newest first and each removal forced, so that a crash in between leaves no gap. The cut itself is forced before new appends. */
+  /**
+   * Newest first and each removal forced, so that a crash in between leaves no gap. The cut itself is forced before new
+   * appends.
+   */
   void cutFiles(Segment[] segments, int keep, int position, long newEnd) throws IOException {
     for (int k = segments.length - 1; k > keep; k--) {
       segments[k].delete(directory);

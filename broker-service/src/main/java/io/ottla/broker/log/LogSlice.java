@@ -8,9 +8,10 @@ import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole batches of one segment, as a region of its file: to be sent with {@link #transferTo} or decoded from {@link #readFully}. Immutable and
- * free of resources. The region's bytes stay as they are unless the log is truncated below {@link #nextOffset}; below the high watermark that
- * never happens. The first batch may begin before the offset that was asked for.
+ * Whole batches of one segment, as a region of its file: to be sent with {@link #transferTo} or decoded from
+ * {@link #readFully}. Immutable and free of resources. The region's bytes stay as they are unless the log is truncated
+ * below {@link #nextOffset}; below the high watermark that never happens. The first batch may begin before the offset
+ * that was asked for.
  */
 public final class LogSlice {
   private final @Nullable SegmentFile file;

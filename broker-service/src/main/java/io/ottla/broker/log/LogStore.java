@@ -23,10 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of one data directory, and the checkpoints and the journal they share. Safe for concurrent use; each log keeps its own thread rule.
+ * All logs of one data directory, and the checkpoints and the journal they share. Safe for concurrent use; each log
+ * keeps its own thread rule.
  *
- * <p>Order of use: {@link #start} once, then the rest; {@link #closeCleanly} or {@link #close} last. Every I/O error is a
- * {@link LogFailedException}: the directory is to go offline.
+ * <p>Order of use: {@link #start} once, then the rest; {@link #closeCleanly} or {@link #close} last. Every I/O error is
+ * a {@link LogFailedException}: the directory is to go offline.
  */
 public final class LogStore implements AutoCloseable {
   /** The broker's last registration. A start that finds a directory without this file is lossy. */
@@ -77,9 +78,11 @@ public final class LogStore implements AutoCloseable {
    * What the start found.
    *
    * @param cleanShutdownEpoch broker epoch of the last clean shutdown, if the last shutdown was one
-   * @param recoveries one report per replica, damaged ones included; damaged logs stay closed and untouched until {@link #repair}
+   * @param recoveries one report per replica, damaged ones included; damaged logs stay closed and untouched until
+   *     {@link #repair}
    * @param setAside directories that could not be identified and were kept aside
-   * @param journalCorruptions evidence that the journal has lost flushed records; the logs are open but may end too early
+   * @param journalCorruptions evidence that the journal has lost flushed records; the logs are open but may end too
+   *     early
    */
   public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside,
       List<String> journalCorruptions) {
@@ -90,7 +93,10 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Reads and removes the clean-shutdown mark, replays the journal, then opens and recovers every log; what was kept is forced. */
+  /**
+   * Reads and removes the clean-shutdown mark, replays the journal, then opens and recovers every log; what was kept is
+   * forced.
+   */
   public StartReport start() {
     return start(null);
   }
@@ -125,7 +131,10 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Deletes the registration before the evidence is removed, so that every start is lossy until the controllers have accepted one. */
+  /**
+   * Deletes the registration before the evidence is removed, so that every start is lossy until the controllers have
+   * accepted one.
+   */
   private void recordCorruptions(List<String> corruptions) throws IOException {
     journalCorruptions = corruptions.size();
     for (String corruption : corruptions) {
@@ -192,7 +201,10 @@ public final class LogStore implements AutoCloseable {
     return damaged.containsKey(id);
   }
 
-  /** Like {@link #isDamaged}, but does not wait for a removal or repair in progress, which may be blocked by a hung disk. */
+  /**
+   * Like {@link #isDamaged}, but does not wait for a removal or repair in progress, which may be blocked by a hung
+   * disk.
+   */
   public boolean isKnownDamaged(TopicIdPartition id) {
     return damaged.containsKey(id);
   }
@@ -254,9 +266,9 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Closes a log whose contents turned out not to be what was written, and marks it, so that the next start knows too. It counts as damaged
-   * from now on. Nothing happens if it was given up before: another log may be in its place by now. Repairs and removals wait
-   * for it, or the mark would find no directory, or that of a sound log.
+   * Closes a log whose contents turned out not to be what was written, and marks it, so that the next start knows too.
+   * It counts as damaged from now on. Nothing happens if it was given up before: another log may be in its place by
+   * now. Repairs and removals wait for it, or the mark would find no directory, or that of a sound log.
    *
    * @param reason why, one line for people
    */
@@ -287,8 +299,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Cuts a damaged log before its first unsound batch and opens it. Only after the controller has committed that this replica left ISR and
-   * ELR: until then the damage must stay visible to the next start.
+   * Cuts a damaged log before its first unsound batch and opens it. Only after the controller has committed that this
+   * replica left ISR and ELR: until then the damage must stay visible to the next start.
    */
   public synchronized PartitionLog repair(TopicIdPartition id) {
     PartitionDirectory partition = damaged.get(id);
@@ -349,7 +361,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Makes durable what was appended to these logs before the call, with one force of the journal for all. Appends may go on meanwhile.
+   * Makes durable what was appended to these logs before the call, with one force of the journal for all. Appends may
+   * go on meanwhile.
    *
    * @return those that the journal does not take, for which {@link PartitionLog#force} is still to be called
    */
@@ -397,7 +410,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Forces the segments that rest on the journal, and writes the recovery points if any moved; to be called about every second.
+   * Forces the segments that rest on the journal, and writes the recovery points if any moved; to be called about every
+   * second.
    *
    * @throws OttlaException STORAGE_FULL when there is no room; the old ones stay
    */
@@ -413,8 +427,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Forces and closes all logs, writes the recovery points, and last the clean-shutdown mark. No log may be in use any more. There is no
-   * mark if a log has failed or is damaged: the next start must look.
+   * Forces and closes all logs, writes the recovery points, and last the clean-shutdown mark. No log may be in use any
+   * more. There is no mark if a log has failed or is damaged: the next start must look.
    */
   public void closeCleanly(long brokerEpoch) {
     boolean clean = damaged.isEmpty();

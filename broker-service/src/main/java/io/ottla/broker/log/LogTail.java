@@ -16,7 +16,10 @@ record LogTail(LogView view, int position) {
     return position == view.activeSize();
   }
 
-  /** Null when they are more than that, or cannot be read as they were written: a force of the segment then tells what is wrong with it. */
+  /**
+   * Null when they are more than that, or cannot be read as they were written: a force of the segment then tells what
+   * is wrong with it.
+   */
   @Nullable
   ByteBuffer read(int maxBytes) {
     int size = view.activeSize() - position;

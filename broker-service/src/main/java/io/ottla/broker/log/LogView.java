@@ -4,7 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What readers see of a log at one moment; replaced as a whole, so that an append of several batches appears at once or not at all.
+ * What readers see of a log at one moment; replaced as a whole, so that an append of several batches appears at once or
+ * not at all.
  *
  * @param segments ascending by base offset; the last one is the active one. Empty only while the log is being reset
  * @param activeSize bytes of the active segment that belong to this view

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An empty log that is to be made. Its directory begins with all that its first record needs, so that nothing more is to be forced before
- * that.
+ * An empty log that is to be made. Its directory begins with all that its first record needs, so that nothing more is
+ * to be forced before that.
  *
  * @param leaderEpoch the epoch that starts with it, {@link #NO_EPOCH} when only its first record can tell
  */

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** One offset per replica of a data directory, in one file. Logs do without it: a damaged file reads as an empty one. Stateless but for names. */
+/**
+ * One offset per replica of a data directory, in one file. Logs do without it: a damaged file reads as an empty one.
+ * Stateless but for names.
+ */
 final class OffsetCheckpoint {
   private final CheckpointDirectory directory;
   private final String file;

@@ -7,15 +7,19 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Sparse index of one segment: for some batches, the last offset and the position. Not relied on: a reader that follows an entry checks the batch
- * it points to. In the file an entry is the offset relative to the segment's base and the position, both i32, as the field's tools expect.
+ * Sparse index of one segment: for some batches, the last offset and the position. Not relied on: a reader that follows
+ * an entry checks the batch it points to. In the file an entry is the offset relative to the segment's base and the
+ * position, both i32, as the field's tools expect.
  *
- * <p>The newest entries of the active segment are kept in memory as well; all others are searched in the file. One thread changes it, any read: an
- * entry is visible once {@code count} covers it.
+ * <p>The newest entries of the active segment are kept in memory as well; all others are searched in the file. One
+ * thread changes it, any read: an entry is visible once {@code count} covers it.
  */
 final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
-  /** The most entries in memory. Without a limit, {@code index.interval.bytes=0} would let one segment take over 100 MiB of heap. */
+  /**
+   * The most entries in memory. Without a limit, {@code index.interval.bytes=0} would let one segment take over 100 MiB
+   * of heap.
+   */
   static final int MAX_CACHED = 256;
   private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
 
@@ -173,7 +177,9 @@ final class OffsetIndex {
     return countWhile(entry -> position(entry) <= position);
   }
 
-  /** A binary search that tries the entries in memory first, so that a read near the end of the log needs no index I/O. */
+  /**
+   * A binary search that tries the entries in memory first, so that a read near the end of the log needs no index I/O.
+   */
   private int countWhile(LongPredicate matches) throws IOException {
     int high = count;
     Tail cached = tail;

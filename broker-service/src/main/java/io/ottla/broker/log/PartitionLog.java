@@ -20,15 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of one replica: batches at contiguous offsets from {@link #logStartOffset} up to {@link #logEndOffset} (LEO), of which those below
- * {@link #durableOffset} are forced.
+ * The log of one replica: batches at contiguous offsets from {@link #logStartOffset} up to {@link #logEndOffset} (LEO),
+ * of which those below {@link #durableOffset} are forced.
  *
- * <p>Thread rule: the caller serialises all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one log. Reads, queries
- * and {@link #force} may run at any time on any thread; readers see an append only when it is complete.
+ * <p>Thread rule: the caller serialises all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one
+ * log. Reads, queries and {@link #force} may run at any time on any thread; readers see an append only when it is
+ * complete.
  *
- * <p>Errors: what a producer or leader sent and cannot be taken is an {@link io.ottla.common.error.OttlaException} with its code, and the log is
- * unchanged. {@code STORAGE_FULL} also leaves it unchanged. A failed write that cannot be undone or a failed force is a
- * {@link LogFailedException}, and then so is every later call.
+ * <p>Errors: what a producer or leader sent and cannot be taken is an {@link io.ottla.common.error.OttlaException} with
+ * its code, and the log is unchanged. {@code STORAGE_FULL} also leaves it unchanged. A failed write that cannot be
+ * undone or a failed force is a {@link LogFailedException}, and then so is every later call.
  */
 public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);
@@ -40,9 +41,15 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private final RecoveryPoint recoveryPoint;
   private final CleanerPoint cleaned;
   private final FreeSpaceMargin margin;
-  /** Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was just lowered. */
+  /**
+   * Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was
+   * just lowered.
+   */
   private volatile long recoveryPointLimit = Long.MAX_VALUE;
-  /** Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes the reset. */
+  /**
+   * Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes
+   * the reset.
+   */
   private boolean resetPending;
 
   /** Takes over recovered segments, all of them forced. */
@@ -215,11 +222,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   // ---- reading
 
   /**
-   * Whole batches from the one that holds {@code startOffset} on, as long as all of their offsets are below {@code upTo}: about
-   * {@code maxBytes}, but at least one batch if there is one. Empty at the end; a short slice does not mean the end.
+   * Whole batches from the one that holds {@code startOffset} on, as long as all of their offsets are below
+   * {@code upTo}: about {@code maxBytes}, but at least one batch if there is one. Empty at the end; a short slice does
+   * not mean the end.
    *
    * @param upTo the high watermark for consumers, the log end for followers
-   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED below the log start, OFFSET_OUT_OF_RANGE above the log end
+   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED below the log start, OFFSET_OUT_OF_RANGE above the log
+   *     end
    */
   public LogSlice read(long startOffset, int maxBytes, long upTo) {
     return segments.reading("cannot read at offset " + startOffset,
@@ -245,15 +254,19 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * The first record below {@code upTo}, the high watermark for consumers, whose timestamp is at least {@code timestamp}; empty if there is
-   * none. Timestamps of a log need not ascend: records before it may be later than records behind it.
+   * The first record below {@code upTo}, the high watermark for consumers, whose timestamp is at least
+   * {@code timestamp}; empty if there is none. Timestamps of a log need not ascend: records before it may be later than
+   * records behind it.
    */
   public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
     return segments.reading("cannot look up timestamp " + timestamp,
         snapshot -> TimestampSearch.find(snapshot, timestamp, upTo));
   }
 
-  /** CRC32C over the bytes of the batches from {@code fromOffset}'s on that end at or before {@code toOffset}, for comparing replicas. */
+  /**
+   * CRC32C over the bytes of the batches from {@code fromOffset}'s on that end at or before {@code toOffset}, for
+   * comparing replicas.
+   */
   public long digest(long fromOffset, long toOffset) {
     CRC32C crc = new CRC32C();
     ByteBuffer buffer = ByteBuffer.allocate(DIGEST_CHUNK_BYTES);
@@ -357,7 +370,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     segments.cutFiles(before.segments(), i, position, newEnd);
   }
 
-  /** The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log unchanged. */
+  /**
+   * The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log
+   * unchanged.
+   */
   private void lowerCheckpoints(long newEnd) throws IOException {
     recoveryPointLimit = newEnd;
     recoveryPoint.lower(newEnd);
@@ -443,8 +459,8 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Rolls and removes the active segment if all of its records are deleted. A full disk accepts no append that would roll it. One of the changes of a
-   * log.
+   * Rolls and removes the active segment if all of its records are deleted. A full disk accepts no append that would
+   * roll it. One of the changes of a log.
    */
   public void dropDeletedRecords() {
     segments.checkUsable();
@@ -471,7 +487,8 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * Removes the files of segments that left the log long enough ago, and producer state beyond its share. Any thread, one at a time.
+   * Removes the files of segments that left the log long enough ago, and producer state beyond its share. Any thread,
+   * one at a time.
    *
    * @param nowMs any clock that does not jump
    */

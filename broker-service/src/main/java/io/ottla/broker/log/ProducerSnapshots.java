@@ -12,9 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in which a log notes what it knew of its producers at some offset, so that a start or a deep truncation need not read all batches.
- * They are hints and never forced: one that is torn, damaged, beyond the log's end, or of another history is ignored. Of which
- * history it is says the leader epoch of the record before its offset, since equal offset and epoch mean equal logs up to there. Stateless.
+ * The files in which a log notes what it knew of its producers at some offset, so that a start or a deep truncation
+ * need not read all batches. They are hints and never forced: one that is torn, damaged, beyond the log's end, or of
+ * another history is ignored. Of which history it is says the leader epoch of the record before its offset, since equal
+ * offset and epoch mean equal logs up to there. Stateless.
  */
 final class ProducerSnapshots {
   /** The newest ones kept: should the last be unusable, there is another. */
@@ -103,7 +104,10 @@ final class ProducerSnapshots {
         ProducerStates.of(entries, Long.parseLong(head[2]), evicted));
   }
 
-  /** Removes snapshots beyond an offset; durable on return, so that none of them comes back when the log has grown past them again. */
+  /**
+   * Removes snapshots beyond an offset; durable on return, so that none of them comes back when the log has grown past
+   * them again.
+   */
   static void deleteBeyond(PartitionDirectory directory, long offset) throws IOException {
     boolean any = false;
     for (long one : offsets(directory)) {

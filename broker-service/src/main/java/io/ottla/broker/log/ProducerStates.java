@@ -18,15 +18,18 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * What a log knows of its idempotent producers at one offset. It follows from the headers of the batches below that offset and from
- * nothing else, so every replica that has them knows the same, under any leader. Immutable; successive states share what did not change.
+ * What a log knows of its idempotent producers at one offset. It follows from the headers of the batches below that
+ * offset and from nothing else, so every replica that has them knows the same, under any leader. Immutable; successive
+ * states share what did not change.
  *
- * <p>A producer is forgotten when it has been idle for {@link #EXPIRY_MS} by the timestamps in the log: a clock that stands at the largest
- * timestamp written by any idempotent producer so far. It never goes back, so records of the past do not look like an idle producer's. And of a
- * leap only {@link #LEAP_MS} count, or a record from the future, or a leader's clock that jumps, would have all of them forgotten at once.
+ * <p>A producer is forgotten when it has been idle for {@link #EXPIRY_MS} by the timestamps in the log: a clock that
+ * stands at the largest timestamp written by any idempotent producer so far. It never goes back, so records of the past
+ * do not look like an idle producer's. And of a leap only {@link #LEAP_MS} count, or a record from the future, or a
+ * leader's clock that jumps, would have all of them forgotten at once.
  *
- * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which producers they remember. It
- * then cannot tell a retry of an evicted producer from a new batch, and rejects every unknown producer whose id is not above the evicted ones.
+ * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
+ * producers they remember. It then cannot tell a retry of an evicted producer from a new batch, and rejects every
+ * unknown producer whose id is not above the evicted ones.
  */
 public final class ProducerStates {
   /** How long an idle producer is remembered. */
@@ -63,7 +66,10 @@ public final class ProducerStates {
     return highestEvictedId;
   }
 
-  /** These states with at most {@code max} producers. Evicts the least recently active ones, an eighth more than needed to amortize the sort. */
+  /**
+   * These states with at most {@code max} producers. Evicts the least recently active ones, an eighth more than needed
+   * to amortize the sort.
+   */
   ProducerStates limitedTo(int max) {
     if (producers.size() <= max) {
       return this;
@@ -108,8 +114,8 @@ public final class ProducerStates {
   }
 
   /**
-   * The batch in the log that the one at {@code at} repeats; null if it repeats none of the remembered ones. Looks at the header only, of which
-   * there must be all.
+   * The batch in the log that the one at {@code at} repeats; null if it repeats none of the remembered ones. Looks at
+   * the header only, of which there must be all.
    */
   public @Nullable ProducerBatch duplicateOf(ByteBuffer buffer, int at) {
     ProducerHeader header = ProducerHeader.of(buffer, at);
@@ -132,7 +138,8 @@ public final class ProducerStates {
   }
 
   /**
-   * Checks that the sound batches from position to limit, which repeat none that is remembered, may follow what is known.
+   * Checks that the sound batches from position to limit, which repeat none that is remembered, may follow what is
+   * known.
    *
    * @throws OttlaException OUT_OF_ORDER_SEQUENCE, DUPLICATE_SEQUENCE, INVALID_PRODUCER_EPOCH or INVALID_REQUEST
    */

@@ -11,9 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a log knows of its producers in step with the log: on append, truncation, reset and start. Earlier states stay in memory for
- * the last stretch of the log, where truncations happen, and in snapshot files for starts; from the nearest one on, batch headers are read.
- * Changes on the log's appending thread only; {@link #states} and {@link #trim} on any. The monitor guards the states in memory and is never held during I/O.
+ * Keeps what a log knows of its producers in step with the log: on append, truncation, reset and start. Earlier states
+ * stay in memory for the last stretch of the log, where truncations happen, and in snapshot files for starts; from the
+ * nearest one on, batch headers are read. Changes on the log's appending thread only; {@link #states} and {@link #trim}
+ * on any. The monitor guards the states in memory and is never held during I/O.
  */
 final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
@@ -79,7 +80,10 @@ final class ProducerTracker {
     trimCheckpoints();
   }
 
-  /** States usually share most of their entries, but a leap of the log's clock copies all of them. Each state therefore counts in full. */
+  /**
+   * States usually share most of their entries, but a leap of the log's clock copies all of them. Each state therefore
+   * counts in full.
+   */
   private void trimCheckpoints() {
     long max = 2L * budget.producersPerLog();
     long held = checkpoints.stream().mapToLong(one -> one.states().size()).sum();

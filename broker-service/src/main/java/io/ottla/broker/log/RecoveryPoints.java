@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The recovery points of a data directory's logs: the file lags behind what is forced, by at most the time between two calls of
- * {@link #refresh}, and never leads it. Safe for concurrent use: the lock is what keeps a refresh from writing back a point that a
- * truncation has just lowered.
+ * The recovery points of a data directory's logs: the file lags behind what is forced, by at most the time between two
+ * calls of {@link #refresh}, and never leads it. Safe for concurrent use: the lock is what keeps a refresh from writing
+ * back a point that a truncation has just lowered.
  */
 final class RecoveryPoints {
   private final OffsetCheckpoint checkpoint;

@@ -4,7 +4,8 @@ import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 
 /**
- * Which segments have had their time: the oldest ones, wholly below the high watermark, as long as each is too old or too much.
+ * Which segments have had their time: the oldest ones, wholly below the high watermark, as long as each is too old or
+ * too much.
  *
  * @param startOffset where the log is to start
  * @param rolled whether that takes the active segment along: all of it is too old, so it is to be rolled

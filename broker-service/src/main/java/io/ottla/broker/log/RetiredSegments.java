@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Segments that left the log. Their files are renamed at once, so that no start takes them for the log's, and stay readable for readers still in
- * them until the delay is over. Safe for concurrent use.
+ * Segments that left the log. Their files are renamed at once, so that no start takes them for the log's, and stay
+ * readable for readers still in them until the delay is over. Safe for concurrent use.
  */
 final class RetiredSegments {
   private static final long NOT_YET_SEEN = -1;
@@ -27,8 +27,8 @@ final class RetiredSegments {
   private volatile int count;
 
   /**
-   * Removes the retired segment whose file names the given segment is about to take. Files are reopened by name, so a reader of the older
-   * segment would otherwise get the bytes of the newer one.
+   * Removes the retired segment whose file names the given segment is about to take. Files are reopened by name, so a
+   * reader of the older segment would otherwise get the bytes of the newer one.
    */
   synchronized void makeWayFor(Segment segment, PartitionDirectory directory) throws IOException {
     Retired older = waiting.remove(segment.baseOffset());

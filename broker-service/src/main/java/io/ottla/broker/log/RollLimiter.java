@@ -6,11 +6,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how often one log rolls, whatever its topic's settings and its records' timestamps ask for, and counts the log and its segments in
- * the {@link LogBudget}. Thread-safe.
+ * Limits how often one log rolls, whatever its topic's settings and its records' timestamps ask for, and counts the log
+ * and its segments in the {@link LogBudget}. Thread-safe.
  */
 final class RollLimiter {
-  /** The size up to which segments grow while the log is over its share. Their number is then bounded by the size of the disk. */
+  /**
+   * The size up to which segments grow while the log is over its share. Their number is then bounded by the size of the
+   * disk.
+   */
   static final int LIMITED_SEGMENT_BYTES = 1 << 30;
   private static final Logger LOG = LoggerFactory.getLogger(RollLimiter.class);
 
@@ -44,7 +47,10 @@ final class RollLimiter {
     return over;
   }
 
-  /** Whether {@code spanMs} has passed on the broker's clock since the last roll by age. The first roll after a start is always allowed. */
+  /**
+   * Whether {@code spanMs} has passed on the broker's clock since the last roll by age. The first roll after a start is
+   * always allowed.
+   */
   synchronized boolean mayRollByAge(long spanMs) {
     return lastAgeRollMs.isEmpty() || budget.nowMs().orElseThrow() - lastAgeRollMs.getAsLong() >= spanMs;
   }

@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of batches in one file, with its indexes. The appending thread changes it; readers go only as far as the log has published.
+ * A run of batches in one file, with its indexes. The appending thread changes it; readers go only as far as the log
+ * has published.
  */
 final class Segment {
   /** No record has a timestamp. */
@@ -61,7 +62,9 @@ final class Segment {
     }
   }
 
-  /** The first segment of a new log, whose empty file is there; its indexes are made when they have something to say. */
+  /**
+   * The first segment of a new log, whose empty file is there; its indexes are made when they have something to say.
+   */
   static Segment first(PartitionDirectory directory) throws IOException {
     Segment segment = new Segment(0, directory.open(SegmentNames.log(0)),
         new OffsetIndex(new LateFile(directory, SegmentNames.index(0))),
@@ -150,7 +153,10 @@ final class Segment {
 
   // ---- appending
 
-  /** Writes whole batches, from position to limit, at the end, and returns their number. After an exception the caller truncates. */
+  /**
+   * Writes whole batches, from position to limit, at the end, and returns their number. After an exception the caller
+   * truncates.
+   */
   int append(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     int start = size;
     int from = batches.position();
@@ -172,8 +178,8 @@ final class Segment {
   }
 
   /**
-   * Largest timestamp of the records of the batch at {@code at}, {@link #NO_TIMESTAMP} if it has none: a header that stayed for its producer
-   * still says when that wrote, but there is nothing to find at that time.
+   * Largest timestamp of the records of the batch at {@code at}, {@link #NO_TIMESTAMP} if it has none: a header that
+   * stayed for its producer still says when that wrote, but there is nothing to find at that time.
    */
   static long latestRecord(ByteBuffer buffer, int at) {
     return BatchFormat.count(buffer, at) == 0 ? NO_TIMESTAMP : BatchFormat.maxTimestamp(buffer, at);
@@ -231,7 +237,10 @@ final class Segment {
 
   // ---- looking up
 
-  /** A walk that has found the batch that holds {@code offset}, or has ended; {@code end} is the published end of the segment. */
+  /**
+   * A walk that has found the batch that holds {@code offset}, or has ended; {@code end} is the published end of the
+   * segment.
+   */
   BatchWalk walkTo(long offset, int end) throws IOException {
     int entries = index.countUpToOffset(offset - baseOffset);
     // A wrong entry is ignored: the batches decide.
@@ -254,8 +263,8 @@ final class Segment {
   }
 
   /**
-   * A walk at an indexed batch that lies wholly below {@code limitOffset} and begins at or before {@code position}, the last such; null if
-   * the index knows none.
+   * A walk at an indexed batch that lies wholly below {@code limitOffset} and begins at or before {@code position}, the
+   * last such; null if the index knows none.
    */
   @Nullable
   BatchWalk walkAhead(long limitOffset, long position, int end) throws IOException {
@@ -274,7 +283,10 @@ final class Segment {
     return sound ? walk : null;
   }
 
-  /** A walk at or before the first batch that has a timestamp of at least {@code timestamp}; not moved to any batch if there is none. */
+  /**
+   * A walk at or before the first batch that has a timestamp of at least {@code timestamp}; not moved to any batch if
+   * there is none.
+   */
   BatchWalk walkToTimestamp(long timestamp, int end) throws IOException {
     int entries = times.countBefore(timestamp);
     BatchWalk walk = entries == 0 ? null : walkAt(times.entry(entries - 1), end);
@@ -301,7 +313,10 @@ final class Segment {
     nextOffset = newNextOffset;
   }
 
-  /** Makes the offset index of a sealed segment anew from the batch headers, as far as they are sound; durable on return. */
+  /**
+   * Makes the offset index of a sealed segment anew from the batch headers, as far as they are sound; durable on
+   * return.
+   */
   void rebuildOffsetIndex(int indexIntervalBytes) throws IOException {
     index.clear();
     BatchWalk walk = new BatchWalk(file, 0, size);
@@ -317,8 +332,8 @@ final class Segment {
   }
 
   /**
-   * Prepares for {@link #indexBatch} of the batch at {@code position}, which is the start or one with an entry in the offset index; later
-   * entries are gone from that already.
+   * Prepares for {@link #indexBatch} of the batch at {@code position}, which is the start or one with an entry in the
+   * offset index; later entries are gone from that already.
    *
    * @return whether the time index was sound
    */
@@ -328,8 +343,9 @@ final class Segment {
   }
 
   /**
-   * Brings the time index in line with the first {@code end} bytes, which end at {@code endOffset}. Its file may lag behind those of batches
-   * and offsets, so the batches behind its last entry are looked at; if that entry contradicts the batches, all of it is made anew.
+   * Brings the time index in line with the first {@code end} bytes, which end at {@code endOffset}. Its file may lag
+   * behind those of batches and offsets, so the batches behind its last entry are looked at; if that entry contradicts
+   * the batches, all of it is made anew.
    *
    * @return whether what it had could be kept
    */
@@ -358,8 +374,8 @@ final class Segment {
   }
 
   /**
-   * Takes the time index of a sealed segment as it is if its last entry is true and no batch behind it is later: a lost entry would hide
-   * records from lookups and let retention take them too early. Otherwise makes it anew.
+   * Takes the time index of a sealed segment as it is if its last entry is true and no batch behind it is later: a lost
+   * entry would hide records from lookups and let retention take them too early. Otherwise makes it anew.
    *
    * @return whether it was sound
    */

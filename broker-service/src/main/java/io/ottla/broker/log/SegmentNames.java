@@ -2,7 +2,10 @@ package io.ottla.broker.log;
 
 import java.util.List;
 
-/** File names of segments: the base offset in 20 digits, so that names sort like offsets and the field's tools know them. Stateless. */
+/**
+ * File names of segments: the base offset in 20 digits, so that names sort like offsets and the field's tools know
+ * them. Stateless.
+ */
 final class SegmentNames {
   static final String LOG_SUFFIX = ".log";
   static final String INDEX_SUFFIX = ".index";

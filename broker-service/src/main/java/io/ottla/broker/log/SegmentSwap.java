@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a cleaned segment in the place of others so that a crash at any step leaves the old ones or the new one: the new files, forced, get
- * the suffix {@code .swap}, the log's last; from when that name is durable the new segment counts. Then the old files go, then the new ones get
- * their names. Each of the three is forced before the next. Stateless.
+ * Puts a cleaned segment in the place of others so that a crash at any step leaves the old ones or the new one: the new
+ * files, forced, get the suffix {@code .swap}, the log's last; from when that name is durable the new segment counts.
+ * Then the old files go, then the new ones get their names. Each of the three is forced before the next. Stateless.
  *
- * <p>The new one may also begin inside an old one, when a start has copied the end of a log: then the old one is cut there.
+ * <p>The new one may also begin inside an old one, when a start has copied the end of a log: then the old one is cut
+ * there.
  */
 final class SegmentSwap {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSwap.class);
@@ -36,7 +37,8 @@ final class SegmentSwap {
   }
 
   /**
-   * Copies the end of the active segment, up to a position, to a segment of its own, which {@link #recover} puts in its place.
+   * Copies the end of the active segment, up to a position, to a segment of its own, which {@link #recover} puts in its
+   * place.
    *
    * @return false if there is no room for it
    */
@@ -137,7 +139,10 @@ final class SegmentSwap {
     directory.force();
   }
 
-  /** Offset after the last batch. The file was forced before it got its name; one that rotted since is found by what follows. */
+  /**
+   * Offset after the last batch. The file was forced before it got its name; one that rotted since is found by what
+   * follows.
+   */
   private static long endOf(PartitionDirectory directory, long base) throws IOException {
     try (SegmentFile file = directory.open(SegmentNames.log(base) + SegmentNames.SWAP_SUFFIX)) {
       BatchWalk walk = new BatchWalk(file, 0, file.size());

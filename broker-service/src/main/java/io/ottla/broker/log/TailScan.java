@@ -32,7 +32,10 @@ final class TailScan {
    */
   record Unproven(int position, long offset) {}
 
-  /** Scans from the batch at {@code position}, whose first offset is {@code nextOffset}; everything below {@code knownDurable} was forced. */
+  /**
+   * Scans from the batch at {@code position}, whose first offset is {@code nextOffset}; everything below
+   * {@code knownDurable} was forced.
+   */
   TailScan(Segment segment, int position, long nextOffset, long knownDurable) {
     this.segment = segment;
     this.knownDurable = knownDurable;

@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Which timestamps a segment reaches by which offset. An entry {@code (t, o)} says: the batch whose last offset is {@code o} has the largest
- * timestamp {@code t}, and no record up to {@code o} is later. Entries ascend strictly in both. In the file an entry is the timestamp (i64)
- * and the offset relative to the segment's base (i32), as the field's tools expect.
+ * Which timestamps a segment reaches by which offset. An entry {@code (t, o)} says: the batch whose last offset is
+ * {@code o} has the largest timestamp {@code t}, and no record up to {@code o} is later. Entries ascend strictly in
+ * both. In the file an entry is the timestamp (i64) and the offset relative to the segment's base (i32), as the field's
+ * tools expect.
  *
- * <p>Not relied on: a reader that follows an entry checks it against the batch, and {@link Segment} rebuilds a file it finds in doubt. Looking
- * up by time is rare, so nothing is kept in memory. One thread changes it, any read: an entry is visible once {@code count} covers it.
+ * <p>Not relied on: a reader that follows an entry checks it against the batch, and {@link Segment} rebuilds a file it
+ * finds in doubt. Looking up by time is rare, so nothing is kept in memory. One thread changes it, any read: an entry
+ * is visible once {@code count} covers it.
  */
 final class TimeIndex {
   static final int ENTRY_BYTES = 12;
@@ -95,7 +97,10 @@ final class TimeIndex {
     }
   }
 
-  /** Like {@link #advance}, but does without the entry on a full disk: an append is being taken back, and may not fail for an index entry. */
+  /**
+   * Like {@link #advance}, but does without the entry on a full disk: an append is being taken back, and may not fail
+   * for an index entry.
+   */
   void advanceIfThereIsRoom(long timestamp, int relativeOffset) throws IOException {
     try {
       advance(timestamp, relativeOffset);

@@ -10,14 +10,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the first record of a view that is at or after a time. Timestamps need not ascend along a log, so the time index says only from which
- * batch on it is worth looking; from there on batch headers decide, and inside a batch the records. Stateless, any thread.
+ * Finds the first record of a view that is at or after a time. Timestamps need not ascend along a log, so the time
+ * index says only from which batch on it is worth looking; from there on batch headers decide, and inside a batch the
+ * records. Stateless, any thread.
  */
 final class TimestampSearch {
   private TimestampSearch() {
   }
 
-  /** See {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} if what is stored is no batch. */
+  /**
+   * See {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} if what is stored is no batch.
+   */
   static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo) throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
     Segment[] segments = view.segments();

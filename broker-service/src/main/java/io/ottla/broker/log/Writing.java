@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The segments an append in progress has come to; nothing of it is visible until the log publishes it. One use, the appending thread. */
+/**
+ * The segments an append in progress has come to; nothing of it is visible until the log publishes it. One use, the
+ * appending thread.
+ */
 final class Writing {
   private final PartitionDirectory directory;
   private final LogConfig config;
@@ -92,7 +95,10 @@ final class Writing {
     directory.force();
   }
 
-  /** A file that stayed behind would lie inside the full segment once a smaller batch fits there, which a start takes for damage. */
+  /**
+   * A file that stayed behind would lie inside the full segment once a smaller batch fits there, which a start takes
+   * for damage.
+   */
   private Segment create(long baseOffset) throws IOException {
     try {
       return Segment.create(directory, baseOffset);

@@ -23,8 +23,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, for which the
- * journal is emptied, high watermarks and the time; in {@code interval} mode it also forces the logs.
- * A directory without room keeps its old checkpoints. Each log directory has a platform thread of its own, and so do the periodic tasks.
+ * journal is emptied, high watermarks and the time; in {@code interval} mode it also forces the logs. A directory
+ * without room keeps its old checkpoints. Each log directory has a platform thread of its own, and so do the periodic
+ * tasks.
  */
 public final class CheckpointWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);

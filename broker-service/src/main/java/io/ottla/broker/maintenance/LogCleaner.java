@@ -18,9 +18,9 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.time.TimeInterval;
 
 /**
- * Cleans compacted logs, the one with the most to clean first, at a bounded pace so that it takes neither the disk nor the memory from others.
- * Every replica cleans its own log. Each log directory has its own cleaner with one platform thread, so a hung disk stops only its own.
- * The cleaners share the broker's key memory and rate equally.
+ * Cleans compacted logs, the one with the most to clean first, at a bounded pace so that it takes neither the disk nor
+ * the memory from others. Every replica cleans its own log. Each log directory has its own cleaner with one platform
+ * thread, so a hung disk stops only its own. The cleaners share the broker's key memory and rate equally.
  */
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);

@@ -10,8 +10,8 @@ import io.ottla.broker.log.RetentionPlan;
 import io.ottla.broker.partition.LocalReplica;
 
 /**
- * Removes segments that are too old or too much from the logs this broker leads; followers come after. A look costs nothing while there is
- * nothing to do. One named platform thread.
+ * Removes segments that are too old or too much from the logs this broker leads; followers come after. A look costs
+ * nothing while there is nothing to do. One named platform thread.
  */
 public final class LogRetention implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);

@@ -11,8 +11,8 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.ReplicaDirectory;
 
 /**
- * Replicas that are in another directory than the metadata says: with several directories the broker chooses, and tells the controllers, so that
- * they know what is lost with a directory. Safe for concurrent use.
+ * Replicas that are in another directory than the metadata says: with several directories the broker chooses, and tells
+ * the controllers, so that they know what is lost with a directory. Safe for concurrent use.
  */
 public final class MisplacedReplicas {
   private static final int MAX_REPORTED = 1_000;

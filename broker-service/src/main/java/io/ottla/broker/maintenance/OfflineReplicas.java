@@ -15,10 +15,10 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.LostReplica;
 
 /**
- * Replicas of this broker whose log cannot be used, and what the controllers know of that. Each is reported lost with every
- * heartbeat until the applied metadata has it outside ISR and ELR in a leader epoch in which it told no other node about its log: then no
- * controller or leader can take it for complete any more, be it by a proposal or a fetch that is still under way, and a new log may be begun. Safe for concurrent
- * use.
+ * Replicas of this broker whose log cannot be used, and what the controllers know of that. Each is reported lost with
+ * every heartbeat until the applied metadata has it outside ISR and ELR in a leader epoch in which it told no other
+ * node about its log: then no controller or leader can take it for complete any more, be it by a proposal or a fetch
+ * that is still under way, and a new log may be begun. Safe for concurrent use.
  */
 public final class OfflineReplicas {
   /** Most replicas named in one heartbeat. */

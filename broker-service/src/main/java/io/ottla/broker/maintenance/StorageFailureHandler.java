@@ -22,12 +22,13 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.error.OttlaException;
 
 /**
- * Takes log directories and replicas that failed out of service. A directory is offline from the call on; what follows, answering the requests
- * that wait and telling the controllers, goes on a thread of its own, since the caller may hold a replica's lock. With the last directory the
- * process ends.
+ * Takes log directories and replicas that failed out of service. A directory is offline from the call on; what follows,
+ * answering the requests that wait and telling the controllers, goes on a thread of its own, since the caller may hold
+ * a replica's lock. With the last directory the process ends.
  *
- * <p>A failed directory is also recorded on disk, in every directory that can still be written, before anything of it is replaced elsewhere:
- * should it be readable at the next start, its logs are old copies and must not be taken for this broker's replicas.
+ * <p>A failed directory is also recorded on disk, in every directory that can still be written, before anything of it
+ * is replaced elsewhere: should it be readable at the next start, its logs are old copies and must not be taken for
+ * this broker's replicas.
  */
 public final class StorageFailureHandler {
   private static final Logger LOG = LoggerFactory.getLogger(StorageFailureHandler.class);
@@ -62,14 +63,16 @@ public final class StorageFailureHandler {
   }
 
   /**
-   * Directories that failed, once the controllers know of each replica that was in it. Not before: a broker that registers again without a
-   * directory it no longer has is believed about all others.
+   * Directories that failed, once the controllers know of each replica that was in it. Not before: a broker that
+   * registers again without a directory it no longer has is believed about all others.
    */
   public List<UUID> offlineDirectories() {
     return settled.stream().map(LogDir::id).filter(id -> !offline.hasUnconfirmedIn(id)).sorted().toList();
   }
 
-  /** A log failed, and serves nothing from now on: it alone goes offline, or all of its directory with it. Never blocks. */
+  /**
+   * A log failed, and serves nothing from now on: it alone goes offline, or all of its directory with it. Never blocks.
+   */
   public void logFailed(LocalReplica replica, LogFailedException cause) {
     if (cause.scope() == LogFailedException.Scope.DIRECTORY) {
       directoryFailed(replica.dir(), cause);
@@ -91,7 +94,8 @@ public final class StorageFailureHandler {
   private void takeOffline(LogDir dir, Throwable cause) {
     List<LocalReplica> affected = replicas.get().stream().filter(replica -> replica.dir() == dir).toList();
     affected.forEach(replica -> offline.add(replica.id(), replica.goOffline(), dir));
-    // A thread may hang in the failed disk with a replica's lock; that must not keep the controllers from hearing of it.
+    // A thread may hang in the failed disk with a replica's lock; that must not keep the controllers from hearing of
+    // it.
     background.execute(() -> affected.forEach(LocalReplica::abandonWaits));
     for (LogDir other : dirs) {
       if (other.isOnline()) {

@@ -1,4 +1,7 @@
-/** Keeps log directories in order: failures of their storage, retention, cleaning, and the checkpoints that make a restart quick. */
+/**
+ * Keeps log directories in order: failures of their storage, retention, cleaning, and the checkpoints that make a
+ * restart quick.
+ */
 @NullMarked
 package io.ottla.broker.maintenance;
 

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
-/** Registers what a broker knows of itself; values are read when they are asked for. Counts of requests come from the web server. */
+/**
+ * Registers what a broker knows of itself; values are read when they are asked for. Counts of requests come from the
+ * web server.
+ */
 public final class BrokerMetrics {
   private final MeterRegistry registry;
   private final HealthSource source;

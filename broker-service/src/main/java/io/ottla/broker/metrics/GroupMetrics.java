@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many members the groups have that this broker coordinates, and how far they are behind. Other brokers know where partitions end, so it is
- * looked up now and then on a thread of its own; a scrape gets what was found last.
+ * How many members the groups have that this broker coordinates, and how far they are behind. Other brokers know where
+ * partitions end, so it is looked up now and then on a thread of its own; a scrape gets what was found last.
  */
 public final class GroupMetrics implements AutoCloseable {
   /** So many series there are of each; what is beyond them, by name, is summed up in one more. */

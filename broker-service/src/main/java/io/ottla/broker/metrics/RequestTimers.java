@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 public final class RequestTimers {
   /** A call by its path. */
   public enum Call {
-    PRODUCE("POST", "/topics/{topic}"), PRODUCE_TO_PARTITION("POST",
-        "/topics/{topic}/partitions/{partition}"), READ("GET",
-            "/topics/{topic}/partitions/{partition}/records"), READ_TOPIC("GET",
-                "/topics/{topic}/records");
+    PRODUCE("POST", "/topics/{topic}"),
+    PRODUCE_TO_PARTITION("POST", "/topics/{topic}/partitions/{partition}"),
+    READ("GET", "/topics/{topic}/partitions/{partition}/records"),
+    READ_TOPIC("GET", "/topics/{topic}/records");
 
     private final String method;
     private final String path;

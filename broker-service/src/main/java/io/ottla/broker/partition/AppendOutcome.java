@@ -13,7 +13,8 @@ public sealed interface AppendOutcome {
    * @param baseOffset offset of the batch's first record
    * @param leaderEpoch epoch in which it was appended
    * @param logStartOffset first readable offset
-   * @param time what the leader gave to the records, or to those without a timestamp; null if nothing, or if that is not known any more
+   * @param time what the leader gave to the records, or to those without a timestamp; null if nothing, or if that is
+   *     not known any more
    */
   record Ok(long baseOffset, int leaderEpoch, long logStartOffset, @Nullable GivenTime time)
       implements
@@ -27,7 +28,8 @@ public sealed interface AppendOutcome {
   /**
    * Refused, or unknown: {@link ErrorCode#outcome()} says which. NOT_LEADER only when nothing was appended.
    *
-   * @param records those for which the batch was refused, while the others would be taken; empty if it is not about single records
+   * @param records those for which the batch was refused, while the others would be taken; empty if it is not about
+   *     single records
    */
   record Failed(ErrorCode code, String message, List<RefusedRecord> records) implements AppendOutcome {
     /** Copies the list. */

@@ -57,7 +57,8 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
   }
 
   /**
-   * What there is from an offset on, as much as there is memory for; null if that is less than wanted. Memory is taken only for what is answered.
+   * What there is from an offset on, as much as there is memory for; null if that is less than wanted. Memory is taken
+   * only for what is answered.
    *
    * @param minBytes 0 for whatever there is
    */

@@ -34,7 +34,10 @@ class DelayedAnswer<T> {
     }
   }
 
-  /** Answers, the first time it is called; its room is free before the caller knows. Not under a partition's lock: dependents run here. */
+  /**
+   * Answers, the first time it is called; its room is free before the caller knows. Not under a partition's lock:
+   * dependents run here.
+   */
   final void answer(T outcome) {
     if (answered.compareAndSet(false, true)) {
       purgatory.release();

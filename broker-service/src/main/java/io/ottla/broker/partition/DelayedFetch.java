@@ -24,7 +24,10 @@ public final class DelayedFetch {
     return asked;
   }
 
-  /** Tells the leader until when the follower is known to have waited. Only when that begins to matter: an idle partition is to cost nothing. */
+  /**
+   * Tells the leader until when the follower is known to have waited. Only when that begins to matter: an idle
+   * partition is to cost nothing.
+   */
   void noteWait(@Nullable LeaderReplica leader) {
     if (leader != null && leader.leaderEpoch() == asked.currentLeaderEpoch()) {
       leader.onFetchWaited(follower, news.heardMs());

@@ -5,15 +5,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One partition's position in the round-robin by which a leader fills its followers' fetch responses, as in KIP-74. The leader keeps the order,
- * so it outlasts fetch sessions and applies to followers of any version. Thread-safe.
+ * One partition's position in the round-robin by which a leader fills its followers' fetch responses, as in KIP-74. The
+ * leader keeps the order, so it outlasts fetch sessions and applies to followers of any version. Thread-safe.
  */
 public final class FetchRotation {
   private final Map<Integer, Long> lastServed = new ConcurrentHashMap<>();
   private volatile Set<Integer> isr = Set.of();
 
   /**
-   * Lower ranks are filled first. Partitions whose ISR contains the follower come first, because producers wait for them.
+   * Lower ranks are filled first. Partitions whose ISR contains the follower come first, because producers wait for
+   * them.
    *
    * @param lastServed the sequence number under which the follower last got records of the partition, 0 if never
    */
@@ -38,7 +39,10 @@ public final class FetchRotation {
     return new Rank(!isr.contains(follower), lastServed.getOrDefault(follower, 0L));
   }
 
-  /** Moves the partition to the end of the follower's rotation. Sequence numbers increase across all partitions of the broker. */
+  /**
+   * Moves the partition to the end of the follower's rotation. Sequence numbers increase across all partitions of the
+   * broker.
+   */
   public void served(int follower, long sequence) {
     lastServed.put(follower, sequence);
   }

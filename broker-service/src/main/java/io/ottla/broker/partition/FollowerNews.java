@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of which there is something to say to one follower. Its answer is due when one has records or another role, or, after a short while
- * that lets records travel along, a high watermark the follower does not know. Any thread.
+ * The partitions of which there is something to say to one follower. Its answer is due when one has records or another
+ * role, or, after a short while that lets records travel along, a high watermark the follower does not know. Any
+ * thread.
  */
 public final class FollowerNews {
   private static final long SOON_NANOS = 50_000_000L;
@@ -88,7 +89,10 @@ public final class FollowerNews {
     return dueNanos <= System.nanoTime();
   }
 
-  /** Completes when there is a reason to answer, or the time is up, on a thread that may read files. A wait that came before is over. */
+  /**
+   * Completes when there is a reason to answer, or the time is up, on a thread that may read files. A wait that came
+   * before is over.
+   */
   public synchronized CompletableFuture<Boolean> dueBy(long deadlineNanos) {
     endWait();
     dueNanos = Math.min(dueNanos, deadlineNanos);

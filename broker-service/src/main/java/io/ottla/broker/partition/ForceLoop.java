@@ -11,9 +11,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Forces leaders' appends in one log directory: everything that is appended during a force, to whichever partition, shares the next.
- * One named platform thread; but while the disk is quick, a turn (see {@link Turns}) forces what it has appended, as leader and as follower, itself.
- * Otherwise followers' appends are forced by their fetchers, which have to wait for the force anyway.
+ * Forces leaders' appends in one log directory: everything that is appended during a force, to whichever partition,
+ * shares the next. One named platform thread; but while the disk is quick, a turn (see {@link Turns}) forces what it
+ * has appended, as leader and as follower, itself. Otherwise followers' appends are forced by their fetchers, which
+ * have to wait for the force anyway.
  */
 public final class ForceLoop implements AutoCloseable {
   /** A force that takes longer keeps a turn's thread from its sockets for longer than waking other threads takes. */
@@ -46,7 +47,9 @@ public final class ForceLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Asks for a force of everything appended to the partition so far; those of one {@link Cork} share it. Any thread. */
+  /**
+   * Asks for a force of everything appended to the partition so far; those of one {@link Cork} share it. Any thread.
+   */
   public void request(LocalReplica replica) {
     boolean inTurn;
     lock.lock();

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One leadership of a partition at this broker, for a component that keeps its state there. It ends with the leader epoch, and no other begins
- * under its name: what is appended or committed here belongs to this epoch. Any thread.
+ * One leadership of a partition at this broker, for a component that keeps its state there. It ends with the leader
+ * epoch, and no other begins under its name: what is appended or committed here belongs to this epoch. Any thread.
  */
 public interface Leadership {
   /** The leader epoch. */
@@ -27,7 +27,8 @@ public interface Leadership {
    * Appends a batch, and waits for nothing.
    *
    * @return the offset after its last record
-   * @throws io.ottla.common.error.OttlaException when it is refused, with NOT_LEADER once the leadership is over; or when its fate is unknown
+   * @throws io.ottla.common.error.OttlaException when it is refused, with NOT_LEADER once the leadership is over; or
+   *     when its fate is unknown
    */
   long append(ByteBuffer batch);
 
@@ -35,8 +36,9 @@ public interface Leadership {
   long highWatermark();
 
   /**
-   * Completes, never exceptionally, with true once all below an offset is committed in this epoch; with false when that is uncertain: the
-   * leadership ended first, too few replicas are in sync, or it takes too long. Dependents must be short.
+   * Completes, never exceptionally, with true once all below an offset is committed in this epoch; with false when that
+   * is uncertain: the leadership ended first, too few replicas are in sync, or it takes too long. Dependents must be
+   * short.
    */
   CompletableFuture<Boolean> committed(long offset);
 

@@ -28,11 +28,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers and forces. The requests
- * that wait for such a change are under the same lock, and answered after it is released.
+ * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers
+ * and forces. The requests that wait for such a change are under the same lock, and answered after it is released.
  *
- * <p>A replica whose log or log directory failed serves nothing from that instant on, whatever the metadata says: no ack, no read and no fetch
- * leaves it. A broken invariant ends the process.
+ * <p>A replica whose log or log directory failed serves nothing from that instant on, whatever the metadata says: no
+ * ack, no read and no fetch leaves it. A broken invariant ends the process.
  */
 public final class LocalReplica {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
@@ -62,7 +62,9 @@ public final class LocalReplica {
   private volatile boolean leads;
   /** How far the last follower was behind at the last look; 0 where this replica does not lead. */
   private volatile long followerLag;
-  /** Whether the last look found nothing that time could change, and nothing has happened since. Written under the lock. */
+  /**
+   * Whether the last look found nothing that time could change, and nothing has happened since. Written under the lock.
+   */
   private volatile boolean atRest;
 
   /** It has no role until {@link #apply} gives it one. */
@@ -81,8 +83,8 @@ public final class LocalReplica {
   // ---- metadata
 
   /**
-   * Applies committed metadata; requests that waited on a leadership that is over are answered. An offline replica has no role, nor has one at
-   * which this fails, until it succeeds.
+   * Applies committed metadata; requests that waited on a leadership that is over are answered. An offline replica has
+   * no role, nor has one at which this fails, until it succeeds.
    */
   public Transition apply(PartitionView view) {
     Transition transition;
@@ -250,7 +252,10 @@ public final class LocalReplica {
     }
   }
 
-  /** Asks for a force after an append if acks wait for it, or the topic wants it because of the number of its new records. */
+  /**
+   * Asks for a force after an append if acks wait for it, or the topic wants it because of the number of its new
+   * records.
+   */
   public void forceIfDue() {
     if (context.forceBeforeAck() || log.hasMuchToForce()) {
       context.forces().accept(this);
@@ -264,7 +269,9 @@ public final class LocalReplica {
     }
   }
 
-  /** Work on the log that no request waits for: there may be no room for it, the log may fail, or be closed meanwhile. */
+  /**
+   * Work on the log that no request waits for: there may be no room for it, the log may fail, or be closed meanwhile.
+   */
   public void maintain(String work, Runnable action) {
     try {
       action.run();
@@ -297,7 +304,10 @@ public final class LocalReplica {
 
   // ---- the end
 
-  /** The log failed: the replica or its whole directory goes offline, at once and for good. May be called with the lock held. */
+  /**
+   * The log failed: the replica or its whole directory goes offline, at once and for good. May be called with the lock
+   * held.
+   */
   void failed(LogFailedException e) {
     if (e.scope() == LogFailedException.Scope.REPLICA) {
       offline = true;
@@ -401,7 +411,10 @@ public final class LocalReplica {
     return leads && serves();
   }
 
-  /** By how many records the last of this leader's followers is behind, as of half a second ago; 0 where this replica does not lead. */
+  /**
+   * By how many records the last of this leader's followers is behind, as of half a second ago; 0 where this replica
+   * does not lead.
+   */
   public long followerLag() {
     return followerLag;
   }
@@ -429,7 +442,10 @@ public final class LocalReplica {
     return serves() && !roleUnknown ? core.follower() : null;
   }
 
-  /** The leader role, or a refusal. A broker that stood still first hears who leads now, also for what was under way meanwhile. */
+  /**
+   * The leader role, or a refusal. A broker that stood still first hears who leads now, also for what was under way
+   * meanwhile.
+   */
   LeaderReplica requireLeader() {
     if (context.session().outdated()) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
@@ -505,7 +521,10 @@ public final class LocalReplica {
     }
   }
 
-  /** Runs the action under the lock for a thread that also serves other log directories. Returns false if a stall prevented that. */
+  /**
+   * Runs the action under the lock for a thread that also serves other log directories. Returns false if a stall
+   * prevented that.
+   */
   public boolean tryRun(Runnable action) {
     return unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       action.run();
@@ -520,12 +539,18 @@ public final class LocalReplica {
     }
   }
 
-  /** Records that metadata could not be applied during a stall. Clients are not served under an older leader epoch. Takes no lock. */
+  /**
+   * Records that metadata could not be applied during a stall. Clients are not served under an older leader epoch.
+   * Takes no lock.
+   */
   public void metadataDeferred(int leaderEpoch) {
     deferredLeaderEpoch = leaderEpoch;
   }
 
-  /** Like {@link #locked}, but a log that fails takes this replica offline, and a broken invariant ends the process: then this is returned. */
+  /**
+   * Like {@link #locked}, but a log that fails takes this replica offline, and a broken invariant ends the process:
+   * then this is returned.
+   */
   <T extends @Nullable Object> T guarded(T otherwise, Supplier<T> action) {
     return locked(() -> {
       try {

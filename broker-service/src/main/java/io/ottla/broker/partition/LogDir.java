@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One log directory, open and recovered, with what belongs to it alone: logs, manifest, force loop. Once it has failed it stays offline until
- * the next start: an operation that failed once proves nothing when it is repeated. Safe for concurrent use.
+ * One log directory, open and recovered, with what belongs to it alone: logs, manifest, force loop. Once it has failed
+ * it stays offline until the next start: an operation that failed once proves nothing when it is repeated. Safe for
+ * concurrent use.
  */
 public final class LogDir {
   private final String name;

@@ -27,12 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What clients and followers ask of one partition: appends, reads, deletions and fetches. What cannot be answered yet waits at the replica,
- * until a change there ends the wait.
+ * What clients and followers ask of one partition: appends, reads, deletions and fetches. What cannot be answered yet
+ * waits at the replica, until a change there ends the wait.
  */
 public final class Partition {
   private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
-  /** Shorter than a follower's request timeout, so that its next request skips a directory that blocked the last one. */
+  /**
+   * Shorter than a follower's request timeout, so that its next request skips a directory that blocked the last one.
+   */
   private static final long STALLED_READ_MS = 1_000;
 
   private final TopicIdPartition id;
@@ -58,7 +60,10 @@ public final class Partition {
 
   // ---- produce
 
-  /** Appends a batch if this replica leads; the answer comes once the acks are there. See {@link PartitionService#append}. */
+  /**
+   * Appends a batch if this replica leads; the answer comes once the acks are there. See
+   * {@link PartitionService#append}.
+   */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs) {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
       return refused(ErrorCode.INVALID_REQUEST, "an idempotent producer must ask for acks=all");
@@ -115,7 +120,10 @@ public final class Partition {
     return produce;
   }
 
-  /** Runs a client's request under the replica's lock. Requests are rejected while the disk is hung, so that they do not pile up. */
+  /**
+   * Runs a client's request under the replica's lock. Requests are rejected while the disk is hung, so that they do not
+   * pile up.
+   */
   private <T> T forClient(Supplier<T> request) {
     return replica.unlessStalled(DirectoryIo.LONG_STALL_MS, request, () -> {
       throw io.stalled();
@@ -169,7 +177,10 @@ public final class Partition {
 
   // ---- consumers
 
-  /** Reads below the high watermark if this replica leads, at once or when there is enough. See {@link PartitionService#read}. */
+  /**
+   * Reads below the high watermark if this replica leads, at once or when there is enough. See
+   * {@link PartitionService#read}.
+   */
   public CompletableFuture<ReadOutcome> read(OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
       HeldMemory memory) {
     try {
@@ -229,7 +240,8 @@ public final class Partition {
   }
 
   /**
-   * Tells a reader when there is more than up to {@code end}, or this replica does not lead; at once if that is so already.
+   * Tells a reader when there is more than up to {@code end}, or this replica does not lead; at once if that is so
+   * already.
    *
    * @return whether the reader now waits here and must be removed later
    */

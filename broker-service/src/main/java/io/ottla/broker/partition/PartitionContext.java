@@ -18,7 +18,8 @@ import io.ottla.broker.replica.port.BrokerStates;
  * @param isr takes ISR proposals to the controllers
  * @param logFailures told of logs that failed
  * @param fatal told of invariants that are broken, after which this process must end
- * @param duplicates counts repeated batches of idempotent producers, which were answered with the offsets of the originals
+ * @param duplicates counts repeated batches of idempotent producers, which were answered with the offsets of the
+ *     originals
  * @param observer counts what happens
  */
 public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean forceBeforeAck,

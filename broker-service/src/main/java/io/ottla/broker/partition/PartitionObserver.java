@@ -2,7 +2,10 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.replica.port.ReplicaAlarms;
 
-/** Receives what metrics count. Called on the threads that do the work, also under a partition's lock; must be quick and must not throw. */
+/**
+ * Receives what metrics count. Called on the threads that do the work, also under a partition's lock; must be quick and
+ * must not throw.
+ */
 public interface PartitionObserver {
   /** Counts nothing. */
   PartitionObserver NONE = new PartitionObserver() {
@@ -41,7 +44,9 @@ public interface PartitionObserver {
   /** A client's records were appended here, by the leader. */
   void appended(String topic, long records, int bytes);
 
-  /** A client's batch took so long to get into the log here, and then to get its acks, or word that they do not come. */
+  /**
+   * A client's batch took so long to get into the log here, and then to get its acks, or word that they do not come.
+   */
   void acknowledged(long appendNanos, long acksNanos);
 
   /** Records leave for a client from here, the leader, which took so long to read them. */

@@ -10,9 +10,9 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 
 /**
- * The partitions this broker leads, for callers that know the partition's id: the client gateway and calls forwarded by other brokers. Any
- * thread; nothing here blocks longer than a write into the page cache. Futures are completed, never exceptionally, by the broker's own
- * threads: dependents must be short, or run elsewhere.
+ * The partitions this broker leads, for callers that know the partition's id: the client gateway and calls forwarded by
+ * other brokers. Any thread; nothing here blocks longer than a write into the page cache. Futures are completed, never
+ * exceptionally, by the broker's own threads: dependents must be short, or run elsewhere.
  */
 public interface PartitionService {
   /** How soon to look again where nothing tells of news. */
@@ -21,7 +21,8 @@ public interface PartitionService {
   /**
    * Appends one batch and waits for its acks.
    *
-   * @param batch one whole record batch as a producer makes it; handed over: offsets and leader epoch are stamped into it
+   * @param batch one whole record batch as a producer makes it; handed over: offsets and leader epoch are stamped into
+   *     it
    * @param acks 0, 1 or -1 (all)
    * @param timeoutMs how long the acks may take before the outcome is REQUEST_TIMED_OUT
    */
@@ -56,16 +57,20 @@ public interface PartitionService {
   }
 
   /**
-   * Deletes the records of a partition below an offset. Blocks until the leader has answered. Done twice it is done once.
+   * Deletes the records of a partition below an offset. Blocks until the leader has answered. Done twice it is done
+   * once.
    *
-   * @param offset the first offset to keep, or {@link io.ottla.common.wire.ForwardReadRequest#LATEST} for the high watermark
+   * @param offset the first offset to keep, or {@link io.ottla.common.wire.ForwardReadRequest#LATEST} for the high
+   *     watermark
    * @return the first readable offset from now on
-   * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark; NOT_LEADER, ...
+   * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark;
+   *     NOT_LEADER, ...
    */
   long deleteRecords(TopicIdPartition partition, long offset);
 
   /**
-   * Waits until {@link #readMany} from the same positions may find something: records, or another leader. The default looks again soon.
+   * Waits until {@link #readMany} from the same positions may find something: records, or another leader. The default
+   * looks again soon.
    *
    * @param maxWaitMs completes at the latest then
    */

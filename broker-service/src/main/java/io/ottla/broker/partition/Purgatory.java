@@ -8,12 +8,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Deadlines and number of the requests that wait on any partition; their memory is counted where they came in. A request is admitted before
- * anything is appended for it, and released exactly once, when it is answered. Any thread.
+ * Deadlines and number of the requests that wait on any partition; their memory is counted where they came in. A
+ * request is admitted before anything is appended for it, and released exactly once, when it is answered. Any thread.
  */
 public class Purgatory implements AutoCloseable {
   private static final int MAX_WAITS = 50_000;
-  /** The timer's thread wakes for every wait that is to end before all others; there is one so long that is never cancelled. */
+  /**
+   * The timer's thread wakes for every wait that is to end before all others; there is one so long that is never
+   * cancelled.
+   */
   private static final long QUIET_MS = 500;
 
   private final ScheduledThreadPoolExecutor timer;

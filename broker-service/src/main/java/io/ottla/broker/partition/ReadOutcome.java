@@ -16,6 +16,8 @@ public sealed interface ReadOutcome {
       implements
         ReadOutcome {}
 
-  /** NOT_LEADER, OFFSET_TRIMMED, OFFSET_OUT_OF_RANGE, OFFSET_NOT_AVAILABLE, UNKNOWN_TOPIC_ID, BUSY or a storage error. */
+  /**
+   * NOT_LEADER, OFFSET_TRIMMED, OFFSET_OUT_OF_RANGE, OFFSET_NOT_AVAILABLE, UNKNOWN_TOPIC_ID, BUSY or a storage error.
+   */
   record Failed(ErrorCode code, String message) implements ReadOutcome {}
 }

@@ -3,8 +3,8 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.PartitionLog;
 
 /**
- * How long appends of a log have waited for a force that no ack waits for ({@code flush.ms}): at least as long as they really have, by no more
- * than the time between two looks. One thread.
+ * How long appends of a log have waited for a force that no ack waits for ({@code flush.ms}): at least as long as they
+ * really have, by no more than the time between two looks. One thread.
  */
 final class UnforcedAge {
   private final PartitionLog log;

@@ -12,8 +12,8 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * The requests that wait on one partition: produces for their acks, followers and consumers for news. Used under the partition's lock; answers
- * are collected here and given once the lock is released.
+ * The requests that wait on one partition: produces for their acks, followers and consumers for news. Used under the
+ * partition's lock; answers are collected here and given once the lock is released.
  */
 final class Waiters {
   private final PartitionReplica replica;
@@ -117,7 +117,7 @@ final class Waiters {
       case BELOW_MIN_ISR -> new AppendOutcome.Failed(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           "in-sync replicas fell below min.insync.replicas after the append; the records may commit later");
       case LEADERSHIP_LOST ->
-        new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the acks");
+          new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the acks");
       case WAITING -> throw new IllegalStateException("still waiting");
     };
   }

@@ -12,8 +12,8 @@ public sealed interface AppendDecision {
   record Appended(long baseOffset, long endOffset, int leaderEpoch) implements AppendDecision {}
 
   /**
-   * Nothing was appended, because the log has this batch of an idempotent producer already. It is acknowledged under the same condition as
-   * the original: once it is committed.
+   * Nothing was appended, because the log has this batch of an idempotent producer already. It is acknowledged under
+   * the same condition as the original: once it is committed.
    *
    * @param leaderEpoch the present leadership, in which the acknowledgement is waited for
    */

@@ -11,7 +11,8 @@ import io.ottla.broker.log.EpochEnd;
  *
  * @param leaderEpoch the epoch the fetch was sent in
  * @param fetchOffset the offset asked for
- * @param lastFetchedEpoch the epoch of the last record when it was asked for; with the offset it names one state of the log
+ * @param lastFetchedEpoch the epoch of the last record when it was asked for; with the offset it names one state of the
+ *     log
  * @param highWatermark the leader's
  * @param logStartOffset the leader's
  * @param diverged set when the follower must truncate; then there are no records

@@ -3,8 +3,8 @@ package io.ottla.broker.replica;
 import java.util.UUID;
 
 /**
- * How far one follower got, as its fetches in one leader epoch say. Belongs to one (broker epoch, log incarnation): a log rebuilt by the same
- * process must not inherit what the old one had.
+ * How far one follower got, as its fetches in one leader epoch say. Belongs to one (broker epoch, log incarnation): a
+ * log rebuilt by the same process must not inherit what the old one had.
  */
 final class FollowerProgress {
   private final long brokerEpoch;

@@ -10,8 +10,8 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
 /**
- * A replica that copies its leader's log in one leader epoch. It truncates by epoch only, never to its high watermark, and before
- * it believes anything else an answer says.
+ * A replica that copies its leader's log in one leader epoch. It truncates by epoch only, never to its high watermark,
+ * and before it believes anything else an answer says.
  */
 public non-sealed class FollowerReplica implements ReplicaRole {
   private final ReplicaLog log;
@@ -65,8 +65,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   /**
    * Takes over what the leader sent, and where its log starts.
    *
-   * @throws OttlaException CORRUPT_BATCH when the records are not what a leader may send; STORAGE_FULL when the disk is full, in which case the
-   *     caller fetches again later
+   * @throws OttlaException CORRUPT_BATCH when the records are not what a leader may send; STORAGE_FULL when the disk is
+   *     full, in which case the caller fetches again later
    */
   public FollowerStep onAnswer(FollowerAnswer answer) {
     if (!isForThisState(answer)) {
@@ -107,15 +107,18 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     log.raiseLogStart(Math.min(answer.logStartOffset(), highWatermark.value()), highWatermark.value());
   }
 
-  /** A late or repeated answer speaks of another log: truncating by it could remove what the leader already counts on. */
+  /**
+   * A late or repeated answer speaks of another log: truncating by it could remove what the leader already counts on.
+   */
   boolean isForThisState(FollowerAnswer answer) {
     return answer.leaderEpoch() == leaderEpoch() && answer.fetchOffset() == log.logEndOffset()
         && answer.lastFetchedEpoch() == log.lastEpoch();
   }
 
   /**
-   * Whether the two logs part before the leader's begins, for all it knows: it has no epochs from there any more and names its start instead.
-   * What lies below it here may be what the leader's log had there or not. No client reads it, but producers would be answered by it.
+   * Whether the two logs part before the leader's begins, for all it knows: it has no epochs from there any more and
+   * names its start instead. What lies below it here may be what the leader's log had there or not. No client reads it,
+   * but producers would be answered by it.
    */
   private boolean endsBefore(long leaderLogStart, EpochEnd leaderEnd) {
     return leaderLogStart > 0 && leaderEnd.endOffset() <= leaderLogStart && log.logStartOffset() <= leaderLogStart;

@@ -6,8 +6,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The ISR as its leader must see it. Committed members come from the metadata alone; while a proposal is out, the controllers may
- * already have accepted it, so the leader reckons with the largest set that could be in force.
+ * The ISR as its leader must see it. Committed members come from the metadata alone; while a proposal is out, the
+ * controllers may already have accepted it, so the leader reckons with the largest set that could be in force.
  */
 sealed interface IsrState {
   /** ISR of the newest applied metadata. */

@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one replica that takes writes in a leader epoch. Decides what followers get, how far the high watermark goes, and which ISR to
- * propose; the ISR in force comes from the metadata alone.
+ * The one replica that takes writes in a leader epoch. Decides what followers get, how far the high watermark goes, and
+ * which ISR to propose; the ISR in force comes from the metadata alone.
  */
 public non-sealed class LeaderReplica implements ReplicaRole {
   private final ReplicaContext context;
@@ -139,8 +139,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether the follower has something that this log has not. A follower without any epoch has no record, so it has nothing: retention
-   * may have emptied its log further on than this one begins, and going back there would bring removed records back.
+   * Whether the follower has something that this log has not. A follower without any epoch has no record, so it has
+   * nothing: retention may have emptied its log further on than this one begins, and going back there would bring
+   * removed records back.
    */
   boolean diverges(FollowerFetch fetch, EpochEnd end) {
     boolean hasNothing = fetch.lastFetchedEpoch() < 0 && fetch.fetchOffset() <= context.log().logEndOffset();
@@ -148,7 +149,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         || isForgotten(fetch.lastFetchedEpoch(), end));
   }
 
-  /** Whether retention has removed all that this log knew of an epoch: then a log that ends in it cannot be compared with this one. */
+  /**
+   * Whether retention has removed all that this log knew of an epoch: then a log that ends in it cannot be compared
+   * with this one.
+   */
   private boolean isForgotten(int epoch, EpochEnd end) {
     ReplicaLog log = context.log();
     long start = log.logStartOffset();
@@ -182,7 +186,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return;
     }
     if (progress == null || !progress.isOf(fetch)) {
-      // A rebuilt log is behind from its first fetch on; a first fetch in this epoch has the lag time from the election.
+      // A rebuilt log is behind from its first fetch on; a first fetch in this epoch has the lag time from the
+      // election.
       progress = new FollowerProgress(fetch,
           progress == null ? electedAtMs : nowMs - context.settings().lagMaxMs() - 1);
       progress.forgiveUntil(forgivenUntilMs);
@@ -194,7 +199,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     advanceHighWatermark();
   }
 
-  /** A follower's fetch was still waiting here at that time. If it has the whole log it was caught up then, however long ago it said so. */
+  /**
+   * A follower's fetch was still waiting here at that time. If it has the whole log it was caught up then, however long
+   * ago it said so.
+   */
   public void onFetchWaited(int follower, long atMs) {
     FollowerProgress progress = followers.get(follower);
     if (progress != null && progress.fetchOffset() >= context.log().logEndOffset()) {
@@ -271,7 +279,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return !progress.isCaughtUp(context.log().logEndOffset(), nowMs, context.settings().lagMaxMs());
   }
 
-  /** Whether a follower has caught up enough to join the ISR. The wait for a proven high watermark is the second comparison: below min ISR it could otherwise never end. */
+  /**
+   * Whether a follower has caught up enough to join the ISR. The wait for a proven high watermark is the second
+   * comparison: below min ISR it could otherwise never end.
+   */
   boolean mayJoin(int replica, BrokerStates brokers) {
     FollowerProgress progress = followers.get(replica);
     return progress != null && replicationOffset(progress) >= context.highWatermark().value()
@@ -279,7 +290,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         && brokers.brokerEpoch(replica) == progress.brokerEpoch();
   }
 
-  /** By how many records the last of the followers is behind. One that has not been heard of yet has no record of this leadership. */
+  /**
+   * By how many records the last of the followers is behind. One that has not been heard of yet has no record of this
+   * leadership.
+   */
   public long followerLag() {
     long end = context.log().logEndOffset();
     long slowest = end;
@@ -307,12 +321,18 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     advanceHighWatermark();
   }
 
-  /** Whether an answer to this proposal is the one that is waited for: a late one speaks of another state of the partition. */
+  /**
+   * Whether an answer to this proposal is the one that is waited for: a late one speaks of another state of the
+   * partition.
+   */
   boolean isAwaited(IsrState.Pending pending, IsrProposal answered) {
     return pending.sending() && pending.proposal().equals(answered);
   }
 
-  /** The controllers have made it the ISR; this leader makes it its own when the metadata says so, with everything else it says. */
+  /**
+   * The controllers have made it the ISR; this leader makes it its own when the metadata says so, with everything else
+   * it says.
+   */
   IsrState afterAcceptance(IsrState.Pending pending) {
     return pending.wasAccepted();
   }
@@ -332,8 +352,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Another attempt, or a copy of this one, may still be under way, and its member be eligible when it arrives. Confirming the committed ISR raises
-   * the partition epoch, which voids it.
+   * Another attempt, or a copy of this one, may still be under way, and its member be eligible when it arrives.
+   * Confirming the committed ISR raises the partition epoch, which voids it.
    */
   private static IsrState confirming(IsrState.Pending pending) {
     IsrProposal asked = pending.proposal();
@@ -344,8 +364,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether no controller has applied what was refused so, nor ever will. One that is not active, is busy, or finds fault with the request has
-   * only not done it now: should the network have carried the proposal twice, the other copy may have been taken, or may still be.
+   * Whether no controller has applied what was refused so, nor ever will. One that is not active, is busy, or finds
+   * fault with the request has only not done it now: should the network have carried the proposal twice, the other copy
+   * may have been taken, or may still be.
    */
   boolean provesNotApplied(ErrorCode code) {
     return code == ErrorCode.CONTROLLER_NOT_AVAILABLE;

@@ -19,8 +19,8 @@ public interface BrokerView {
   MetadataImage image();
 
   /**
-   * Whether {@link #image()} may be from before this process slept, or was cut off, and the controllers have not been asked since. A view that is
-   * always current never is.
+   * Whether {@link #image()} may be from before this process slept, or was cut off, and the controllers have not been
+   * asked since. A view that is always current never is.
    */
   default boolean outdated() {
     return false;
@@ -32,8 +32,8 @@ public interface BrokerView {
   }
 
   /**
-   * Asks the controllers how far the metadata are, and waits until {@link #image()} holds that: everything that any broker has acknowledged before
-   * this call.
+   * Asks the controllers how far the metadata are, and waits until {@link #image()} holds that: everything that any
+   * broker has acknowledged before this call.
    *
    * @return false when no controller answers, or the time ran out
    */

@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bulkhead for the file I/O of metadata changes. The caller hands a task to a log directory and waits until the task completes or the directory
- * hangs. A task is never cancelled or repeated: it stays in flight until {@link #collectCompleted} finds it completed. Until then its directory
- * accepts no other task, and the caller must not change the task's replicas. Used by one thread at a time.
+ * A bulkhead for the file I/O of metadata changes. The caller hands a task to a log directory and waits until the task
+ * completes or the directory hangs. A task is never cancelled or repeated: it stays in flight until
+ * {@link #collectCompleted} finds it completed. Until then its directory accepts no other task, and the caller must not
+ * change the task's replicas. Used by one thread at a time.
  */
 final class DirectoryTasks {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryTasks.class);
@@ -41,7 +42,10 @@ final class DirectoryTasks {
     this.starter = starter;
   }
 
-  /** The {@link Starter} of a running broker. An interrupt of the caller does not reach the actions, whose files it would close. */
+  /**
+   * The {@link Starter} of a running broker. An interrupt of the caller does not reach the actions, whose files it
+   * would close.
+   */
   static CompletableFuture<?> onThreads(LogDir dir, List<Runnable> actions) {
     if (actions.size() == 1) {
       // A platform thread needs no further hand-off for each file operation.
@@ -115,7 +119,10 @@ final class DirectoryTasks {
     }
   }
 
-  /** Unblocks the directories whose tasks have completed. A failed log and a broken invariant are thrown; the caller retries other failures. */
+  /**
+   * Unblocks the directories whose tasks have completed. A failed log and a broken invariant are thrown; the caller
+   * retries other failures.
+   */
   void collectCompleted() {
     for (Map.Entry<LogDir, Task> entry : Map.copyOf(inFlight).entrySet()) {
       try {

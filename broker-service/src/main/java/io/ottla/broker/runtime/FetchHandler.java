@@ -28,7 +28,8 @@ final class FetchHandler {
   CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
     FetchRequest.Session asked = request.session();
     if (Cork.isShared() && (asked == null || asked.round() == 0)) {
-      return FetchSession.onOwnThread(() -> handle(request, memory)); // ends a session of all its partitions, and begins one
+      // ends a session of all its partitions, and begins one
+      return FetchSession.onOwnThread(() -> handle(request, memory));
     }
     if (asked == null) {
       FetchSession once = create();

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a follower asks one leader, and what it does with the answers: ask, append, force, ask again; the next request tells the leader what is durable
- * here. A partition in trouble is left out for a while and does not hold up the others. One thread at a time; any may add and remove partitions.
+ * What a follower asks one leader, and what it does with the answers: ask, append, force, ask again; the next request
+ * tells the leader what is durable here. A partition in trouble is left out for a while and does not hold up the
+ * others. One thread at a time; any may add and remove partitions.
  */
 final class FetchRounds {
 
@@ -43,7 +44,10 @@ final class FetchRounds {
   private final int leaderId;
   private final FetchServices services;
   private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
-  /** Those that a request of this session still has to name. A round looks at no others, so idle partitions cost it nothing. */
+  /**
+   * Those that a request of this session still has to name. A round looks at no others, so idle partitions cost it
+   * nothing.
+   */
   private final SortedSet<TopicIdPartition> toAsk = new TreeSet<>();
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
   private FetchRequest.Session session = new FetchRequest.Session(0, 0);
@@ -69,8 +73,8 @@ final class FetchRounds {
   }
 
   /**
-   * The next request, null when nothing is due. In a session the leader remembers what it has not answered yet. A session whose last request was
-   * not answered is over: what the leader had to say may be lost.
+   * The next request, null when nothing is due. In a session the leader remembers what it has not answered yet. A
+   * session whose last request was not answered is over: what the leader had to say may be lost.
    */
   @Nullable
   FetchRequest next(long nowMs) {
@@ -143,14 +147,17 @@ final class FetchRounds {
     return due;
   }
 
-  /** Appends what came in answer to the last request; the replicas that got records are to be given to {@link #force} before the next. */
+  /**
+   * Appends what came in answer to the last request; the replicas that got records are to be given to {@link #force}
+   * before the next.
+   */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
     return appendAll(receive(reply));
   }
 
   /**
-   * Appends and flushes a response on the threads of its log directories. Records for a directory that is still writing an earlier response
-   * are dropped, and fetched again later.
+   * Appends and flushes a response on the threads of its log directories. Records for a directory that is still writing
+   * an earlier response are dropped, and fetched again later.
    */
   void writeByDirectory(LeaderFetchCalls.Reply reply) {
     Map<LogDir, List<Received>> byDir = new LinkedHashMap<>();
@@ -243,7 +250,9 @@ final class FetchRounds {
       this.replica = replica;
     }
 
-    /** Whether the leader was asked, and told that all there is here is durable: nothing changes then before its answer. */
+    /**
+     * Whether the leader was asked, and told that all there is here is durable: nothing changes then before its answer.
+     */
     boolean isKnownToBeDurable() {
       FollowerReplica.Position at = asked;
       return at != null && at.durableOffset() >= at.fetchOffset();

@@ -25,8 +25,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one follower has asked for and was not told yet. Its requests name only what has changed for it, and answers only what has changed here:
- * many partitions without traffic cost a busy one nothing. One request at a time; it may be closed meanwhile.
+ * What one follower has asked for and was not told yet. Its requests name only what has changed for it, and answers
+ * only what has changed here: many partitions without traffic cost a busy one nothing. One request at a time; it may be
+ * closed meanwhile.
  */
 final class FetchSession {
   private static final long REFRESH_MS = 30_000;
@@ -99,7 +100,10 @@ final class FetchSession {
     return !closed;
   }
 
-  /** What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any more. */
+  /**
+   * What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any
+   * more.
+   */
   private List<FetchRequest.Partition> asked(FetchRequest request) {
     long nowMs = clock.millis();
     if (!isRefreshDue(request, nowMs)) {
@@ -156,8 +160,8 @@ final class FetchSession {
   }
 
   /**
-   * Reads the records and builds the response. A virtual thread reads nothing itself, and a thread that others wait for reads only a few
-   * records. In both cases all partitions share one hand-off.
+   * Reads the records and builds the response. A virtual thread reads nothing itself, and a thread that others wait for
+   * reads only a few records. In both cases all partitions share one hand-off.
    */
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
       HeldMemory memory) {

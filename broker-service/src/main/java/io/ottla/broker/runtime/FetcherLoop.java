@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies all partitions that one broker leads, in {@link FetchRounds}, with one request at a time. One named platform thread per leader. While the
- * answers are small and the disk is quick, the rounds go on in {@link Turns}, and the thread sleeps until one leaves the rest to it.
+ * Copies all partitions that one broker leads, in {@link FetchRounds}, with one request at a time. One named platform
+ * thread per leader. While the answers are small and the disk is quick, the rounds go on in {@link Turns}, and the
+ * thread sleeps until one leaves the rest to it.
  */
 final class FetcherLoop implements AutoCloseable {
 
@@ -91,8 +92,8 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   /**
-   * Ends the wait for an answer. A leader that has answered in this session before answers at once, and the session goes on; another may not know
-   * how, so its answer is given up.
+   * Ends the wait for an answer. A leader that has answered in this session before answers at once, and the session
+   * goes on; another may not know how, so its answer is given up.
    */
   private void hurry(Call current) {
     FetchRequest request = current.request();

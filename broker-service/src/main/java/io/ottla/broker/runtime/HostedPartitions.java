@@ -43,11 +43,13 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
 
 /**
- * The replicas in this broker's log directories, and the ones in service. Each directory is changed by one {@link DirectoryTasks task} at a time; any thread can look up a replica. A log is matched
- * by topic id; the manifest of its directory lists a new one before it serves, and forgets a removed one before it goes. A new log
- * goes to the directory with the fewest replicas that has room for it.
+ * The replicas in this broker's log directories, and the ones in service. Each directory is changed by one
+ * {@link DirectoryTasks task} at a time; any thread can look up a replica. A log is matched by topic id; the manifest
+ * of its directory lists a new one before it serves, and forgets a removed one before it goes. A new log goes to the
+ * directory with the fewest replicas that has room for it.
  *
- * <p>What a directory cannot do takes that directory offline and nothing else; what it has no room for is left undone, for another time.
+ * <p>What a directory cannot do takes that directory offline and nothing else; what it has no room for is left undone,
+ * for another time.
  */
 final class HostedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(HostedPartitions.class);
@@ -109,8 +111,8 @@ final class HostedPartitions {
   // ---- into service
 
   /**
-   * Opens or creates the logs of these partitions and puts them into service; durable before anything can be appended. A log that is there but
-   * damaged, or that a manifest lists and is not there, makes an offline replica instead.
+   * Opens or creates the logs of these partitions and puts them into service; durable before anything can be appended.
+   * A log that is there but damaged, or that a manifest lists and is not there, makes an offline replica instead.
    *
    * @return those for which there was no disk space, or whose log directory is hung
    */
@@ -127,8 +129,9 @@ final class HostedPartitions {
   }
 
   /**
-   * Reports a replica as lost if this broker is its leader but cannot create its log, so that the controllers elect another broker. The last in-sync
-   * replica keeps retrying instead, because its partition would otherwise need an unclean election.
+   * Reports a replica as lost if this broker is its leader but cannot create its log, so that the controllers elect
+   * another broker. The last in-sync replica keeps retrying instead, because its partition would otherwise need an
+   * unclean election.
    */
   private void resignWithoutLog(TopicIdPartition id, MetadataImage image) {
     PartitionState state = image.partition(id.topicId(), id.partition()).orElseThrow();
@@ -138,7 +141,10 @@ final class HostedPartitions {
     }
   }
 
-  /** Runs one task in each directory. A directory that does not open all its replicas is added to {@code failed} and gets no more new logs. */
+  /**
+   * Runs one task in each directory. A directory that does not open all its replicas is added to {@code failed} and
+   * gets no more new logs.
+   */
   private List<TopicIdPartition> openOnce(Collection<TopicIdPartition> wanted, MetadataImage image,
       Set<LogDir> failed) {
     List<TopicIdPartition> left = new ArrayList<>();
@@ -314,7 +320,9 @@ final class HostedPartitions {
 
   // ---- replicas that lost their log
 
-  /** Begins an offline replica anew, empty and of a new incarnation; its old log, where it can be touched, is set aside. */
+  /**
+   * Begins an offline replica anew, empty and of a new incarnation; its old log, where it can be touched, is set aside.
+   */
   boolean rebuild(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
     return inOldDirectory(old, id, () -> {
@@ -347,7 +355,10 @@ final class HostedPartitions {
     return replaceWithNewLog(id, topic, image);
   }
 
-  /** Runs an action on the old log of a replica. The action runs inline if there is no directory in which it could do I/O. */
+  /**
+   * Runs an action on the old log of a replica. The action runs inline if there is no directory in which it could do
+   * I/O.
+   */
   private boolean inOldDirectory(@Nullable LogDir old, TopicIdPartition id, Runnable action) {
     if (old != null && old.isOnline()) {
       return tasks.run(old, List.of(id), action);
@@ -385,7 +396,9 @@ final class HostedPartitions {
     return replaced;
   }
 
-  /** Removes replicas that were re-created elsewhere from the manifests of their old directories, unless those are hung. */
+  /**
+   * Removes replicas that were re-created elsewhere from the manifests of their old directories, unless those are hung.
+   */
   void updateManifests() {
     for (LogDir dir : dirs) {
       if (dir.isOnline() && outdatedManifests.contains(dir)) {

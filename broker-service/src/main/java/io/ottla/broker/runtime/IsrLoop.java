@@ -24,8 +24,8 @@ import io.ottla.common.wire.AlterPartitionsRequest;
 import io.ottla.common.wire.AlterPartitionsResponse;
 
 /**
- * Looks for followers that fall behind, carries ISR proposals to the controllers, several in one call, and brings the answers back.
- * One named platform thread; a slow controller holds up nothing else.
+ * Looks for followers that fall behind, carries ISR proposals to the controllers, several in one call, and brings the
+ * answers back. One named platform thread; a slow controller holds up nothing else.
  */
 final class IsrLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IsrLoop.class);

@@ -12,7 +12,9 @@ public final class LiveBrokerView implements BrokerView {
   private final MetadataCatalog catalog;
   private final Progress progress;
 
-  /** Tells how far the metadata are committed, at some moment after it is asked; negative when no controller answers. */
+  /**
+   * Tells how far the metadata are committed, at some moment after it is asked; negative when no controller answers.
+   */
   @FunctionalInterface
   public interface Progress {
     /** Blocks for so many milliseconds at most. */

@@ -32,13 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the metadata says about this broker's replicas: opens, leads, follows and removes them. Metadata comes in on one thread.
+ * Carries out what the metadata says about this broker's replicas: opens, leads, follows and removes them. Metadata
+ * comes in on one thread.
  *
- * <p>Until the metadata contains this process's own registration, nothing is opened, led, followed or set aside: what came before speaks of an
- * earlier life of this broker.
+ * <p>Until the metadata contains this process's own registration, nothing is opened, led, followed or set aside: what
+ * came before speaks of an earlier life of this broker.
  *
- * <p>File I/O runs in {@link DirectoryTasks}. Changes of replicas in a hung log directory are deferred, and {@link #retryUndone} later applies the
- * newest metadata to them.
+ * <p>File I/O runs in {@link DirectoryTasks}. Changes of replicas in a hung log directory are deferred, and
+ * {@link #retryUndone} later applies the newest metadata to them.
  */
 public final class MetadataApplier implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataApplier.class);
@@ -51,7 +52,10 @@ public final class MetadataApplier implements MetadataListener {
   private final Fetchers fetchers;
   private final TopicProblems problems;
   private final DirectoryTasks tasks;
-  /** Replicas for which there was no room yet, or that stand still for another reason. Under the lock of {@link #onDelta}. */
+  /**
+   * Replicas for which there was no room yet, or that stand still for another reason. Under the lock of
+   * {@link #onDelta}.
+   */
   private final Set<TopicIdPartition> unplaced = new TreeSet<>();
   /** Replicas that have just become followers, and of whom. Under the lock of {@link #onDelta}. */
   private final Map<LocalReplica, Integer> newFollowers = new LinkedHashMap<>();
@@ -92,7 +96,10 @@ public final class MetadataApplier implements MetadataListener {
     }
   }
 
-  /** Does what had to be put off for want of room, or because it was not known yet that a log had failed. Called about every second. */
+  /**
+   * Does what had to be put off for want of room, or because it was not known yet that a log had failed. Called about
+   * every second.
+   */
   synchronized void retryUndone() {
     if (!reconciled) {
       return;
@@ -174,8 +181,8 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * New leaders note where their epochs begin, durably, before they serve. When a broker is lost many begin at once, and clients wait for all of
-   * them. What fails here is tried again in its turn.
+   * New leaders note where their epochs begin, durably, before they serve. When a broker is lost many begin at once,
+   * and clients wait for all of them. What fails here is tried again in its turn.
    */
   private void beginToLead(SortedMap<TopicIdPartition, PartitionState> mine, MetadataImage now) {
     Map<LogDir, Map<TopicIdPartition, Runnable>> begins = new LinkedHashMap<>();
@@ -196,7 +203,10 @@ public final class MetadataApplier implements MetadataListener {
     started.forEach(tasks::await);
   }
 
-  /** Whether the state starts a leader epoch of this replica, which is the only role change that writes to disk. True if that is unknown. */
+  /**
+   * Whether the state starts a leader epoch of this replica, which is the only role change that writes to disk. True if
+   * that is unknown.
+   */
   private boolean startsToLead(LocalReplica hosted, PartitionState state) {
     return state.leader() == session.brokerId() && hosted.serves() && hosted.unlessStalled(DirectoryIo.LONG_STALL_MS,
         () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
@@ -383,7 +393,10 @@ public final class MetadataApplier implements MetadataListener {
     return transition;
   }
 
-  /** A replica without a usable log: it comes back when the controllers have taken it out and there is something to copy. */
+  /**
+   * A replica without a usable log: it comes back when the controllers have taken it out and there is something to
+   * copy.
+   */
   private void applyOffline(TopicIdPartition id, PartitionView view, MetadataImage now) {
     misplaced.forget(id);
     boolean back = switch (offline.judge(id, view.state())) {

@@ -59,7 +59,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them stand. Any thread. */
+/**
+ * This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them
+ * stand. Any thread.
+ */
 public final class ReplicaManager implements PartitionService, BrokerStates, AutoCloseable {
   private final BrokerSession session;
   private final Purgatory purgatory;
@@ -348,7 +351,10 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return purgatory.waitingReads();
   }
 
-  /** Ends following and leading: answers the requests that wait, and lets no thread touch a log any more. The logs stay open. */
+  /**
+   * Ends following and leading: answers the requests that wait, and lets no thread touch a log any more. The logs stay
+   * open.
+   */
   @Override
   public void close() {
     fetchers.close();

@@ -16,8 +16,8 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 
 /**
- * Metadata that this broker cannot carry out at single topics: it costs them and no other. Each problem is said once in the log, and in
- * health until it is over. Safe for concurrent use.
+ * Metadata that this broker cannot carry out at single topics: it costs them and no other. Each problem is said once in
+ * the log, and in health until it is over. Safe for concurrent use.
  */
 final class TopicProblems {
   private static final Logger LOG = LoggerFactory.getLogger(TopicProblems.class);

@@ -9,8 +9,9 @@ import java.util.Map;
 import io.ottla.common.id.TopicIdPartition;
 
 /**
- * ISR proposals that wait for the next call, one of each partition: a leader that proposes again has given up what it proposed before, and a
- * request that names a partition twice would have one of them refused in any case. Not thread-safe.
+ * ISR proposals that wait for the next call, one of each partition: a leader that proposes again has given up what it
+ * proposed before, and a request that names a partition twice would have one of them refused in any case. Not
+ * thread-safe.
  *
  * @param <P> a proposal
  */

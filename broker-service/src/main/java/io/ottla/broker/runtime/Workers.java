@@ -13,7 +13,8 @@ import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 
 /**
- * What the metadata thread only orders is done by these. In a running broker they are threads; a simulation takes their turns itself.
+ * What the metadata thread only orders is done by these. In a running broker they are threads; a simulation takes their
+ * turns itself.
  *
  * @param purgatory remembers deadlines
  * @param forces where to ask for a force of a partition's log

@@ -1,8 +1,9 @@
 package io.ottla.broker.security;
 
 /**
- * How much of something may be used: it grows evenly with time, up to one second's worth. Whoever uses more than is there owes it, though no more
- * than is paid back in ten seconds, and the next has to wait until then. Not safe for several threads.
+ * How much of something may be used: it grows evenly with time, up to one second's worth. Whoever uses more than is
+ * there owes it, though no more than is paid back in ten seconds, and the next has to wait until then. Not safe for
+ * several threads.
  */
 final class Allowance {
   private static final long LONGEST_MS = 10_000;

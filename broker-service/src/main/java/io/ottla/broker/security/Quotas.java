@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * What each user has used of the quotas of this broker. A user without a quota of that kind has the default one, which each has for itself. Any thread.
+ * What each user has used of the quotas of this broker. A user without a quota of that kind has the default one, which
+ * each has for itself. Any thread.
  */
 public final class Quotas {
   /** Bytes per second of requests that write. */
@@ -48,7 +49,10 @@ public final class Quotas {
     }
   }
 
-  /** Makes room when there is none: first those go whose allowance is whole, who lose nothing, then those who owe nothing, then all. */
+  /**
+   * Makes room when there is none: first those go whose allowance is whole, who lose nothing, then those who owe
+   * nothing, then all.
+   */
   private void forget(long nowMs) {
     if (allowances.size() < MOST) {
       return;

@@ -12,7 +12,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** Small files in one directory, each replaced by: write aside, force, rename, force the directory. Safe for concurrent use. */
+/**
+ * Small files in one directory, each replaced by: write aside, force, rename, force the directory. Safe for concurrent
+ * use.
+ */
 class Checkpoints implements CheckpointDirectory {
   private static final String TEMPORARY_SUFFIX = ".tmp";
 
@@ -58,7 +61,10 @@ class Checkpoints implements CheckpointDirectory {
     force();
   }
 
-  /** Excludes the flush of the directory: callers rely on the old content being in place after a {@link StorageFullException}. */
+  /**
+   * Excludes the flush of the directory: callers rely on the old content being in place after a
+   * {@link StorageFullException}.
+   */
   private void replaceIfSpace(String name, byte[] content) throws IOException {
     try {
       replace(name, content);

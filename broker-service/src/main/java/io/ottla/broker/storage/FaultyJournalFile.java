@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** A journal's file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, they stay in memory until it is forced, read, cut or closed. */
+/**
+ * A journal's file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, they stay in memory until it
+ * is forced, read, cut or closed.
+ */
 final class FaultyJournalFile implements JournalFile {
   private final JournalFile disk;
   private final NodeFaults faults;

@@ -14,9 +14,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory on a disk that does wrong when a test says so: writes hang, forces are late or fail, there is no room, and what segment files were not
- * forced to keep is lost with the process. Checkpoints are forced when they are written, so there is nothing of theirs to lose; names of files
- * change at once. Safe for concurrent use.
+ * A data directory on a disk that does wrong when a test says so: writes hang, forces are late or fail, there is no
+ * room, and what segment files were not forced to keep is lost with the process. Checkpoints are forced when they are
+ * written, so there is nothing of theirs to lose; names of files change at once. Safe for concurrent use.
  */
 public final class FaultyLogDirectory implements LogDirectory {
   private final LogDirectory disk;

@@ -12,9 +12,10 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A segment file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, what is appended or cut stays in memory and reaches
- * the file with the next force, so that a SIGKILL takes it away; a close counts as the moment at which an operating system got round to
- * writing. The force itself happens outside the lock, as others append meanwhile. Thread rule of {@link SegmentFile}.
+ * A segment file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, what is appended or cut stays
+ * in memory and reaches the file with the next force, so that a SIGKILL takes it away; a close counts as the moment at
+ * which an operating system got round to writing. The force itself happens outside the lock, as others append
+ * meanwhile. Thread rule of {@link SegmentFile}.
  */
 final class FaultySegmentFile implements SegmentFile {
   private final SegmentFile disk;

@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decorator that routes every file operation of a log directory through its {@link DirectoryIo}. No caller can then block a carrier of
- * virtual threads, and a hung operation shows as a stall of this directory. Thread-safe.
+ * A decorator that routes every file operation of a log directory through its {@link DirectoryIo}. No caller can then
+ * block a carrier of virtual threads, and a hung operation shows as a stall of this directory. Thread-safe.
  */
 public final class IsolatedLogDirectory implements LogDirectory {
   private final LogDirectory disk;

@@ -11,10 +11,11 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The boot of this machine and the mount a directory is on. While both are the same, the page cache has lost nothing that was written, however
- * the process ended. In doubt they differ: another mount namespace, as of a container made anew, counts as another mount, and so does
- * every mount where the system does not tell them apart for good. Linux gives the ids in {@code /proc} to later mounts again; those that
- * {@code statx} tells since Linux 6.8 belong to one mount only.
+ * The boot of this machine and the mount a directory is on. While both are the same, the page cache has lost nothing
+ * that was written, however the process ended. In doubt they differ: another mount namespace, as of a container made
+ * anew, counts as another mount, and so does every mount where the system does not tell them apart for good. Linux
+ * gives the ids in {@code /proc} to later mounts again; those that {@code statx} tells since Linux 6.8 belong to one
+ * mount only.
  */
 public final class MachineIdentity {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -26,7 +27,10 @@ public final class MachineIdentity {
   private MachineIdentity() {
   }
 
-  /** One line that names both, or an empty one where the system does not tell. Takes some tens of milliseconds the first time. */
+  /**
+   * One line that names both, or an empty one where the system does not tell. Takes some tens of milliseconds the first
+   * time.
+   */
   public static String of(Path directory) {
     try {
       return of(Files.readString(BOOT_ID), mountOf(directory));

@@ -20,9 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
- * Makes the directories of new replicas, many at once: a disk that is asked for many forces at a time does them together, and takes little
- * longer than for one. Small files that begin alike are one file with many names, which is written and forced once; it stays as it is, since
- * checkpoints are replaced and never changed. One use.
+ * Makes the directories of new replicas, many at once: a disk that is asked for many forces at a time does them
+ * together, and takes little longer than for one. Small files that begin alike are one file with many names, which is
+ * written and forced once; it stays as it is, since checkpoints are replaced and never changed. One use.
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;

@@ -54,8 +54,9 @@ public final class NioLogDirectory implements LogDirectory {
   private static final String DIRECTORY_METADATA = "directory.metadata";
   private static final String BROKER_ID = "broker.id";
   /**
-   * Appended to the broker id in {@value #DIRECTORY_METADATA} while the journal is required. Older versions ignore the file's version but compare the
-   * id, so they reject the directory and print this text. It is part of the on-disk format.
+   * Appended to the broker id in {@value #DIRECTORY_METADATA} while the journal is required. Older versions ignore the
+   * file's version but compare the id, so they reject the directory and print this text. It is part of the on-disk
+   * format.
    */
   private static final String JOURNAL_MARK = " (with a journal that only a newer version can replay:"
       + " start that version and stop it cleanly)";
@@ -86,15 +87,17 @@ public final class NioLogDirectory implements LogDirectory {
    * Opens a data directory, formatting it if it holds no logs or does not exist.
    *
    * @param newDirectoryId the id it gets if it is formatted now
-   * @throws ForeignDirectoryException if another process uses it, or it belongs to another cluster or broker, or holds logs but no readable
-   *     metadata
+   * @throws ForeignDirectoryException if another process uses it, or it belongs to another cluster or broker, or holds
+   *     logs but no readable metadata
    */
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId)
       throws IOException {
     return open(root, clusterId, brokerId, newDirectoryId, Integer.MAX_VALUE);
   }
 
-  /** Like {@link #open(Path, String, int, UUID)}, but keeps at most {@code maxOpenFiles} segment and index files open. */
+  /**
+   * Like {@link #open(Path, String, int, UUID)}, but keeps at most {@code maxOpenFiles} segment and index files open.
+   */
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId, int maxOpenFiles)
       throws IOException {
     Files.createDirectories(root);
@@ -119,7 +122,9 @@ public final class NioLogDirectory implements LogDirectory {
     }
   }
 
-  /** The cluster a formatted data directory belongs to, or null if it is not formatted, or cannot say. Takes no lock. */
+  /**
+   * The cluster a formatted data directory belongs to, or null if it is not formatted, or cannot say. Takes no lock.
+   */
   public static @Nullable String clusterIdOf(Path root) throws IOException {
     Map<String, String> stored = ChecksummedText.decodeValues(new Checkpoints(root).readCheckpoint(DIRECTORY_METADATA));
     return stored == null ? null : stored.get("cluster.id");

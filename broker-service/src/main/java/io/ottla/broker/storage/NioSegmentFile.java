@@ -17,11 +17,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment or journal file over a channel that is opened on demand. {@link OpenFiles} can close the channel of an idle file at any time.
+ * A segment or journal file over a channel that is opened on demand. {@link OpenFiles} can close the channel of an idle
+ * file at any time.
  *
- * <p>A channel also closes itself for all threads when one thread inside it is interrupted. Reads, writes and truncations specify their position,
- * so they are retried on a new channel, and the thread's interrupt status is restored afterwards. A transfer ends with the interrupt, and a
- * flush that is cut off has failed. Without memory or a descriptor, a read or truncation waits, an append is rejected, and a flush fails.
+ * <p>A channel also closes itself for all threads when one thread inside it is interrupted. Reads, writes and
+ * truncations specify their position, so they are retried on a new channel, and the thread's interrupt status is
+ * restored afterwards. A transfer ends with the interrupt, and a flush that is cut off has failed. Without memory or a
+ * descriptor, a read or truncation waits, an append is rejected, and a flush fails.
  */
 final class NioSegmentFile implements SegmentFile, JournalFile {
   /** One operation on the channel. */
@@ -29,7 +31,10 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     long on(FileChannel channel) throws IOException;
   }
 
-  /** The JDK copies what passes between the heap and a file through a buffer of that size outside the heap, and keeps it for the thread. */
+  /**
+   * The JDK copies what passes between the heap and a file through a buffer of that size outside the heap, and keeps it
+   * for the thread.
+   */
   private static final int PIECE_BYTES = 128 * 1024;
 
   private final Reserve reserve;
@@ -176,8 +181,9 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   /**
-   * If the channel is closed during a flush, the JDK throws {@link AsynchronousCloseException} instead of the error that the flush returned. Linux
-   * does not report that error again to a new descriptor, so a retry could succeed although the data is lost.
+   * If the channel is closed during a flush, the JDK throws {@link AsynchronousCloseException} instead of the error
+   * that the flush returned. Linux does not report that error again to a new descriptor, so a retry could succeed
+   * although the data is lost.
    */
   private long flush(FileChannel target, boolean metadata) throws IOException {
     try {
@@ -226,8 +232,9 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   /**
-   * Closes the descriptor unless the file is in use. Unflushed writes are flushed first, because the kernel may forget a write-back error of a
-   * file that is not open. If the flush or the close fails, the next {@link #force} reports the failure.
+   * Closes the descriptor unless the file is in use. Unflushed writes are flushed first, because the kernel may forget
+   * a write-back error of a file that is not open. If the flush or the close fails, the next {@link #force} reports the
+   * failure.
    */
   boolean evict() {
     if (!forcing.tryLock()) {

@@ -6,9 +6,10 @@ import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of file descriptors for the segment files of one log directory, with second-chance (CLOCK) eviction. An evicted file stays usable
- * and opens itself again on its next use. Files without unflushed writes, such as those of sealed segments, are evicted first. A file is
- * never evicted during an operation, so concurrent operations can exceed the limit briefly. Thread-safe.
+ * A cache of file descriptors for the segment files of one log directory, with second-chance (CLOCK) eviction. An
+ * evicted file stays usable and opens itself again on its next use. Files without unflushed writes, such as those of
+ * sealed segments, are evicted first. A file is never evicted during an operation, so concurrent operations can exceed
+ * the limit briefly. Thread-safe.
  */
 class OpenFiles {
   /** A victim can come into use between its selection and its eviction. */
@@ -56,7 +57,10 @@ class OpenFiles {
     return false;
   }
 
-  /** The first sweep clears the marks of recent use, the second finds any flushed file, and the third accepts a file that needs a flush. */
+  /**
+   * The first sweep clears the marks of recent use, the second finds any flushed file, and the third accepts a file
+   * that needs a flush.
+   */
   private synchronized @Nullable NioSegmentFile nextVictim() {
     int size = open.size();
     for (long step = 0; step < 3L * size; step++) {

@@ -13,9 +13,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Room on the device that appends cannot take: a file that is deleted when a required checkpoint finds no space. Retention, truncation and
- * a clean shutdown then still work after another process has filled the disk. It is made again when there is room for much more. The file is kept open, so that there is
- * a file descriptor for the same things when all others are in use. Safe for concurrent use.
+ * Room on the device that appends cannot take: a file that is deleted when a required checkpoint finds no space.
+ * Retention, truncation and a clean shutdown then still work after another process has filled the disk. It is made
+ * again when there is room for much more. The file is kept open, so that there is a file descriptor for the same things
+ * when all others are in use. Safe for concurrent use.
  */
 final class Reserve {
   static final String FILE = ".reserve";
@@ -38,7 +39,10 @@ final class Reserve {
     T run() throws IOException;
   }
 
-  /** Does what cannot be put off as soon as there is a file descriptor and memory for it, if need be the descriptor that is kept here. */
+  /**
+   * Does what cannot be put off as soon as there is a file descriptor and memory for it, if need be the descriptor that
+   * is kept here.
+   */
   <T> T insist(Attempt<T> attempt) throws IOException {
     while (true) {
       try {

@@ -1,4 +1,6 @@
-/** Real files behind the storage ports: the layout of a data directory, and every force it takes to survive a power cut. */
+/**
+ * Real files behind the storage ports: the layout of a data directory, and every force it takes to survive a power cut.
+ */
 @NullMarked
 package io.ottla.broker.storage;
 

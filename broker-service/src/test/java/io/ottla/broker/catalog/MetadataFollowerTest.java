@@ -218,7 +218,10 @@ class MetadataFollowerTest {
     assertThat(cut.snapshotsOpen + lying.snapshotsOpen + changed.snapshotsOpen).isZero();
   }
 
-  /** Section 2.1: one controller may have a snapshot that makes no sense; when all have, this broker is too old to go on. */
+  /**
+   * Section 2.1: one controller may have a snapshot that makes no sense; when all have, this broker is too old to go
+   * on.
+   */
   @Test
   void aSnapshotThatNobodyUnderstandsEndsTheBroker() throws Exception {
     Controller newer = new Controller(log).keepingAfter(log.end());

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 public abstract class MetadataSourceContract {
   private static final int MUCH = 1 << 20;
 
-  /** A source of two controllers: the first serves this log from an index on and a snapshot, the second nothing but an empty log. */
+  /**
+   * A source of two controllers: the first serves this log from an index on and a snapshot, the second nothing but an
+   * empty log.
+   */
   protected abstract MetadataSource source(MetadataLog log, long logStartIndex, long snapshotIndex);
 
   private static MetadataLog log() {

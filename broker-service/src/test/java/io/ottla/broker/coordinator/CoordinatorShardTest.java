@@ -174,7 +174,10 @@ class CoordinatorShardTest {
     assertThat(wait.join().complete()).isFalse();
   }
 
-  /** A client polls again when it has the answer, perhaps through another broker, which is quicker than the word of the first. */
+  /**
+   * A client polls again when it has the answer, perhaps through another broker, which is quicker than the word of the
+   * first.
+   */
   @Test
   void theNextPollWaitsForWordOfTheLast() throws Exception {
     join("a");

@@ -96,7 +96,8 @@ class GroupCallJsonTest {
   @Test
   void namesStayAsTheyAre() {
     assertThat(GroupCallJson.write(new GroupCall.Subscribe("g", "m", new Subscription.Pattern("a.*")))).hasToString(
-        "{\"call\":\"subscribe\",\"group\":\"g\",\"member\":\"m\",\"subscription\":{\"to\":\"pattern\",\"pattern\":\"a.*\"}}");
+        "{\"call\":\"subscribe\",\"group\":\"g\",\"member\":\"m\",\"subscription\":{\"to\":\"pattern\","
+            + "\"pattern\":\"a.*\"}}");
     assertThat(GroupCallJson.write(new Poll(4, new Assignment(9, true, List.of(new Part(ID, "orders", AT))))))
         .hasToString(
             "{\"id\":4,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[{\"id\":{\"topicId\":"

@@ -420,7 +420,10 @@ class ClusterRecordGatewayTest {
     assertThat(known(local).entries()).isEmpty();
   }
 
-  /** Answers are lost, refused and delayed at random, and the leadership moves; still each record is there once, in order of its thread. */
+  /**
+   * Answers are lost, refused and delayed at random, and the leadership moves; still each record is there once, in
+   * order of its thread.
+   */
   @Test
   void underRandomFailuresEveryRecordIsWrittenOnce() throws Exception {
     Random random = new Random(11);

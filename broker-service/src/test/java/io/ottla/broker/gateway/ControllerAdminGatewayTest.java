@@ -46,8 +46,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /**
- * How a broker carries administration to the controllers: topics under an id of its own choice, large changes in several requests, and honest
- * about what it does not know.
+ * How a broker carries administration to the controllers: topics under an id of its own choice, large changes in
+ * several requests, and honest about what it does not know.
  */
 class ControllerAdminGatewayTest {
   private static final CreateTopicRequest ORDERS = new CreateTopicRequest("orders", 1, 1, null, Map.of(), false);

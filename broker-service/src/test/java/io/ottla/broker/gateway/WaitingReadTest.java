@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reads from {@code latest} that wait, in simulated time. The partition has one record at the start and gets a second record after 3 s. */
+/**
+ * Reads from {@code latest} that wait, in simulated time. The partition has one record at the start and gets a second
+ * record after 3 s.
+ */
 class WaitingReadTest {
   private static final int WRITTEN_MS = 3_000;
   private static final int TIMEOUT_MS = 7_300;
@@ -53,7 +56,9 @@ class WaitingReadTest {
   };
 
   enum Kind {
-    RECORDS, BATCHES, TOPIC
+    RECORDS,
+    BATCHES,
+    TOPIC
   }
 
   /** Waits by advancing the clock. */

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** One coordinator on a log in memory, with a topic {@code orders} of four partitions, and short words for what members do. */
+/**
+ * One coordinator on a log in memory, with a topic {@code orders} of four partitions, and short words for what members
+ * do.
+ */
 class GroupFixture {
   static final String GROUP = "g";
   /** Epoch of the broker that serves polls. */

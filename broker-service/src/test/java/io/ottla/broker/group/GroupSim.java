@@ -14,9 +14,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group on production coordinators that follow each other. Each change of the coordinator loses a part of what was not committed; the old one
- * goes on until its replica fetches from the new leader, and the new one knows older topics at first. Consumers pause, die, lose answers, and send commits that arrive late; topics grow, are deleted and
- * made again. Everything is drawn from one seed. The checks rest on what consumers are told and on nothing inside the coordinator.
+ * One group on production coordinators that follow each other. Each change of the coordinator loses a part of what was
+ * not committed; the old one goes on until its replica fetches from the new leader, and the new one knows older topics
+ * at first. Consumers pause, die, lose answers, and send commits that arrive late; topics grow, are deleted and made
+ * again. Everything is drawn from one seed. The checks rest on what consumers are told and on nothing inside the
+ * coordinator.
  */
 final class GroupSim {
   /** An invariant does not hold. */
@@ -158,7 +160,10 @@ final class GroupSim {
     after(delayMs, consumer::create);
   }
 
-  /** Carries out a call; the answer comes when all that it rests on is committed, or null when that cannot be known any more. */
+  /**
+   * Carries out a call; the answer comes when all that it rests on is committed, or null when that cannot be known any
+   * more.
+   */
   <A> void call(Leadership at, Function<GroupCoordinator, Answer<A>> call, Consumer<Answer.@Nullable Result<A>> then) {
     Answer<A> answer = call.apply(at.coordinator);
     at.held.add(new Held(answer.offset(), () -> then.accept(answer.result()), () -> then.accept(null)));

@@ -10,7 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A group under changes of its coordinator, its members and its topics; and bugs planted on purpose, which must be noticed. */
+/**
+ * A group under changes of its coordinator, its members and its topics; and bugs planted on purpose, which must be
+ * noticed.
+ */
 class GroupSimulationTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 100);
 

@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer of the simulation, together with the broker that answers its calls. It polls, works, commits, and sometimes fails. */
+/**
+ * A consumer of the simulation, together with the broker that answers its calls. It polls, works, commits, and
+ * sometimes fails.
+ */
 final class SimConsumer {
   private static final long POLL_MS = 100;
 

@@ -50,7 +50,10 @@ class UniformAssignorTest {
         .map(Map.Entry::getValue)).containsExactly("c", "c");
   }
 
-  /** Whatever the subscriptions: each partition has one owner that wants it, no single move helps, and doing it again changes nothing. */
+  /**
+   * Whatever the subscriptions: each partition has one owner that wants it, no single move helps, and doing it again
+   * changes nothing.
+   */
   @Test
   void sharesAreWholeBalancedAndStay() {
     Random random = new Random(7);

@@ -445,7 +445,10 @@ class CompactionTest {
     assertThat(steps).isGreaterThan(100);
   }
 
-  /** Segment files are reopened by name, and the second cleaning gives the name of the first retired segment to another one. */
+  /**
+   * Segment files are reopened by name, and the second cleaning gives the name of the first retired segment to another
+   * one.
+   */
   @Test
   void aReaderThatOutlastsTwoCleaningsOfItsSegmentIsToldThatItIsGone() {
     append("k=1", "other=x");

@@ -284,7 +284,10 @@ class LogRecoveryTest {
     assertThat(recovered.lastEpoch()).isEqualTo(17);
   }
 
-  /** The page cache shows what a failed force did not write and counts it as clean: only a copy of it reaches the disk (Q42). */
+  /**
+   * The page cache shows what a failed force did not write and counts it as clean: only a copy of it reaches the disk
+   * (Q42).
+   */
   @Test
   void recordsOfAFailedForceSurviveThePowerCutAfterTheNextStart() {
     for (int durable : new int[] {0, 1, 5}) {

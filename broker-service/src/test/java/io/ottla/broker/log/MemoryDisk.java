@@ -23,9 +23,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that tells forced from unforced. {@link #losePower} leaves what was forced and an arbitrary part of the rest: a prefix of
- * each file's unforced bytes, possibly followed by zeros or stale bytes, and any subset of unforced creations and removals of files. A power
- * cut can be planned at any step of any operation; it then comes out of that operation as {@link PowerCut}.
+ * A disk in memory that tells forced from unforced. {@link #losePower} leaves what was forced and an arbitrary part of
+ * the rest: a prefix of each file's unforced bytes, possibly followed by zeros or stale bytes, and any subset of
+ * unforced creations and removals of files. A power cut can be planned at any step of any operation; it then comes out
+ * of that operation as {@link PowerCut}.
  */
 public final class MemoryDisk implements LogDirectory {
   /** Thrown where the planned power cut happens. Not an I/O error: nobody may handle it. */
@@ -103,7 +104,10 @@ public final class MemoryDisk implements LogDirectory {
     forcesToFailure = forces;
   }
 
-  /** Forces work again. What one has failed to write to a file can still be read, and no later force of that file writes it. */
+  /**
+   * Forces work again. What one has failed to write to a file can still be read, and no later force of that file writes
+   * it.
+   */
   public synchronized void repair() {
     forcesToFailure = Integer.MAX_VALUE;
   }
@@ -161,7 +165,10 @@ public final class MemoryDisk implements LogDirectory {
     duringForce = action;
   }
 
-  /** Small files of this name in the replicas' directories are replaced without a force: a power cut may bring back what was there before. */
+  /**
+   * Small files of this name in the replicas' directories are replaced without a force: a power cut may bring back what
+   * was there before.
+   */
   public synchronized void doesNotForce(String checkpoint) {
     unforced.add(checkpoint);
   }

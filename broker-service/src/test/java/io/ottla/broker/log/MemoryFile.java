@@ -22,7 +22,10 @@ final class MemoryFile {
   private byte[] forced = {};
   /** The lowest size since the last force: bytes from there on may be old, new or missing after a power cut. */
   private int lowest;
-  /** Pages that a force failed to write. They can be read, and count as clean: the next forces leave them out, until they are written again. */
+  /**
+   * Pages that a force failed to write. They can be read, and count as clean: the next forces leave them out, until
+   * they are written again.
+   */
   private final BitSet lost = new BitSet();
 
   MemoryFile(MemoryDisk disk, MemoryDisk.Directory directory, String name) {

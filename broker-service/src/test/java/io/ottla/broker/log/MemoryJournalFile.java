@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Random;
 
-/** A file of the journal on a {@link MemoryDisk}. Every write needs room, as where a file system never writes in place. */
+/**
+ * A file of the journal on a {@link MemoryDisk}. Every write needs room, as where a file system never writes in place.
+ */
 final class MemoryJournalFile {
   private static final int PAGE = 64;
 

@@ -21,11 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random work on one log, cut off at a random step of a random operation, by a power cut, the death of the process or a force that fails, again
- * and again. After each restart: no damage is claimed, nothing
- * below what was durable is missing, the rest is a prefix of what was written, an epoch noted is
- * known unless records before its start went, the log starts where it did or where it was to start, and offsets are found by time (F1, F2,
- * F3, F29).
+ * Random work on one log, cut off at a random step of a random operation, by a power cut, the death of the process or a
+ * force that fails, again and again. After each restart: no damage is claimed, nothing below what was durable is
+ * missing, the rest is a prefix of what was written, an epoch noted is known unless records before its start went, the
+ * log starts where it did or where it was to start, and offsets are found by time (F1, F2, F3, F29).
  */
 class PowerCutTest {
   private static final LogConfig CONFIG = new LogConfig(500, 120, new AppendLimits(2_000, 10_000_000));

@@ -15,7 +15,10 @@ import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a log knows of producers follows from what is in it, on leaders and followers, after truncations and restarts (P9, P38, P42). */
+/**
+ * What a log knows of producers follows from what is in it, on leaders and followers, after truncations and restarts
+ * (P9, P38, P42).
+ */
 class ProducerLogTest {
   private static final LogConfig CONFIG = new LogConfig(2_000, 200, new AppendLimits(5_000, 10 * 86_400_000L));
 

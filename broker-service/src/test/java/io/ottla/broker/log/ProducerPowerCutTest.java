@@ -13,8 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Idempotent producers on a log whose power goes, or whose process dies, at a random step of a random operation, again and again (F1, F3). After
- * each restart the log knows every producer's last batches as far as they are in it, and nothing that never was (P38, P42).
+ * Idempotent producers on a log whose power goes, or whose process dies, at a random step of a random operation, again
+ * and again (F1, F3). After each restart the log knows every producer's last batches as far as they are in it, and
+ * nothing that never was (P38, P42).
  */
 class ProducerPowerCutTest {
   private static final LogConfig CONFIG = new LogConfig(600, 120, new AppendLimits(2_000, 10_000_000));

@@ -263,7 +263,9 @@ class RetentionTest {
     assertThat(files(".log")).hasSize(3);
   }
 
-  /** {@code segment.jitter.ms}: logs that were begun together do not all roll together, and each segment keeps its span. */
+  /**
+   * {@code segment.jitter.ms}: logs that were begun together do not all roll together, and each segment keeps its span.
+   */
   @Test
   void jitterRollsSegmentsEarlierEachByAnotherPart() {
     LogConfig config = LogConfigs.rolling(CONFIG, 1_000, 1_000_000, 300);

@@ -10,7 +10,10 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Neither timestamps nor topic settings let a client grow the number of segments, or their indexes in memory, without bound. */
+/**
+ * Neither timestamps nor topic settings let a client grow the number of segments, or their indexes in memory, without
+ * bound.
+ */
 class SegmentLimitsTest {
   private static final long DAY_MS = 86_400_000;
   private static final long WEEK_MS = 7 * DAY_MS;

@@ -29,7 +29,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Broker 1 coordinates all groups; partition 0 of topic "orders" has the offsets 20 to 99, partition 1 has no leader. */
+/**
+ * Broker 1 coordinates all groups; partition 0 of topic "orders" has the offsets 20 to 99, partition 1 has no leader.
+ */
 class GroupMetricsTest {
   private static final UUID ORDERS = new UUID(7, 1);
   private static final UUID OFFSETS = new UUID(7, 2);

@@ -29,7 +29,10 @@ import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower that has waited for long at an idle partition is not late when a record comes; one that has stopped asking is (P22). */
+/**
+ * A follower that has waited for long at an idle partition is not late when a record comes; one that has stopped asking
+ * is (P22).
+ */
 class IdleFollowerTest {
   private static final long LAG_MS = 10_000;
   private static final long LATER_MS = 25_000;

@@ -16,8 +16,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in memory that can crash: one record per batch, epochs with their starts, and a mark of what was forced. What it knows of idempotent
- * producers is the production code's business.
+ * A log in memory that can crash: one record per batch, epochs with their starts, and a mark of what was forced. What
+ * it knows of idempotent producers is the production code's business.
  */
 class FakeReplicaLog implements ReplicaLog {
   static final int ENTRY_BYTES = 34;

@@ -75,7 +75,10 @@ class FollowerReplicaTest {
     assertThat(fixture.alarms).isEmpty();
   }
 
-  /** P12, P38: what the leader cannot compare any more does not stay, or producers would be told of batches that were never committed. */
+  /**
+   * P12, P38: what the leader cannot compare any more does not stay, or producers would be told of batches that were
+   * never committed.
+   */
   @Test
   void beginsAnewWhereTheLeadersLogBeginsIfTheLeaderKnowsNothingOfItsEpochs() {
     FollowerReplica follower = fixture.follow(1);

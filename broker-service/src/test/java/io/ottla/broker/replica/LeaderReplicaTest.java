@@ -278,7 +278,10 @@ class LeaderReplicaTest {
     assertThat(leader.maximalIsr()).containsExactly(1, 2, 3);
   }
 
-  /** P24: who is not the controller cannot know what the controller has done; had the request come twice, it may have been accepted. */
+  /**
+   * P24: who is not the controller cannot know what the controller has done; had the request come twice, it may have
+   * been accepted.
+   */
   @Test
   void aControllerThatIsNoneOrIsBusyOrFindsFaultProvesNothingAndTheProposalIsSentAgain() {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);
@@ -307,7 +310,10 @@ class LeaderReplicaTest {
     assertThat(leader.maximalIsr()).containsExactly(1, 2);
   }
 
-  /** P24: the member may be eligible again when a copy of the proposal arrives; the committed ISR, confirmed, voids that copy. */
+  /**
+   * P24: the member may be eligible again when a copy of the proposal arrives; the committed ISR, confirmed, voids that
+   * copy.
+   */
   @Test
   void aRefusedMemberIsFencedOffByConfirmingTheIsr() {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);

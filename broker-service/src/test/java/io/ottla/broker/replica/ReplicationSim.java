@@ -24,9 +24,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition on a small cluster: production cores on logs that can crash, a controller that follows M11, M18, M21, M22 and M26, and a
- * network that loses, delays and repeats. Everything is drawn from one seed. After each event the invariants of semantics §4 that concern a
- * partition are checked against what the simulation alone knows; the first violation throws {@link Violation}.
+ * One partition on a small cluster: production cores on logs that can crash, a controller that follows M11, M18, M21,
+ * M22 and M26, and a network that loses, delays and repeats. Everything is drawn from one seed. After each event the
+ * invariants of semantics §4 that concern a partition are checked against what the simulation alone knows; the first
+ * violation throws {@link Violation}.
  */
 final class ReplicationSim {
   /** An invariant does not hold. */
@@ -583,9 +584,9 @@ final class ReplicationSim {
             waiting.add(new Waiting(epoch, base, end, payload, reply));
           }
           case AppendDecision.Duplicate(long base, long end, int epoch) ->
-            waiting.add(new Waiting(epoch, base, end, payload, reply));
+              waiting.add(new Waiting(epoch, base, end, payload, reply));
           case AppendDecision.Refused(ErrorCode code, String message) ->
-            reply.accept(new SimProducer.Answer(code, -1));
+              reply.accept(new SimProducer.Answer(code, -1));
         }
       } catch (OttlaException e) {
         if (e.code() == ErrorCode.OUT_OF_ORDER_SEQUENCE && leader.leaderEpoch() == state().leaderEpoch()) {

@@ -15,7 +15,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Replication under crashes, lost disks, leader changes and a bad network; and bugs planted on purpose, which must be noticed. */
+/**
+ * Replication under crashes, lost disks, leader changes and a bad network; and bugs planted on purpose, which must be
+ * noticed.
+ */
 class ReplicationSimulationTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 300);
 

@@ -6,13 +6,17 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An idempotent producer of the simulation: one batch in flight, sent again under the same sequence to whoever is said to lead until it is
- * acknowledged, or given up and followed by another epoch (P37). It does what a broker's lane does; see there for the reasons.
+ * An idempotent producer of the simulation: one batch in flight, sent again under the same sequence to whoever is said
+ * to lead until it is acknowledged, or given up and followed by another epoch (P37). It does what a broker's lane does;
+ * see there for the reasons.
  */
 final class SimProducer {
   /** What surrounds it. */
   interface World {
-    /** Delivers a batch to the present leader, or to one that was, perhaps late, twice or never; so does it with the answer. */
+    /**
+     * Delivers a batch to the present leader, or to one that was, perhaps late, twice or never; so does it with the
+     * answer.
+     */
     void produce(ByteBuffer batch, long payload, java.util.function.Consumer<Answer> reply);
 
     void after(long delayMs, Runnable action);

@@ -49,8 +49,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two brokers with real logs and threads, whose leadership of one partition moves to and fro while clients write through one of them, over calls
- * that lose requests, lose answers, and deliver again later. Clients that wait see neither a failure nor a duplicate (P37, I34, I36, I38, F27).
+ * Two brokers with real logs and threads, whose leadership of one partition moves to and fro while clients write
+ * through one of them, over calls that lose requests, lose answers, and deliver again later. Clients that wait see
+ * neither a failure nor a duplicate (P37, I34, I36, I38, F27).
  */
 class FailoverTest {
   private static final int CLIENTS = 8;

@@ -231,7 +231,9 @@ class FetchSessionTest {
     assertThat(partitions(old.get().header())).isEmpty();
   }
 
-  /** Many would keep the turn's thread from what other followers confirm. The time limit may strike in any one round. */
+  /**
+   * Many would keep the turn's thread from what other followers confirm. The time limit may strike in any one round.
+   */
   @Test
   void fewRecordsAreReadInATurnAndManyNever() {
     append(0);

@@ -145,7 +145,9 @@ class FetcherSessionTest {
     }
   }
 
-  /** What the leader had to say may have been in an answer that was lost: only asking for everything brings it again. */
+  /**
+   * What the leader had to say may have been in an answer that was lost: only asking for everything brings it again.
+   */
   @Test
   void everythingIsAskedForAgainAfterAnAnswerWasLost() throws Exception {
     UUID topic = log.create("t", PARTITIONS, 1, 2);

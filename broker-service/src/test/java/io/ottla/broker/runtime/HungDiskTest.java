@@ -40,7 +40,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy. */
+/**
+ * Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy.
+ */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HungDiskTest {
   private static final UUID HUNG = new UUID(2, 1);
@@ -121,7 +123,10 @@ class HungDiskTest {
         .join();
   }
 
-  /** Hangs the first directory and produces to each of its partitions. Returns when the writes are blocked in the locks of their replicas. */
+  /**
+   * Hangs the first directory and produces to each of its partitions. Returns when the writes are blocked in the locks
+   * of their replicas.
+   */
   private List<CompletableFuture<AppendOutcome>> hang(int leader) {
     faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
     List<CompletableFuture<AppendOutcome>> writes = in(first).stream().map(one -> append(leader, one)).toList();
@@ -219,7 +224,9 @@ class HungDiskTest {
     await().atMost(PATIENCE).until(() -> in(first).isEmpty());
   }
 
-  /** Hangs the idle first directory and applies the metadata, so that the metadata change is the first to block there. */
+  /**
+   * Hangs the idle first directory and applies the metadata, so that the metadata change is the first to block there.
+   */
   private void applyMetadataIntoAHang() {
     faults.storage(new StorageFaults(false, 0, 0, false, false, HUNG));
     CompletableFuture<Void> applied = CompletableFuture.runAsync(this::applyMetadata,
@@ -324,7 +331,10 @@ class HungDiskTest {
         && found.batches().remaining() > 0 && found.batches().remaining() < 500);
   }
 
-  /** Appends two batches of about 1,100 bytes. The second seals the segment of the first, of which compaction keeps one record. */
+  /**
+   * Appends two batches of about 1,100 bytes. The second seals the segment of the first, of which compaction keeps one
+   * record.
+   */
   private void appendOneKeyRepeatedly(TopicIdPartition partition) {
     for (int segment = 0; segment < 2; segment++) {
       BatchBuilder batch = new BatchBuilder(2_000);

@@ -176,7 +176,9 @@ class ReplicaManagerTest {
     }
   }
 
-  /** M38, M39: logs are judged once the own registration is applied, be it by an entry or by a snapshot, and not before. */
+  /**
+   * M38, M39: logs are judged once the own registration is applied, be it by an entry or by a snapshot, and not before.
+   */
   @Test
   void noLogIsStrayBeforeTheRegistrationIsApplied() throws Exception {
     for (boolean jumps : new boolean[] {false, true}) {
@@ -212,7 +214,10 @@ class ReplicaManagerTest {
     }
   }
 
-  /** M33: the log goes with the change that completes the move, not before; whoever waits is told that the outcome is unknown. */
+  /**
+   * M33: the log goes with the change that completes the move, not before; whoever waits is told that the outcome is
+   * unknown.
+   */
   @Test
   void aReplicaMovedAwayDeletesItsLogOnceTheChangeIsApplied() throws Exception {
     UUID led = log.create("led", 1, 1, 2);
@@ -245,7 +250,10 @@ class ReplicaManagerTest {
     }
   }
 
-  /** M20, P30: a leader that was replaced without knowing it must not tell a reader that what it read elsewhere does not exist. */
+  /**
+   * M20, P30: a leader that was replaced without knowing it must not tell a reader that what it read elsewhere does not
+   * exist.
+   */
   @Test
   void aLeaderWithoutALeaseDoesNotSayWhereTheLogEnds() throws Exception {
     UUID topic = log.create("t", 1, 1, 2);
@@ -312,7 +320,9 @@ class ReplicaManagerTest {
     }
   }
 
-  /** As earlier versions accepted it: a value that no log can apply counts as not set, until somebody sets another one. */
+  /**
+   * As earlier versions accepted it: a value that no log can apply counts as not set, until somebody sets another one.
+   */
   @Test
   void aStoredValueThatNoLogCanApplyIsPassedOverAndSaid() throws Exception {
     UUID topic = log.create("t", 1, 1, 2);

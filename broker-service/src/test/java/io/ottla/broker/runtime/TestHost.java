@@ -51,7 +51,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A broker with real logs and threads, registered under a given epoch; no controller answers it, nor any other broker unless a test has them. */
+/**
+ * A broker with real logs and threads, registered under a given epoch; no controller answers it, nor any other broker
+ * unless a test has them.
+ */
 final class TestHost implements AutoCloseable {
   static final int ID = 1;
   private static final LeaderFetchCalls NOBODY = (leader, request, timeout) -> CompletableFuture

@@ -14,7 +14,10 @@ class WaitingProposalsTest {
     return new TopicIdPartition(new UUID(1, 1), number);
   }
 
-  /** Seen in the cluster simulation (seed 2626): the second of two in one request was refused, and its leader took that for the answer to a third. */
+  /**
+   * Seen in the cluster simulation (seed 2626): the second of two in one request was refused, and its leader took that
+   * for the answer to a third.
+   */
   @Test
   void aNewerProposalOfAPartitionTakesThePlaceOfTheOlder() {
     waiting.add(partition(0), "epoch 9");

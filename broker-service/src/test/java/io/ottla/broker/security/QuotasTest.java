@@ -33,7 +33,10 @@ class QuotasTest {
     assertThat(taken / 10).isBetween(900_000.0, 1_110_000.0);
   }
 
-  /** Each of 20 offers 500 kB/s; it waits as long as it is told, up to a second, and when it is refused it comes again at once. */
+  /**
+   * Each of 20 offers 500 kB/s; it waits as long as it is told, up to a second, and when it is refused it comes again
+   * at once.
+   */
   @Test
   void connectionsOfOneUserShareItsQuota() {
     SecurityImage limits = limits("alice", 1_000_000);

@@ -30,7 +30,10 @@ import org.apache.kafka.common.record.internal.FileRecords;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log under {@code LogAppendTime}, its time index included, is what the field's library and its dump tool expect, also after a compaction. */
+/**
+ * A log under {@code LogAppendTime}, its time index included, is what the field's library and its dump tool expect,
+ * also after a compaction.
+ */
 class AppendTimeOracleTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 1), 0);

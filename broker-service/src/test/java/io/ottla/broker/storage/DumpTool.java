@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class DumpTool {
   private static final Pattern BATCH = Pattern
       .compile("baseOffset: (?<base>\\d+) lastOffset: (?<last>\\d+) count: (?<count>\\d+)"
-          + " baseSequence: (?<sequence>-?\\d+) lastSequence: -?\\d+ producerId: (?<id>-?\\d+) producerEpoch: (?<producerEpoch>-?\\d+)"
+          + " baseSequence: (?<sequence>-?\\d+) lastSequence: -?\\d+ producerId: (?<id>-?\\d+) producerEpoch: "
+          + "(?<producerEpoch>-?\\d+)"
           + " partitionLeaderEpoch: (?<epoch>\\d+) isTransactional: (?:true|false) isControl: (?<control>true|false)"
-          + " deleteHorizonMs: (?<horizon>\\S+) position: (?<position>\\d+) (?:CreateTime|LogAppendTime): (?<time>-?\\d+) size: (?<size>\\d+) magic: 2"
+          + " deleteHorizonMs: (?<horizon>\\S+) position: (?<position>\\d+) (?:CreateTime|LogAppendTime): "
+          + "(?<time>-?\\d+) size: (?<size>\\d+) magic: 2"
           + " compresscodec: (?<codec>\\w+) crc: \\d+ isvalid: (?<valid>true|false)");
   private static final Pattern RECORD = Pattern
       .compile("\\| offset: (?<offset>\\d+) (?:CreateTime|LogAppendTime): (?<time>-?\\d+) keySize: (?<keySize>-?\\d+)"
-          + " valueSize: (?<valueSize>-?\\d+) sequence: (?<sequence>-?\\d+) headerKeys: \\[(?<headers>[^]]*)](?<marker> endTxnMarker.*)?"
+          + " valueSize: (?<valueSize>-?\\d+) sequence: (?<sequence>-?\\d+) headerKeys: "
+          + "\\[(?<headers>[^]]*)](?<marker> endTxnMarker.*)?"
           + "(?: key: (?<key>\\S*))?(?: payload: (?<value>\\S*))?");
 
   private DumpTool() {
@@ -150,7 +153,10 @@ final class DumpTool {
     return new Output(printed.toString(UTF_8).lines().toList(), complained.toString(UTF_8).lines().toList());
   }
 
-  /** Captures what the current thread prints. Background threads of other tests may log meanwhile, and their output passes through. */
+  /**
+   * Captures what the current thread prints. Background threads of other tests may log meanwhile, and their output
+   * passes through.
+   */
   private static PrintStream capture(ByteArrayOutputStream captured, PrintStream others) {
     Thread tool = Thread.currentThread();
     return new PrintStream(new OutputStream() {

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that loses what was not forced behaves, as long as the process lives, like any other; and a test finds the difference afterwards. */
+/**
+ * A disk that loses what was not forced behaves, as long as the process lives, like any other; and a test finds the
+ * difference afterwards.
+ */
 class FaultyLogDirectoryTest extends LogDirectoryContract {
   private static final PartitionMetadata METADATA = new PartitionMetadata(new TopicIdPartition(new UUID(1, 2), 9),
       "orders", new UUID(4, 5));
@@ -133,7 +136,8 @@ class FaultyLogDirectoryTest extends LogDirectoryContract {
       file.force();
       assertThat(onDisk(partition, "a.log")).isEqualTo(expected.toString());
     }
-    // A truncation below what has reached the file ends that until the force; before the first one it happens ten times.
+    // A truncation below what has reached the file ends that until the force; before the first one it happens ten
+    // times.
     assertThat(onDisk).hasSizeGreaterThan(3);
   }
 

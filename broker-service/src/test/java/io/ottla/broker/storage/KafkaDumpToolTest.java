@@ -46,7 +46,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Kafka's dump tool reads segments and indexes as they lie on the disk, finds every record in them, and has nothing to complain about. */
+/**
+ * Kafka's dump tool reads segments and indexes as they lie on the disk, finds every record in them, and has nothing to
+ * complain about.
+ */
 class KafkaDumpToolTest {
   private static final long NOW = 1_700_000_000_000L;
   private static final LogConfig CONFIG = new LogConfig(20_000, 1_000, new AppendLimits(100_000, 100_000));
@@ -157,7 +160,10 @@ class KafkaDumpToolTest {
     return Stream.concat(files(".index").stream(), files(".timeindex").stream()).toList();
   }
 
-  /** What the tool says when one record does not follow another: in any log that was compacted, and at the start of any segment but the first. */
+  /**
+   * What the tool says when one record does not follow another: in any log that was compacted, and at the start of any
+   * segment but the first.
+   */
   private static List<String> jumps(List<Path> segments, List<Dumped> records) {
     List<String> jumps = new ArrayList<>();
     for (int i = 0; i < segments.size(); i++) {
@@ -296,7 +302,8 @@ class KafkaDumpToolTest {
     store.closeCleanly(1);
     Map<String, Dumped> newest = new TreeMap<>();
     expected.forEach(one -> newest.put(Objects.requireNonNull(one.key()), one));
-    // The tool says which records are left; that they are the right ones is that each key's newest is among them, unless it was deleted.
+    // The tool says which records are left; that they are the right ones is that each key's newest is among them,
+    // unless it was deleted.
     List<Dumped> left = DumpTool.run(files(".log"), "--print-data-log").records();
     assertThat(left).extracting(Dumped::offset)
         .containsAll(newest.values().stream().filter(one -> one.value() != null).map(Dumped::offset).toList());

@@ -101,7 +101,10 @@ class LogStoreTest {
         }));
   }
 
-  /** A new log has no indexes before they have something to say: where one cannot be made, that append is refused, and nothing else. */
+  /**
+   * A new log has no indexes before they have something to say: where one cannot be made, that append is refused, and
+   * nothing else.
+   */
   @Test
   void anIndexThatCannotBeMadeYetCostsOneAppend() throws IOException {
     AtomicBoolean fails = new AtomicBoolean();
@@ -248,7 +251,10 @@ class LogStoreTest {
     last.close();
   }
 
-  /** A failure may be dealt with in several places at once, and the last of them come to it when the log is repaired already. */
+  /**
+   * A failure may be dealt with in several places at once, and the last of them come to it when the log is repaired
+   * already.
+   */
   @Test
   void aLateReportAboutAFailedLogLeavesTheNewOneAlone() throws IOException {
     LogStore store = withTwoLogs();

@@ -26,10 +26,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a cluster that may be in use into a directory. Groups come first and records after them, so that no group is further than the records.
+ * Copies a cluster that may be in use into a directory. Groups come first and records after them, so that no group is
+ * further than the records.
  */
 public final class Backup {
-  /** The field of {@code cluster.json} with topic defaults that a restore cannot set for the cluster. Older backups lack it. */
+  /**
+   * The field of {@code cluster.json} with topic defaults that a restore cannot set for the cluster. Older backups lack
+   * it.
+   */
   static final String READ_ONLY_CONFIGS = "read_only_configs";
   private final Console console;
   private final ClusterClient client;

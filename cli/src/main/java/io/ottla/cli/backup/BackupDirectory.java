@@ -20,8 +20,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The files of a backup, which only their owner can read: the records of each topic in one of their own, and {@code cluster.json} with all else.
- * That one is written last, so a directory without it is no backup.
+ * The files of a backup, which only their owner can read: the records of each topic in one of their own, and
+ * {@code cluster.json} with all else. That one is written last, so a directory without it is no backup.
  */
 record BackupDirectory(Path path) {
   private static final int FORMAT = 1;

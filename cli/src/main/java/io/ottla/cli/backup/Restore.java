@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Puts a backup into a cluster that has none of its topics. Records go to the partitions that they came from, in their order and with their times;
- * offsets begin at 0 again, and those of groups are moved accordingly.
+ * Puts a backup into a cluster that has none of its topics. Records go to the partitions that they came from, in their
+ * order and with their times; offsets begin at 0 again, and those of groups are moved accordingly.
  */
 public final class Restore {
   /** Cluster-wide settings that can delete records of the topics that inherit them. */
@@ -56,7 +56,8 @@ public final class Restore {
    * @param only names of topics; if empty, the whole backup is restored
    * @param replicationFactor of all topics, instead of the one that each had
    * @param withUsers whether a whole restore includes users, API keys, ACLs and quotas
-   * @param applyRetention whether topics get their original retention limits even if these delete restored records immediately
+   * @param applyRetention whether topics get their original retention limits even if these delete restored records
+   *     immediately
    */
   public record Options(List<String> only, OptionalInt replicationFactor, boolean withUsers, boolean applyRetention) {}
 

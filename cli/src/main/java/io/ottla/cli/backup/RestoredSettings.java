@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Decides the settings of one restored topic. While the records are loaded, no setting may reject, rewrite or delete a record. Afterwards the
- * topic gets the values that were effective in the source cluster, whatever the defaults of the target cluster are.
+ * Decides the settings of one restored topic. While the records are loaded, no setting may reject, rewrite or delete a
+ * record. Afterwards the topic gets the values that were effective in the source cluster, whatever the defaults of the
+ * target cluster are.
  */
 final class RestoredSettings {
   static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
@@ -58,7 +59,8 @@ final class RestoredSettings {
    * Turns each inherited value that the target cluster would change into a topic-level setting.
    *
    * @param sourceDefaults the cluster-wide settings in the backup
-   * @param described the new topic's settings with their synonyms, which are ordered from the topic's value to the built-in default
+   * @param described the new topic's settings with their synonyms, which are ordered from the topic's value to the
+   *     built-in default
    * @return the settings to apply before the records are loaded
    */
   Map<String, String> keepInheritedValues(Map<String, String> sourceDefaults, JsonNode described) {

@@ -14,7 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Users, API keys, access control entries and quotas of a backup, as {@link io.ottla.cli.client.Credentials} has them. */
+/**
+ * Users, API keys, access control entries and quotas of a backup, as {@link io.ottla.cli.client.Credentials} has them.
+ */
 final class StoredCredentials {
   /** Their place in {@code cluster.json}. */
   static final String FIELD = "security";
@@ -23,9 +25,10 @@ final class StoredCredentials {
 
   /** Users come before what is theirs. */
   private enum Kind {
-    USER("users", "users", "/name", "/name"), KEY("newKeys", "API keys", "/user", "/id"), ACL("newAcls",
-        "access control entries", "/principal", ""), QUOTA("quotas", "quotas", "/entity/user",
-            "/key /entity/user /entity/clientId /entity/ip");
+    USER("users", "users", "/name", "/name"),
+    KEY("newKeys", "API keys", "/user", "/id"),
+    ACL("newAcls", "access control entries", "/principal", ""),
+    QUOTA("quotas", "quotas", "/entity/user", "/key /entity/user /entity/clientId /entity/ip");
 
     private final String field;
     private final String words;
@@ -77,8 +80,9 @@ final class StoredCredentials {
   }
 
   /**
-   * What a cluster lacks of the stored ones. A user that it has otherwise, or that was not stored, may be another person, who gets nothing of the
-   * namesake's. What was denied stays denied to everybody, and what has entries keeps some: without any it may be open to all.
+   * What a cluster lacks of the stored ones. A user that it has otherwise, or that was not stored, may be another
+   * person, who gets nothing of the namesake's. What was denied stays denied to everybody, and what has entries keeps
+   * some: without any it may be open to all.
    *
    * @param existing what the cluster has
    * @param kept told of what it has otherwise than it was stored, and keeps

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The consumer groups in {@code cluster.json}. Each has its commits in {@code offsets} and, for partitions without a commit, its start positions
- * in {@code starts}, which older backups lack.
+ * The consumer groups in {@code cluster.json}. Each has its commits in {@code offsets} and, for partitions without a
+ * commit, its start positions in {@code starts}, which older backups lack.
  */
 final class StoredGroups {
   private static final String COMMITS = "offsets";
@@ -84,7 +84,9 @@ final class StoredGroups {
     return found;
   }
 
-  /** Stores the translated offsets of each group in the restored topics. A group that fails does not stop the others. */
+  /**
+   * Stores the translated offsets of each group in the restored topics. A group that fails does not stop the others.
+   */
   void restore(ClusterClient client, Map<String, TopicContents> restored) {
     Map<String, CommandFailure> failures = new LinkedHashMap<>();
     positions.forEach((group, stored) -> {

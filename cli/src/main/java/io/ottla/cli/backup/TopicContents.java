@@ -13,9 +13,15 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The result of one pass over a topic's records in a backup. The pass validates the file before the restore changes the cluster. */
+/**
+ * The result of one pass over a topic's records in a backup. The pass validates the file before the restore changes the
+ * cluster.
+ */
 final class TopicContents {
-  /** The most that a record adds to its key, value and headers on disk: a batch header of its own, and a compression frame. */
+  /**
+   * The most that a record adds to its key, value and headers on disk: a batch header of its own, and a compression
+   * frame.
+   */
   private static final int RECORD_OVERHEAD = 64;
 
   private final List<PartitionContents> partitions = new ArrayList<>();
@@ -73,13 +79,19 @@ final class TopicContents {
     return partitions.get(partition).records;
   }
 
-  /** The offset in the restored partition that corresponds to an offset of the original: the number of records before it. */
+  /**
+   * The offset in the restored partition that corresponds to an offset of the original: the number of records before
+   * it.
+   */
   long translate(int partition, long offset) {
     return partitions.get(partition).recordsBefore.headMap(offset, true).values().stream().mapToLong(Long::longValue)
         .sum();
   }
 
-  /** The oldest timestamp among the first records of the partitions. Retention deletes nothing until a first record has expired. */
+  /**
+   * The oldest timestamp among the first records of the partitions. Retention deletes nothing until a first record has
+   * expired.
+   */
   OptionalLong oldestFirstTimestamp() {
     return partitions.stream().flatMapToLong(partition -> partition.firstTimestamp.stream()).min();
   }

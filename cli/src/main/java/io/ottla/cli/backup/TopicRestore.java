@@ -88,7 +88,10 @@ final class TopicRestore {
     }
   }
 
-  /** The translated offsets of groups are correct only if each partition has exactly the backup's records, from offset 0. */
+  /**
+   * The translated offsets of groups are correct only if each partition has exactly the backup's records, from offset
+   * 0.
+   */
   private void verify(String topic, TopicContents contents) {
     for (int partition = 0; partition < contents.partitionCount(); partition++) {
       long expected = contents.records(partition);

@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes uncompressed record batches (v2) apart while they come, with the work of Kafka's consumer: each checksum is verified, and each key and
- * value is copied out. One thread.
+ * Takes uncompressed record batches (v2) apart while they come, with the work of Kafka's consumer: each checksum is
+ * verified, and each key and value is copied out. One thread.
  */
 final class BatchReader {
   private static final int LENGTH_AT = 8;

@@ -45,8 +45,8 @@ public final class Bench {
   }
 
   /**
-   * Warms all up, then measures each row on one after the other, every other time the other way round: a machine whose speed drifts then favours
-   * none. All have the same options.
+   * Warms all up, then measures each row on one after the other, every other time the other way round: a machine whose
+   * speed drifts then favours none. All have the same options.
    */
   public static void inTurn(List<Bench> all) {
     all.forEach(Bench::warmUp);

@@ -14,40 +14,59 @@ public final class BenchOptions {
   private static final List<Integer> USUAL_CALLERS = List.of(1, 16, 64);
   private static final List<Integer> USUAL_RECORDS = List.of(1, 100);
 
-  @Option(names = "--records", split = ",", paramLabel = "N", description = "Records in a produce request. With this or --connections every number of the one is combined with every one of the other; without both: 1 at 1, 16 and 64, 100 at 4 and 16 connections.")
+  @Option(names = "--records", split = ",", paramLabel = "N",
+      description = "Records in a produce request. With this or --connections every number of the one is combined "
+          + "with every one of the other; without both: 1 at 1, 16 and 64, 100 at 4 and 16 connections.")
   List<Integer> records = List.of();
-  @Option(names = "--connections", split = ",", paramLabel = "N", description = "Callers that wait for answers at the same time.")
+  @Option(names = "--connections", split = ",", paramLabel = "N",
+      description = "Callers that wait for answers at the same time.")
   List<Integer> connections = List.of();
-  @Option(names = "--rate", paramLabel = "N", defaultValue = "0", description = "Requests a second of all callers together; latencies count from when each should have begun. Default: each caller sends the next request when it has the answer.")
+  @Option(names = "--rate", paramLabel = "N", defaultValue = "0",
+      description = "Requests a second of all callers together; latencies count from when each should have begun. "
+          + "Default: each caller sends the next request when it has the answer.")
   double rate;
-  @Option(names = "--overload", description = "Count the produces that are refused with 429 or 503 and Retry-After, or in part with 50302, and send the next. Default: they end the run, like any failure.")
+  @Option(names = "--overload",
+      description = "Count the produces that are refused with 429 or 503 and Retry-After, or in part with 50302, and "
+          + "send the next. Default: they end the run, like any failure.")
   boolean overload;
-  @Option(names = "--drain", paramLabel = "N", defaultValue = "500000", description = "Records that are read back at the end, 0 for none (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--drain", paramLabel = "N", defaultValue = "500000",
+      description = "Records that are read back at the end, 0 for none (default: ${DEFAULT-VALUE}).")
   public long drain;
-  @Option(names = "--warmup", paramLabel = "SECONDS", defaultValue = "60", description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--warmup", paramLabel = "SECONDS", defaultValue = "60",
+      description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
   int warmupSeconds;
-  @Option(names = "--seconds", paramLabel = "SECONDS", defaultValue = "10", description = "How long each row takes (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--seconds", paramLabel = "SECONDS", defaultValue = "10",
+      description = "How long each row takes (default: ${DEFAULT-VALUE}).")
   double seconds;
-  @Option(names = "--repeat", paramLabel = "N", defaultValue = "3", description = "How often all rows are run (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--repeat", paramLabel = "N", defaultValue = "3",
+      description = "How often all rows are run (default: ${DEFAULT-VALUE}).")
   int repetitions;
-  @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "100", description = "Size of a value (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "100",
+      description = "Size of a value (default: ${DEFAULT-VALUE}).")
   public int valueBytes;
-  @Option(names = "--format", defaultValue = "json", description = "How records are embedded in requests: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--format", defaultValue = "json",
+      description = "How records are embedded in requests: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
   RecordFormat format = RecordFormat.JSON;
-  @Option(names = "--partitions", paramLabel = "N", defaultValue = "6", description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--partitions", paramLabel = "N", defaultValue = "6",
+      description = "Partitions of the topic (default: ${DEFAULT-VALUE}).")
   public int partitions;
-  @Option(names = "--replicas", paramLabel = "N", defaultValue = "3", description = "Replicas of each partition (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--replicas", paramLabel = "N", defaultValue = "3",
+      description = "Replicas of each partition (default: ${DEFAULT-VALUE}).")
   public int replicas;
-  @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "", description = "Write to this topic, which exists, and drain nothing. Default: topics of its own, which it deletes.")
+  @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "",
+      description = "Write to this topic, which exists, and drain nothing. Default: topics of its own, which it "
+          + "deletes.")
   String topic = "";
-  @Option(names = "--seed", paramLabel = "N", defaultValue = "1", description = "Seed of keys and values (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--seed", paramLabel = "N", defaultValue = "1",
+      description = "Seed of keys and values (default: ${DEFAULT-VALUE}).")
   public long seed;
   @Option(names = "--note", split = ",", paramLabel = "NAME=VALUE", description = "Further lines for the report.")
   Map<String, String> notes = new LinkedHashMap<>();
   @Option(names = "--json", paramLabel = "FILE", description = "Also write the report there as JSON.")
   @Nullable
   Path jsonFile;
-  @Option(names = "--beside", paramLabel = "FILE", description = "Show the figures of that earlier report (--json) as well, and how many times as fast this run is.")
+  @Option(names = "--beside", paramLabel = "FILE",
+      description = "Show the figures of that earlier report (--json) as well, and how many times as fast this run is.")
   @Nullable
   Path beside;
 

@@ -69,7 +69,9 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     }
   }
 
-  /** Prints the tables of a peer that was measured in the same run, then publishes this report with the ratios to it. */
+  /**
+   * Prints the tables of a peer that was measured in the same run, then publishes this report with the ratios to it.
+   */
   public void publishBeside(BenchReport peer, BenchOptions options, Consumer<String> print) {
     peer.markdown(null).forEach(print);
     print.accept("");

@@ -10,12 +10,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one HTTP/1.1 response after another from the bytes of a connection: status, body by length or in chunks, and the {@code Next-Offset}
- * header. Not pipelined. One thread.
+ * Reads one HTTP/1.1 response after another from the bytes of a connection: status, body by length or in chunks, and
+ * the {@code Next-Offset} header. Not pipelined. One thread.
  */
 final class HttpResponseReader {
   private enum State {
-    HEAD, BODY, CHUNK_SIZE, CHUNK, CHUNK_END, TRAILER, DONE
+    HEAD,
+    BODY,
+    CHUNK_SIZE,
+    CHUNK,
+    CHUNK_END,
+    TRAILER,
+    DONE
   }
 
   private static final byte[] OFFSET = "\"offset\":".getBytes(StandardCharsets.US_ASCII);
@@ -168,7 +174,10 @@ final class HttpResponseReader {
     return status;
   }
 
-  /** Whether the server has refused the request for now and says when to come back, or has had no room for some of its records. */
+  /**
+   * Whether the server has refused the request for now and says when to come back, or has had no room for some of its
+   * records.
+   */
   boolean isOverloaded() {
     String text = bodyText();
     return !text.contains("\"outcome\":\"unknown\"")

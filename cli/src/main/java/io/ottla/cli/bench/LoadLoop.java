@@ -17,8 +17,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs scripts over keep-alive connections, one each, on the calling thread alone. A connection sends its next request when the answer to the
- * last one is complete and the {@link Schedule} says so. Latency is from the scheduled start until the last byte is read.
+ * Runs scripts over keep-alive connections, one each, on the calling thread alone. A connection sends its next request
+ * when the answer to the last one is complete and the {@link Schedule} says so. Latency is from the scheduled start
+ * until the last byte is read.
  */
 final class LoadLoop {
   private static final Duration STALL_LIMIT = Duration.ofSeconds(40);

@@ -7,7 +7,8 @@ public enum ReadFormat {
   /** Record batches as they are stored, which is what Kafka's consumer gets. */
   BATCHES("application/vnd.kafka.records.v1+octet-stream"),
   /** Base64 in JSON. */
-  BINARY(RecordFormat.BINARY.mediaType()), JSON(RecordFormat.JSON.mediaType());
+  BINARY(RecordFormat.BINARY.mediaType()),
+  JSON(RecordFormat.JSON.mediaType());
 
   private final String mediaType;
 

@@ -6,7 +6,8 @@ import java.util.Locale;
 
 /** How keys and values are written in a request or an answer. */
 public enum RecordFormat {
-  BINARY, JSON;
+  BINARY,
+  JSON;
 
   String word() {
     return name().toLowerCase(Locale.ROOT);

@@ -4,9 +4,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /**
- * When requests begin, in nanoseconds since the start of the run. In a closed loop each caller begins its next one when it has the answer to
- * the last. At a fixed rate each request has its time, whether a caller is free then or not: a server that hangs for a second is charged with
- * all requests that should have begun in it, not only with those that were under way. Safe for use by many threads.
+ * When requests begin, in nanoseconds since the start of the run. In a closed loop each caller begins its next one when
+ * it has the answer to the last. At a fixed rate each request has its time, whether a caller is free then or not: a
+ * server that hangs for a second is charged with all requests that should have begun in it, not only with those that
+ * were under way. Safe for use by many threads.
  */
 public final class Schedule {
   /** Says that no further request begins. */

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active one of several controllers: each is asked until one does not say that it is another's business. For one thread.
+ * The active one of several controllers: each is asked until one does not say that it is another's business. For one
+ * thread.
  */
 public final class ActiveController {
   private final HttpTransport transport;

@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster behind a list of brokers. Any broker answers any request, so the first that can be reached is asked, and the next only when
- * that one certainly has not seen the request (or when asking twice does no harm). Safe for use by many threads.
+ * The cluster behind a list of brokers. Any broker answers any request, so the first that can be reached is asked, and
+ * the next only when that one certainly has not seen the request (or when asking twice does no harm). Safe for use by
+ * many threads.
  */
 public final class ClusterClient {
   public static final String V2 = "application/vnd.kafka.v2+json";
@@ -58,7 +59,10 @@ public final class ClusterClient {
     this.warnings = warnings;
   }
 
-  /** Has the cluster's other brokers asked as well when those that are known do not answer. One that cannot be reached now is left out. */
+  /**
+   * Has the cluster's other brokers asked as well when those that are known do not answer. One that cannot be reached
+   * now is left out.
+   */
   public void learnBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
       String host = broker.path("host").asText();

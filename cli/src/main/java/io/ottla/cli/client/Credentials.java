@@ -16,17 +16,24 @@ import java.util.Map.Entry;
 import java.util.function.Supplier;
 
 /**
- * Users, API keys, access control entries and quotas, with what passwords and keys are checked with. Controllers tell it to those who know a
- * secret of the nodes, and take changes from them; the REST API never does. All of it is in the form of the request that makes it.
+ * Users, API keys, access control entries and quotas, with what passwords and keys are checked with. Controllers tell
+ * it to those who know a secret of the nodes, and take changes from them; the REST API never does. All of it is in the
+ * form of the request that makes it.
  */
 public final class Credentials {
   private static final String PATH = "/cluster/v1/credentials";
-  /** So that a request never is too large for one entry of the metadata log; nearly always one is enough, and then all is made or nothing. */
+  /**
+   * So that a request never is too large for one entry of the metadata log; nearly always one is enough, and then all
+   * is made or nothing.
+   */
   private static final int CHANGES_AT_ONCE = 5_000;
 
   private final Supplier<ActiveController> controllers;
 
-  /** @param controllers made when they are needed: not everybody who backs up an open cluster has the nodes' secret or certificate */
+  /**
+   * @param controllers made when they are needed: not everybody who backs up an open cluster has the nodes' secret or
+   * certificate
+   */
   public Credentials(Supplier<ActiveController> controllers) {
     this.controllers = controllers;
   }
@@ -59,7 +66,10 @@ public final class Credentials {
     return reply;
   }
 
-  /** Makes what {@link #read(String)} has told of a cluster. If more than {@link #CHANGES_AT_ONCE}, a failure can leave some of it made. */
+  /**
+   * Makes what {@link #read(String)} has told of a cluster. If more than {@link #CHANGES_AT_ONCE}, a failure can leave
+   * some of it made.
+   */
   public void make(JsonNode wanted) throws InterruptedException {
     List<Entry<String, JsonNode>> changes = new ArrayList<>();
     for (String kind : List.of("users", "newAcls", "quotas", "newKeys")) { // keys need their users
@@ -99,8 +109,8 @@ public final class Credentials {
   }
 
   /**
-   * Lets a user log in with this password and change the cluster, whatever stood in the way. API keys that the user had are removed: a user is
-   * disabled for a reason, which may be one of them.
+   * Lets a user log in with this password and change the cluster, whatever stood in the way. API keys that the user had
+   * are removed: a user is disabled for a reason, which may be one of them.
    *
    * @return what was removed: keys, and entries that denied it
    */

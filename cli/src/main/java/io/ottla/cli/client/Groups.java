@@ -54,7 +54,10 @@ public final class Groups {
     return offsets;
   }
 
-  /** Returns the topics in which the group has a start position; none if the group does not exist or the broker is older. */
+  /**
+   * Returns the topics in which the group has a start position; none if the group does not exist or the broker is
+   * older.
+   */
   public List<String> startedTopics(String group) {
     return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()
         .flatMap(reply -> reply.path("offsets").valueStream()).filter(one -> one.path("is_start").asBoolean())

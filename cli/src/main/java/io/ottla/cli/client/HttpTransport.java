@@ -20,8 +20,8 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP exchange with one server, its failures sorted by the only question that matters to a writer: can the server have seen the
- * request? Safe for use by many threads.
+ * One HTTP exchange with one server, its failures sorted by the only question that matters to a writer: can the server
+ * have seen the request? Safe for use by many threads.
  */
 public final class HttpTransport {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -221,7 +221,7 @@ public final class HttpTransport {
     return switch (e) {
       case HttpConnectTimeoutException timeout -> "connect timed out";
       case ConnectException connect ->
-        root instanceof UnresolvedAddressException ? "unknown host" : "connection refused";
+          root instanceof UnresolvedAddressException ? "unknown host" : "connection refused";
       case SSLHandshakeException handshake -> "TLS handshake failed: " + message;
       case UnresolvedAddressException unresolved -> "unknown host";
       case HttpTimeoutException timeout -> "no answer in time";

@@ -10,7 +10,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Secrets by which nodes know each other, as far as this command may read them. Those of controllers, which allow more, come first. */
+/**
+ * Secrets by which nodes know each other, as far as this command may read them. Those of controllers, which allow more,
+ * come first.
+ */
 public record NodeSecrets(List<String> secrets) {
   public static final NodeSecrets NONE = new NodeSecrets(List.of());
   private static final String BYTE_ORDER_MARK = "\uFEFF";

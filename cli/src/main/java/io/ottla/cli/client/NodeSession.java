@@ -13,7 +13,10 @@ import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** A session with a node that answers only those who know a secret: what nodes say to each other, spoken by a command. Any thread. */
+/**
+ * A session with a node that answers only those who know a secret: what nodes say to each other, spoken by a command.
+ * Any thread.
+ */
 final class NodeSession {
   static final String PATH = "/session";
   static final String HEADER = "Ottla-Session";

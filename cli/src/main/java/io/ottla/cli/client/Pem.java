@@ -119,7 +119,10 @@ public final class Pem {
     }
   }
 
-  /** The certificates of a text file in any Unicode encoding, each marker on a line of its own; a binary (DER) file unchanged. */
+  /**
+   * The certificates of a text file in any Unicode encoding, each marker on a line of its own; a binary (DER) file
+   * unchanged.
+   */
   private static byte[] read(Path file) throws IOException {
     byte[] bytes;
     try {

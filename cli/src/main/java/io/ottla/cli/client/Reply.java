@@ -36,7 +36,10 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
     return errorBody().path("message").asText("HTTP status " + status);
   }
 
-  /** What an error body says about the request's effect: {@code refused}, {@code unknown}, or empty from servers that do not say. */
+  /**
+   * What an error body says about the request's effect: {@code refused}, {@code unknown}, or empty from servers that do
+   * not say.
+   */
   public String outcome() {
     return errorBody().path("outcome").asText();
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code consume}: a virtual thread per partition fetches pages and prints them whole, so that every partition is in order.
- * Reading changes nothing, so a page that did not come is simply asked for again.
+ * One run of {@code consume}: a virtual thread per partition fetches pages and prints them whole, so that every
+ * partition is in order. Reading changes nothing, so a page that did not come is simply asked for again.
  */
 public final class ConsumeRun {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";

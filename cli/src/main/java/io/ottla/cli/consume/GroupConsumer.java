@@ -21,9 +21,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer of a group. It lives with the group's coordinator, so every call goes to whichever broker answers, again and again until one does.
- * Every request can be retried. A poll names the last response that arrived, so the broker repeats the records of a lost one. If a broker is too
- * old for that, the consumer is re-created and continues from the committed offsets. Thread-safe, except for polls.
+ * A consumer of a group. It lives with the group's coordinator, so every call goes to whichever broker answers, again
+ * and again until one does. Every request can be retried. A poll names the last response that arrived, so the broker
+ * repeats the records of a lost one. If a broker is too old for that, the consumer is re-created and continues from the
+ * committed offsets. Thread-safe, except for polls.
  */
 final class GroupConsumer {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
@@ -51,7 +52,8 @@ final class GroupConsumer {
   /**
    * What it reads.
    *
-   * @param fromBeginning where the group begins in a partition in which it has no offset: with the first record, or with new ones
+   * @param fromBeginning where the group begins in a partition in which it has no offset: with the first record, or
+   *     with new ones
    * @param patience how long no broker may answer before a call fails
    */
   record Settings(String group, List<String> topics, boolean fromBeginning, Duration patience) {}
@@ -109,8 +111,8 @@ final class GroupConsumer {
   }
 
   /**
-   * Commits where to read on. What is refused is not this consumer's any more: its topic was deleted, or another member has the partition and
-   * reads the records again.
+   * Commits where to read on. What is refused is not this consumer's any more: its topic was deleted, or another member
+   * has the partition and reads the records again.
    */
   void commit(Map<Partition, Long> offsets, Duration patience) throws InterruptedException {
     ObjectNode body = Json.object();
@@ -163,7 +165,10 @@ final class GroupConsumer {
     return call(new Call(method, path, ClusterClient.V2, ClusterClient.V2, bytes), limit, patience, true).orElseThrow();
   }
 
-  /** Asks one broker after the other until one answers; nothing when an answer was lost of a call that is not to be repeated. */
+  /**
+   * Asks one broker after the other until one answers; nothing when an answer was lost of a call that is not to be
+   * repeated.
+   */
   private Optional<Reply> call(Call call, Duration limit, Duration patience, boolean repeatable)
       throws InterruptedException {
     long startNs = System.nanoTime();

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code consume --group}. A page is printed whole, then committed, then the next one is asked for, so the group is always where the
- * output is. A signal ends the run in the same way as its own end does, but in a hurry.
+ * One run of {@code consume --group}. A page is printed whole, then committed, then the next one is asked for, so the
+ * group is always where the output is. A signal ends the run in the same way as its own end does, but in a hurry.
  */
 public final class GroupRun {
   private static final long POLL_MS = 10_000;
@@ -224,7 +224,10 @@ public final class GroupRun {
     }
   }
 
-  /** The reader of the output may take longer for a page than a member of a group may be silent; and brokers come and go. */
+  /**
+   * The reader of the output may take longer for a page than a member of a group may be silent; and brokers come and
+   * go.
+   */
   private void keepAlive() throws InterruptedException {
     for (int turn = 0; !output.isOver(); turn++) {
       if (turn % TURNS_PER_LOOK == 0) {
@@ -248,7 +251,9 @@ public final class GroupRun {
 
   // ---- the end of what was there
 
-  /** A partition whose committed offset is outside its log is polled even if it is empty, so that the reset is reported. */
+  /**
+   * A partition whose committed offset is outside its log is polled even if it is empty, so that the reset is reported.
+   */
   private void noteEnds() throws InterruptedException {
     Map<Partition, Long> committed = new HashMap<>();
     for (JsonNode one : consumer.committed()) {
@@ -268,8 +273,9 @@ public final class GroupRun {
   }
 
   /**
-   * Whether nothing is left for this consumer. Other members read their partitions themselves. The last records before an end may be gone, or may
-   * be for others; so two polls that find nothing say the same, if there were leaders to ask between them.
+   * Whether nothing is left for this consumer. Other members read their partitions themselves. The last records before
+   * an end may be gone, or may be for others; so two polls that find nothing say the same, if there were leaders to ask
+   * between them.
    */
   private boolean isAtEnd(boolean emptyPage) throws InterruptedException {
     Set<Partition> assigned = consumer.assigned();

@@ -5,7 +5,10 @@ import io.ottla.cli.client.Reply;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** An entry of a poll's {@code Offset-Reset} header: the broker has moved a position that was outside the partition's log. */
+/**
+ * An entry of a poll's {@code Offset-Reset} header: the broker has moved a position that was outside the partition's
+ * log.
+ */
 record OffsetReset(Partition partition, long from, long to) {
   private static final Pattern ENTRY = Pattern.compile("([\\w.-]+)-(\\d+);from=(\\d+);to=(\\d+)");
 

@@ -11,8 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * One record as a line of JSON that loses nothing: keys and values that are JSON stand as they are (to the digit), other UTF-8 text as a
- * string with {@code *_encoding: "text"}, anything else as base64 with {@code *_encoding: "base64"}.
+ * One record as a line of JSON that loses nothing: keys and values that are JSON stand as they are (to the digit),
+ * other UTF-8 text as a string with {@code *_encoding: "text"}, anything else as base64 with
+ * {@code *_encoding: "base64"}.
  */
 final class RecordLine {
   private RecordLine() {

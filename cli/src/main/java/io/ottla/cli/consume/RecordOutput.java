@@ -9,7 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Prints the records of a run until it is over: after as many as are wanted, or when the output has no reader any more. */
+/**
+ * Prints the records of a run until it is over: after as many as are wanted, or when the output has no reader any more.
+ */
 final class RecordOutput {
   private static final int TURN_MS = 20;
   /** How often it is checked whether the reader of the output is still there: every half second. */

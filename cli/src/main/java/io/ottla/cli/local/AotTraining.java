@@ -28,9 +28,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Makes each application's AOT cache, once per build, from a small cluster that really runs: elected, replicated, written to, read from
- * and stopped. So the cache holds the classes and profiles of serving, not only those of starting. Without a cache nodes start too, more
- * slowly; a training that fails is therefore reported and not repeated, but fails nothing.
+ * Makes each application's AOT cache, once per build, from a small cluster that really runs: elected, replicated,
+ * written to, read from and stopped. So the cache holds the classes and profiles of serving, not only those of
+ * starting. Without a cache nodes start too, more slowly; a training that fails is therefore reported and not repeated,
+ * but fails nothing.
  */
 public final class AotTraining {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
@@ -50,7 +51,10 @@ public final class AotTraining {
     this.talk = talk;
   }
 
-  /** Sees to it that each of these has its cache, if it can have one. One training at a time; a second waits and finds it done. */
+  /**
+   * Sees to it that each of these has its cache, if it can have one. One training at a time; a second waits and finds
+   * it done.
+   */
   public void train(Set<App> apps) throws InterruptedException {
     if (untrained(apps).isEmpty())
       return;
@@ -105,7 +109,10 @@ public final class AotTraining {
     }
   }
 
-  /** Ctrl-C: nodes outlive the command that starts them, but nobody would ever stop these. After a training there are none left. */
+  /**
+   * Ctrl-C: nodes outlive the command that starts them, but nobody would ever stop these. After a training there are
+   * none left.
+   */
   private static void abandon(LocalCluster cluster, Thread training) {
     training.interrupt(); // else it would note that the training failed
     cluster.spec().nodes().forEach(node -> kill(cluster, node));
@@ -141,7 +148,9 @@ public final class AotTraining {
     }
   }
 
-  /** What waits while a controller fails over: a new leader and its first decisions. Each controller leads for a while. */
+  /**
+   * What waits while a controller fails over: a new leader and its first decisions. Each controller leads for a while.
+   */
   private static void exercise(LocalCluster cluster, ClusterClient client) throws InterruptedException {
     Topics topics = new Topics(client);
     ActiveController active = activeOf(cluster);
@@ -165,7 +174,9 @@ public final class AotTraining {
     }
   }
 
-  /** A leader that is gone without a word: noticed, and followed by the one that records, which is the first in rank. */
+  /**
+   * A leader that is gone without a word: noticed, and followed by the one that records, which is the first in rank.
+   */
   private static void failOver(LocalCluster cluster, NodeSpec victim, ClusterClient client)
       throws InterruptedException {
     activeOf(cluster).post("/raft/v1/transfer", Json.object().put("nodeId", victim.id()));

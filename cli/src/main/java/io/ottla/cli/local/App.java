@@ -4,7 +4,8 @@ import java.util.List;
 
 /** The three applications a node can run, by the roles it takes. */
 public enum App {
-  CONTROLLER("controller-service"), BROKER("broker-service"),
+  CONTROLLER("controller-service"),
+  BROKER("broker-service"),
   /** Both roles in one process. */
   COMBINED("standalone");
 

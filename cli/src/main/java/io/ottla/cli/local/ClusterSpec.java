@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A local cluster as it was laid out when it was first started; kept in the data directory's {@code cluster.json}. Ports and ids never
- * change afterwards, because the quorum's members know each other by them.
+ * A local cluster as it was laid out when it was first started; kept in the data directory's {@code cluster.json}.
+ * Ports and ids never change afterwards, because the quorum's members know each other by them.
  *
  * @param basePort  the port the layout was derived from, 0 for the default layout
  * @param settings  extra {@code key=value} settings given to every node
@@ -28,8 +28,9 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
   }
 
   /**
-   * Lays out {@code controllers} + {@code brokers} nodes. The default layout (base port 0) puts brokers' clients on 8081.. and
-   * controllers on 9081..; a base port P packs everything into P..P+99, so that clusters 100 ports apart stand side by side.
+   * Lays out {@code controllers} + {@code brokers} nodes. The default layout (base port 0) puts brokers' clients on
+   * 8081.. and controllers on 9081..; a base port P packs everything into P..P+99, so that clusters 100 ports apart
+   * stand side by side.
    */
   public static ClusterSpec cluster(int controllers, int brokers, int basePort, Map<String, String> settings) {
     requireCount("controllers", controllers);
@@ -73,7 +74,10 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return brokers().stream().map(node -> URI.create(clientUrl(node))).toList();
   }
 
-  /** Where clients reach a node, with TLS if the settings give their listener a certificate; an empty string on a controller. */
+  /**
+   * Where clients reach a node, with TLS if the settings give their listener a certificate; an empty string on a
+   * controller.
+   */
   public String clientUrl(NodeSpec node) {
     boolean tls = !settings.getOrDefault("ssl.bundle.client", "").isBlank()
         && Arrays.stream(settings.getOrDefault("listener.security.protocol.map", "").split(",")).map(String::strip)

@@ -26,8 +26,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one local cluster keeps everything: {@code cluster.json}, {@code node-ID/} with a node's data, {@code logs/}, {@code run/}
- * (pid files) and {@code secrets/}. Two clusters never share one.
+ * Where one local cluster keeps everything: {@code cluster.json}, {@code node-ID/} with a node's data, {@code logs/},
+ * {@code run/} (pid files) and {@code secrets/}. Two clusters never share one.
  */
 public record DataDirectory(Path root) {
   private static final String STATE_FILE = "cluster.json";

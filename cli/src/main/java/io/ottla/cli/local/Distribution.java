@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The applications as they are run: each executable jar unpacked once (a nested jar cannot use the JVM's caches), and the AOT cache that lets
- * it start in a fraction of the time. A new build goes to a new directory, so that nodes that still run keep theirs. An archive has its
- * applications unpacked already.
+ * The applications as they are run: each executable jar unpacked once (a nested jar cannot use the JVM's caches), and
+ * the AOT cache that lets it start in a fraction of the time. A new build goes to a new directory, so that nodes that
+ * still run keep theirs. An archive has its applications unpacked already.
  */
 public final class Distribution {
   private static final String CACHE_NAME = "ottla.aot";
@@ -141,8 +141,8 @@ public final class Distribution {
   }
 
   /**
-   * A name for the jar's content, not for its date: builds are reproducible, and a rebuild of the same sources must not cost a new
-   * training. Hashing a jar takes a moment, so the result is kept beside the jar's size and change time.
+   * A name for the jar's content, not for its date: builds are reproducible, and a rebuild of the same sources must not
+   * cost a new training. Hashing a jar takes a moment, so the result is kept beside the jar's size and change time.
    */
   private String stamp(App app, Path jar) {
     try {
@@ -162,8 +162,9 @@ public final class Distribution {
   }
 
   /**
-   * A name for an archive's application. Every archive has the same modification dates, and the JVM validates an AOT cache only by sizes and
-   * those dates, so the name also covers each file's inode and change time, which differ whenever an archive is unpacked.
+   * A name for an archive's application. Every archive has the same modification dates, and the JVM validates an AOT
+   * cache only by sizes and those dates, so the name also covers each file's inode and change time, which differ
+   * whenever an archive is unpacked.
    */
   static String stamp(Path jar) {
     try (Stream<Path> files = Files.walk(jar.getParent())) {

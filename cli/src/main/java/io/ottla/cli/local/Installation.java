@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.security.CodeSource;
 
 /**
- * Where this ottla lives: a checkout, whose applications Maven has built, or an unpacked archive, which has them in {@code apps}. An archive
- * may belong to another user and is replaced by the next version, so what {@code up} and {@code dev} make is kept in the user's home then.
+ * Where this ottla lives: a checkout, whose applications Maven has built, or an unpacked archive, which has them in
+ * {@code apps}. An archive may belong to another user and is replaced by the next version, so what {@code up} and
+ * {@code dev} make is kept in the user's home then.
  */
 public record Installation(Path home) {
   private static final String APPS = "apps";

@@ -94,7 +94,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Waits until these nodes are ready and every broker that tells this command sees every broker: then the cluster takes a produce.
+   * Waits until these nodes are ready and every broker that tells this command sees every broker: then the cluster
+   * takes a produce.
    */
   public void awaitReady(List<NodeSpec> nodes, Duration limit, Listener listener) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -172,8 +173,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Stops these nodes: all at once asked, each given {@code grace}, then killed. Brokers go before controllers, because a broker hands its
-   * leaderships over through them.
+   * Stops these nodes: all at once asked, each given {@code grace}, then killed. Brokers go before controllers, because
+   * a broker hands its leaderships over through them.
    */
   public void stop(List<NodeSpec> nodes, Duration grace, Listener listener) throws InterruptedException {
     for (Set<App> apps : List.of(EnumSet.of(App.BROKER, App.COMBINED), EnumSet.of(App.CONTROLLER))) {

@@ -6,11 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The command that starts a node: the JVM with flags sized for several nodes on one machine, the packaged application, its settings. */
+/**
+ * The command that starts a node: the JVM with flags sized for several nodes on one machine, the packaged application,
+ * its settings.
+ */
 public final class NodeCommandLine {
   /**
-   * The optimising compiler shares the processors with the load: with less inlining it is through sooner. The JVM would also keep from it for
-   * minutes all that was not hot in the short training of the AOT cache. Not every system and version knows each of these flags.
+   * The optimising compiler shares the processors with the load: with less inlining it is through sooner. The JVM would
+   * also keep from it for minutes all that was not hot in the short training of the AOT cache. Not every system and
+   * version knows each of these flags.
    */
   private static final List<String> BROKER_FLAGS = List.of("-XX:+IgnoreUnrecognizedVMOptions",
       "-XX:InlineSmallCode=500",
@@ -20,14 +24,18 @@ public final class NodeCommandLine {
       "-XX:+UseTransparentHugePages");
 
   /**
-   * For failovers. Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new leader uses much at once. The
-   * kernel frees the memory of a killed process before it closes its connections, and huge pages are freed sooner.
+   * For failovers. Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new
+   * leader uses much at once. The kernel frees the memory of a killed process before it closes its connections, and
+   * huge pages are freed sooner.
    */
   private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
       "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",
       "-XX:+UseTransparentHugePages");
 
-  /** JDK 25 loads machine code from an AOT cache without checking the CPU, and a home directory may be shared between machines. */
+  /**
+   * JDK 25 loads machine code from an AOT cache without checking the CPU, and a home directory may be shared between
+   * machines.
+   */
   private static final List<String> PORTABLE_AOT_FLAGS = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
 
   private final String java;
@@ -55,11 +63,12 @@ public final class NodeCommandLine {
   }
 
   /**
-   * Six JVMs share a laptop here, so each is kept small: the serial collector and one heap sized for the role. {@code
-   * ExitOnOutOfMemoryError}, because a node that lost a thread to it must not stay half alive. Controllers, which decide
-   * little, go without the optimising compiler, which costs most of a start; brokers do not: holding it back cost over a
-   * quarter of their one-record throughput after a minute of load. Trimming gives back what the compilers have used. Netty still needs {@code sun.misc.Unsafe}; allowing it keeps four lines of
-   * warnings out of each log.
+   * Six JVMs share a laptop here, so each is kept small: the serial collector and one heap sized for the role.
+   * {@code ExitOnOutOfMemoryError}, because a node that lost a thread to it must not stay half alive. Controllers,
+   * which decide little, go without the optimising compiler, which costs most of a start; brokers do not: holding it
+   * back cost over a quarter of their one-record throughput after a minute of load. Trimming gives back what the
+   * compilers have used. Netty still needs {@code sun.misc.Unsafe}; allowing it keeps four lines of warnings out of
+   * each log.
    */
   static List<String> jvmFlags(App app) {
     String heap = switch (app) {

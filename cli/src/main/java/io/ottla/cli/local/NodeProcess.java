@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The operating system's side of one node: started detached from this command, found again by its pid file, told apart from a stranger
- * that inherited its pid by the marker in its command line.
+ * The operating system's side of one node: started detached from this command, found again by its pid file, told apart
+ * from a stranger that inherited its pid by the marker in its command line.
  */
 public final class NodeProcess {
   private static final long LOG_TAIL_BYTES = 64 << 10;
@@ -52,7 +52,10 @@ public final class NodeProcess {
     return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
   }
 
-  /** The settings on the command line of the running process; empty if the node is stopped or its arguments cannot be read. */
+  /**
+   * The settings on the command line of the running process; empty if the node is stopped or its arguments cannot be
+   * read.
+   */
   Optional<Map<String, String>> settings() {
     return running().flatMap(NodeProcess::arguments).map(arguments -> {
       Map<String, String> settings = new HashMap<>();

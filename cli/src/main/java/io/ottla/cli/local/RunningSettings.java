@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares the settings that a node's process was started with to the settings that its cluster remembers. They differ after {@code up --set}
- * until the node is restarted.
+ * Compares the settings that a node's process was started with to the settings that its cluster remembers. They differ
+ * after {@code up --set} until the node is restarted.
  */
 public final class RunningSettings {
   private final LocalCluster cluster;

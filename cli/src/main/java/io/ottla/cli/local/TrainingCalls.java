@@ -12,7 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** What clients ask brokers for while an AOT cache is made: create, produce singly and in batches, read, read as a group, list, outlive a broker. */
+/**
+ * What clients ask brokers for while an AOT cache is made: create, produce singly and in batches, read, read as a
+ * group, list, outlive a broker.
+ */
 final class TrainingCalls {
   private static final String TOPIC = "training";
   private static final String FAILOVER_TOPIC = "training-loss";

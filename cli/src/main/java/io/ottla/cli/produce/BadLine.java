@@ -24,7 +24,9 @@ final class BadLine extends Exception {
     this.remedy = remedy;
   }
 
-  /** A line that {@code --skip-rejected} must not skip, because the following lines depend on it, such as a CSV header. */
+  /**
+   * A line that {@code --skip-rejected} must not skip, because the following lines depend on it, such as a CSV header.
+   */
   static BadLine fatal(long line, String reason, String remedy) {
     return new BadLine(line, reason, remedy, true);
   }

@@ -4,11 +4,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Recognizes CSV rows that are probably not what their position suggests. A match only ever rejects a row, and an option overrides it. */
+/**
+ * Recognizes CSV rows that are probably not what their position suggests. A match only ever rejects a row, and an
+ * option overrides it.
+ */
 final class CsvHeuristics {
   /** A number, an amount, a date, a time, a Boolean, an email address, a URL or a UUID. */
   private static final Pattern DATA = Pattern.compile(
-      "[-+\\u2212(]?\\p{Sc}?\\h?[.,]?\\d[\\d.,:/'\\h+TZ-]*(e[-+]?\\d+)?[%)\\p{Sc}]?|true|false|[^@\\s]+@[^@\\s]+\\.\\p{L}+"
+      "[-+\\u2212(]?\\p{Sc}?\\h?[.,]?\\d[\\d.,"
+          + ":/'\\h+TZ-]*(e[-+]?\\d+)?[%)\\p{Sc}]?|true|false|[^@\\s]+@[^@\\s]+\\.\\p{L}+"
           + "|https?://\\S+|\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}",
       Pattern.CASE_INSENSITIVE);
   private static final Pattern UNIT = Pattern.compile("\\([^\\d()][^()]{0,15}\\)|\\[[^\\d\"\\[\\]{][^\\[\\]]{0,15}]");

@@ -15,11 +15,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table under their header: each is a JSON object with every cell as text, just as it stands there ({@code 007}, {@code 1,5}),
- * or one plain cell. Empty rows are none, and so are columns without name and content.
+ * The rows of a table under their header: each is a JSON object with every cell as text, just as it stands there
+ * ({@code 007}, {@code 1,5}), or one plain cell. Empty rows are none, and so are columns without name and content.
  */
 final class CsvRecords implements RecordSource {
-  private static final String TITLE = "the first line that is not empty has to be the header; cut off what stands above, e.g. with `tail -n +3`";
+  private static final String TITLE =
+      "the first line that is not empty has to be the header; cut off what stands above, e.g. with `tail -n +3`";
   private static final String NOT_DATA = "remove the row or add --skip-rejected; if the row is data, add --all-rows";
   private final CsvRows rows;
   private final String keyColumn;

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How a table separates its cells, told by its first line: {@code sep=;} as Excel writes it, else the most frequent of comma, semicolon, tab
- * and bar.
+ * How a table separates its cells, told by its first line: {@code sep=;} as Excel writes it, else the most frequent of
+ * comma, semicolon, tab and bar.
  *
  * @param blankAfter whether a blank follows each separator and belongs to it
  */
@@ -52,7 +52,8 @@ record CsvStart(char separator, boolean blankAfter) {
   }
 
   /**
-   * Says so when text that is about to be written line by line looks like a table, and refuses it when lines would cut its rows.
+   * Says so when text that is about to be written line by line looks like a table, and refuses it when lines would cut
+   * its rows.
    *
    * @param whole whether nothing comes after this head
    */
@@ -80,7 +81,8 @@ record CsvStart(char separator, boolean blankAfter) {
             "--input csv makes a JSON object of each row, --input text a record of each line");
       if (count > 0)
         notes.accept(
-            "the input looks like a table in CSV; each line is written as text, --input csv makes a JSON object of each row");
+            "the input looks like a table in CSV; each line is written as text, --input csv makes a JSON object of "
+                + "each row");
     } catch (CsvRows.BadRow e) {
       // no table, or one that is cut off
     }

@@ -25,6 +25,9 @@ sealed interface Delivery {
 
   /** The three things an answer can say of a record, plus refusal for good. */
   enum Fate {
-    WRITTEN, NOT_WRITTEN, UNKNOWN, REJECTED
+    WRITTEN,
+    NOT_WRITTEN,
+    UNKNOWN,
+    REJECTED
   }
 }

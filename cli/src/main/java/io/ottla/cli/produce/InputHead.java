@@ -8,8 +8,8 @@ import java.io.SequenceInputStream;
 import java.util.Arrays;
 
 /**
- * How the input begins: the first 8 MiB of a file; of a pipe the first 64 KiB, or less when no more arrives, so that what is written into it
- * now and then is passed on at once.
+ * How the input begins: the first 8 MiB of a file; of a pipe the first 64 KiB, or less when no more arrives, so that
+ * what is written into it now and then is passed on at once.
  *
  * @param whole whether these are all bytes there are
  */
@@ -43,7 +43,10 @@ record InputHead(byte[] bytes, boolean whole) {
     return whole ? start : new SequenceInputStream(start, in);
   }
 
-  /** Programs write in pieces; the next one is mostly on its way. The end counts as nothing more, which costs the patience once. */
+  /**
+   * Programs write in pieces; the next one is mostly on its way. The end counts as nothing more, which costs the
+   * patience once.
+   */
   private static boolean arrives(InputStream in) throws IOException, InterruptedException {
     for (int waited = 0; in.available() == 0; waited++) {
       if (waited == PATIENCE_MS)

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The elements of one JSON array, each of which is a value. They are read as they come: the array need not fit into memory. */
+/**
+ * The elements of one JSON array, each of which is a value. They are read as they come: the array need not fit into
+ * memory.
+ */
 final class JsonElements implements RecordSource {
   private final LineSource lines;
   private final List<String> keyPath;

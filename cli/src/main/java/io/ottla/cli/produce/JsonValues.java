@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON values, one a line. Each is stored byte for byte as it stands (numbers are never written anew); one that goes over several lines is
- * stored on one, without the blanks between its tokens.
+ * JSON values, one a line. Each is stored byte for byte as it stands (numbers are never written anew); one that goes
+ * over several lines is stored on one, without the blanks between its tokens.
  */
 final class JsonValues implements RecordSource {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -117,7 +117,9 @@ final class JsonValues implements RecordSource {
     return key;
   }
 
-  /** The whole value that begins with this line and ends in a later one. A line that cannot go on with it is given back. */
+  /**
+   * The whole value that begins with this line and ends in a later one. A line that cannot go on with it is given back.
+   */
   private byte[] goOn(long first, byte[] start) throws IOException, BadLine {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     try (JsonParser parser = PARSERS.createNonBlockingByteArrayParser()) {

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that must stay in order: one batch of a lane is in flight at a time, the next is made of whatever has come meanwhile. The reader
- * puts, the lane's own thread takes.
+ * Records that must stay in order: one batch of a lane is in flight at a time, the next is made of whatever has come
+ * meanwhile. The reader puts, the lane's own thread takes.
  */
 final class Lane {
   private static final long LINGER_MS = 3;
@@ -32,7 +32,10 @@ final class Lane {
     closed = true;
   }
 
-  /** The next batch, in input order; empty once the lane is closed and drained. Waits for the first record, lingers for more. */
+  /**
+   * The next batch, in input order; empty once the lane is closed and drained. Waits for the first record, lingers for
+   * more.
+   */
   List<InputRecord> nextBatch() throws InterruptedException {
     List<InputRecord> batch = new ArrayList<>();
     InputRecord first = first();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends batches in the binary format, which keeps every byte, and sorts the answers. Safe for use by many threads.
  *
- * <p>{@code error_code} 503xx says that nothing was written. 50003 may be a timeout after the append, so it counts as unknown unless the
- * entry says otherwise in {@code outcome}.
+ * <p>{@code error_code} 503xx says that nothing was written. 50003 may be a timeout after the append, so it counts as
+ * unknown unless the entry says otherwise in {@code outcome}.
  */
 final class ProduceClient {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";

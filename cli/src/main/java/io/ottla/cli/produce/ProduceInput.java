@@ -12,8 +12,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * From the bytes on standard input to records. How the input begins decides what it is; what is wrong or ambiguous there is refused before
- * the first record is sent.
+ * From the bytes on standard input to records. How the input begins decides what it is; what is wrong or ambiguous
+ * there is refused before the first record is sent.
  */
 final class ProduceInput {
   private final InputOptions options;

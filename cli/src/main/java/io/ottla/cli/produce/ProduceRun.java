@@ -167,7 +167,8 @@ public final class ProduceRun {
     }
     if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
       console.say(
-          "       whether the rest was written is unknown; --retry-unknown sends it again (records may then appear twice)");
+          "       whether the rest was written is unknown; --retry-unknown sends it again (records may then appear "
+              + "twice)");
     }
     return exitCode;
   }

@@ -14,8 +14,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several batches in flight, yet every key in order: a record goes to the lane its key hashes to, and a lane sends one batch after the
- * other. Records without key fill the lanes in turn. One thread puts records in; each lane has a virtual thread.
+ * Several batches in flight, yet every key in order: a record goes to the lane its key hashes to, and a lane sends one
+ * batch after the other. Records without key fill the lanes in turn. One thread puts records in; each lane has a
+ * virtual thread.
  */
 final class Producer implements AutoCloseable {
   private static final int IN_MEMORY_KIB = 32 << 10;

@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tells by how a text begins what it is. JSON is what begins with an object or an array; any other first line makes it text, as a line of
- * text may well be a number or have quotes.
+ * Tells by how a text begins what it is. JSON is what begins with an object or an array; any other first line makes it
+ * text, as a line of text may well be a number or have quotes.
  */
 final class Recognition {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -70,7 +70,8 @@ final class Recognition {
     /** The range is one value. */
     WHOLE,
     /** It begins with one that goes over its end, or that ends before it. */
-    BEGUN, NONE
+    BEGUN,
+    NONE
   }
 
   private Found value(int from, int to) throws IOException {

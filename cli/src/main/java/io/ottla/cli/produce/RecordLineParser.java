@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one line of {@code --input record} in a single pass. Timestamps and headers have the forms that the REST API accepts, and any other
- * field is rejected. JSON keys and values are copied byte for byte and never converted to trees.
+ * Parses one line of {@code --input record} in a single pass. Timestamps and headers have the forms that the REST API
+ * accepts, and any other field is rejected. JSON keys and values are copied byte for byte and never converted to trees.
  */
 public final class RecordLineParser {
   /** Accepts at least every key and value that {@code consume} prints as JSON. */
@@ -51,7 +51,10 @@ public final class RecordLineParser {
    */
   public record Summary(int partition, long offset, @Nullable Long timestamp, int bytes) {}
 
-  /** A key or value before its encoding is known: its position in the line, and its text unless it is an object or array. */
+  /**
+   * A key or value before its encoding is known: its position in the line, and its text unless it is an object or
+   * array.
+   */
   private record Field(int from, int to, @Nullable String scalar) {}
 
   /** @param fromBackup whether a numeric timestamp is always milliseconds, even if it looks like seconds */

@@ -4,8 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the lines that {@code consume} prints, so that records are copied between topics unchanged. The offset of a line is ignored, and so is
- * its partition unless the user asks to keep partitions.
+ * Reads the lines that {@code consume} prints, so that records are copied between topics unchanged. The offset of a
+ * line is ignored, and so is its partition unless the user asks to keep partitions.
  */
 final class RecordLines implements RecordSource {
   private final LineSource lines;

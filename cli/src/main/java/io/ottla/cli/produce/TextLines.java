@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line's bytes are the value, an empty line is an empty value. With a separator, what stands before its first occurrence is the key, and
- * empty lines at the end are none.
+ * A line's bytes are the value, an empty line is an empty value. With a separator, what stands before its first
+ * occurrence is the key, and empty lines at the end are none.
  */
 final class TextLines implements RecordSource {
   private final LineSource lines;

@@ -1,6 +1,8 @@
 package io.ottla.cli.terminal;
 
-/** A failure told to the user in one line: what failed and why, the exit status, and (on a second line) what to do next. */
+/**
+ * A failure told to the user in one line: what failed and why, the exit status, and (on a second line) what to do next.
+ */
 public class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final int exitCode;

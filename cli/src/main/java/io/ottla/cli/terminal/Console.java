@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process's standard streams and what is known about them. Standard output carries data only; everything said to a person goes to
- * standard error. Colour and redrawn lines appear on terminals only.
+ * The process's standard streams and what is known about them. Standard output carries data only; everything said to a
+ * person goes to standard error. Colour and redrawn lines appear on terminals only.
  */
 public final class Console {
   private final InputStream in;
@@ -106,7 +106,10 @@ public final class Console {
     return out.checkError();
   }
 
-  /** As {@link #outputClosed()}, but finds out without anything to write. Costs some milliseconds the first time. One thread asks. */
+  /**
+   * As {@link #outputClosed()}, but finds out without anything to write. Costs some milliseconds the first time. One
+   * thread asks.
+   */
   public boolean readerGone() {
     if (!isProcess || terminals.out())
       return false;
@@ -125,7 +128,11 @@ public final class Console {
 
   /** The few tones used, by meaning. */
   public enum Colour {
-    GOOD("32"), BAD("31"), WARN("33"), STRONG("1"), FAINT("2");
+    GOOD("32"),
+    BAD("31"),
+    WARN("33"),
+    STRONG("1"),
+    FAINT("2");
 
     private final String sgr;
 

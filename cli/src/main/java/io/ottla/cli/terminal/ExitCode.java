@@ -1,6 +1,9 @@
 package io.ottla.cli.terminal;
 
-/** What the process's exit status tells a script. The numbers are part of the command's contract and never change meaning. */
+/**
+ * What the process's exit status tells a script. The numbers are part of the command's contract and never change
+ * meaning.
+ */
 public final class ExitCode {
   public static final int OK = 0;
   /** The server refused, or something else failed that has no number of its own. */

@@ -3,8 +3,8 @@ package io.ottla.cli.terminal;
 import java.util.function.Supplier;
 
 /**
- * One line of progress on standard error: redrawn in place on a terminal, else one line every ten seconds. Not thread-safe: one thread
- * draws.
+ * One line of progress on standard error: redrawn in place on a terminal, else one line every ten seconds. Not
+ * thread-safe: one thread draws.
  */
 public final class Progress {
   private static final long REDRAW_MS = 200;

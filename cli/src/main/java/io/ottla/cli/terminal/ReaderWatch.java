@@ -9,8 +9,8 @@ import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees that standard output has no reader any more, also while nothing is written to it: the JDK notices only when it writes. Asks the
- * system's {@code poll}, which is the same on Linux and macOS; where that fails, the next write tells.
+ * Sees that standard output has no reader any more, also while nothing is written to it: the JDK notices only when it
+ * writes. Asks the system's {@code poll}, which is the same on Linux and macOS; where that fails, the next write tells.
  */
 final class ReaderWatch {
   private static final int STANDARD_OUTPUT = 1;

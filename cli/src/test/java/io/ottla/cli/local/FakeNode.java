@@ -10,8 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stands in for a node's process where only process handling is tested: answers the readiness probe and names brokers, with status
- * {@code fake.status}. {@code mode=dies} ends at once, {@code mode=stubborn} does not react to SIGTERM.
+ * Stands in for a node's process where only process handling is tested: answers the readiness probe and names brokers,
+ * with status {@code fake.status}. {@code mode=dies} ends at once, {@code mode=stubborn} does not react to SIGTERM.
  */
 final class FakeNode {
   private FakeNode() {

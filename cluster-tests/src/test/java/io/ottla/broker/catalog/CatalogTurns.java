@@ -5,7 +5,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A production metadata follower without its thread: what a controller said is handed in, and taken over in one turn. */
+/**
+ * A production metadata follower without its thread: what a controller said is handed in, and taken over in one turn.
+ */
 public final class CatalogTurns {
   private final MetadataCatalog catalog = new MetadataCatalog();
   private final Answers answers = new Answers();

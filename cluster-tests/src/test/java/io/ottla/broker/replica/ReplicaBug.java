@@ -16,7 +16,10 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Bugs that replication has really had somewhere, each planted alone into a replica that is otherwise the production one. */
+/**
+ * Bugs that replication has really had somewhere, each planted alone into a replica that is otherwise the production
+ * one.
+ */
 public enum ReplicaBug {
   /** The high watermark goes one record beyond what the slowest member has (P18). */
   HIGH_WATERMARK_ONE_TOO_FAR {
@@ -136,7 +139,9 @@ public enum ReplicaBug {
     }
   },
 
-  /** The answer ends the proposal, also that it was accepted, before the metadata says what came of it (KAFKA-12686). */
+  /**
+   * The answer ends the proposal, also that it was accepted, before the metadata says what came of it (KAFKA-12686).
+   */
   ANSWER_ENDS_THE_PROPOSAL {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
@@ -208,7 +213,10 @@ public enum ReplicaBug {
     }
   },
 
-  /** A replica that has the local high watermark may join, though the true one may be up to the start of the epoch (P20, P23). */
+  /**
+   * A replica that has the local high watermark may join, though the true one may be up to the start of the epoch (P20,
+   * P23).
+   */
   JOINS_BEFORE_LEADER_EPOCH_START {
     @Override
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {

@@ -17,8 +17,8 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 
 /**
- * Clients at work while something happens to the cluster; then it has to recover, everything in it is looked at, and the history of all calls is
- * judged. One thread.
+ * Clients at work while something happens to the cluster; then it has to recover, everything in it is looked at, and
+ * the history of all calls is judged. One thread.
  */
 public final class CheckedRun {
   private static final int REPLICAS = 3;
@@ -32,8 +32,8 @@ public final class CheckedRun {
    * How many there are of each.
    *
    * @param pauseMs the longest time between an answer and the next produce
-   * @param churn whether topics come and go as well: a broker that does not know a new topic yet refuses records for it, so not where nothing
-   *          may fail
+   * @param churn whether topics come and go as well: a broker that does not know a new topic yet refuses records for
+   *     it, so not where nothing may fail
    * @param limit of each call
    */
   public record Clients(int producers, int readers, int consumers, int pauseMs, boolean churn, Duration limit) {}

@@ -28,41 +28,50 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine;
 
 /**
- * Every fault there is, under load; then the history of what the clients saw is judged. {@code benchmarks/campaign.sh} runs this for longer: the
- * options below come from {@code -Dottla.faults}.
+ * Every fault there is, under load; then the history of what the clients saw is judged. {@code benchmarks/campaign.sh}
+ * runs this for longer: the options below come from {@code -Dottla.faults}.
  */
 @Tag("slow")
 class FaultInjectionIT {
   /** What happens to the cluster. */
   enum Mode {
-    FAULTS, ROLLING
+    FAULTS,
+    ROLLING
   }
 
-  @Command(name = "campaign.sh", description = "Inject faults into a cluster of its own while clients are at work, and judge what they were told.")
+  @Command(name = "campaign.sh",
+      description = "Inject faults into a cluster of its own while clients are at work, and judge what they were told.")
   private static final class Options {
     @Option(names = "--data-dir", paramLabel = "DIR", description = "Where data, logs and history go.")
     private Path dataDir = ClusterHarness.place("FaultInjectionIT");
-    @Option(names = "--mode", defaultValue = "FAULTS", description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--mode", defaultValue = "FAULTS",
+        description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private Mode mode = Mode.FAULTS;
-    @Option(names = "--seed", defaultValue = "1", description = "Decides which faults there are and what clients do, not when (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--seed", defaultValue = "1",
+        description = "Decides which faults there are and what clients do, not when (default: ${DEFAULT-VALUE}).")
     private long seed;
     @Option(names = "--minutes", defaultValue = "1", description = "How long faults go on (default: ${DEFAULT-VALUE}).")
     private double minutes;
-    @Option(names = "--rounds", defaultValue = "1", description = "With ROLLING: how often each node is restarted (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--rounds", defaultValue = "1",
+        description = "With ROLLING: how often each node is restarted (default: ${DEFAULT-VALUE}).")
     private int rounds;
-    @Option(names = "--faults", split = ",", paramLabel = "KIND", description = "Which kinds: ${COMPLETION-CANDIDATES} (default: all).")
+    @Option(names = "--faults", split = ",", paramLabel = "KIND",
+        description = "Which kinds: ${COMPLETION-CANDIDATES} (default: all).")
     private List<FaultKind> faults = new ArrayList<>(Arrays.asList(FaultKind.values()));
     @Option(names = "--combined", description = "Three nodes that are controller and broker, instead of three of each.")
     private boolean combined;
-    @Option(names = "--small-disks", description = "Each node's data directory is a file system of its own: fill it, instead of pretending.")
+    @Option(names = "--small-disks",
+        description = "Each node's data directory is a file system of its own: fill it, instead of pretending.")
     private boolean smallDisks;
     @Option(names = "--producers", defaultValue = "6", description = "Producers (default: ${DEFAULT-VALUE}).")
     private int producers;
     @Option(names = "--readers", defaultValue = "2", description = "Readers at any offset (default: ${DEFAULT-VALUE}).")
     private int readers;
-    @Option(names = "--consumers", defaultValue = "2", description = "Consumers that read everything (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--consumers", defaultValue = "2",
+        description = "Consumers that read everything (default: ${DEFAULT-VALUE}).")
     private int consumers;
-    @Option(names = "--timeout", defaultValue = "10000", description = "How long a broker may try to write a record, milliseconds (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--timeout", defaultValue = "10000",
+        description = "How long a broker may try to write a record, milliseconds (default: ${DEFAULT-VALUE}).")
     private long produceTimeoutMs;
     @Option(names = "--set", paramLabel = "NAME=VALUE", description = "A setting of all nodes.")
     private Map<String, String> settings = new LinkedHashMap<>();
@@ -82,7 +91,8 @@ class FaultInjectionIT {
   void everyPromiseIsKeptWhateverHappensToTheNodes() throws IOException {
     ClusterHarness.deleteTree(ClusterHarness.place("FaultInjectionIT"));
     ClusterHarness cluster = options.combined ? ClusterHarness.combined(3) : ClusterHarness.of(3, 3);
-    // Small files, so that what happens at their ends happens often; a short patience with followers, for the same reason.
+    // Small files, so that what happens at their ends happens often; a short patience with followers, for the same
+    // reason.
     Map.of("faults.enabled", "true", "spring.profiles.active", "test", "log.segment.bytes", "262144",
         "metadata.log.segment.bytes", "65536", "metadata.log.max.record.bytes.between.snapshots", "131072",
         "metadata.log.retained.entries", "200", "replica.lag.time.max.ms", "4000",

@@ -23,7 +23,10 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Injects one fault after the other, sometimes two at once, and takes each back. Choices follow from the seed. One thread. */
+/**
+ * Injects one fault after the other, sometimes two at once, and takes each back. Choices follow from the seed. One
+ * thread.
+ */
 final class FaultInjector {
   private static final int SECOND_FAULT_PERCENT = 30;
   private static final int WAIT_FOR_HEALTH_PERCENT = 30;

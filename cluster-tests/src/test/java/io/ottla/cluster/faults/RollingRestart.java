@@ -8,8 +8,9 @@ import io.ottla.cluster.kit.Waiting;
 import java.time.Duration;
 
 /**
- * Each node after the other is stopped by SIGTERM and started again, the next when all replicas are in sync (F13). Clients turn to another
- * broker a moment before one is stopped, as those behind a load balancer do that looks at readiness.
+ * Each node after the other is stopped by SIGTERM and started again, the next when all replicas are in sync (F13).
+ * Clients turn to another broker a moment before one is stopped, as those behind a load balancer do that looks at
+ * readiness.
  */
 final class RollingRestart {
   private static final Duration IN_SYNC = Duration.ofMinutes(2);

@@ -17,8 +17,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients at work until they are stopped, each a process of its own in the history: producers of values that exist once, readers at any offset
- * of any broker, consumers that read everything in order, and askers for the end. Their choices follow from the seed; their pace does not.
+ * Clients at work until they are stopped, each a process of its own in the history: producers of values that exist
+ * once, readers at any offset of any broker, consumers that read everything in order, and askers for the end. Their
+ * choices follow from the seed; their pace does not.
  */
 public final class Workload implements AutoCloseable {
   /** The topics everything goes to, with their numbers of partitions. */

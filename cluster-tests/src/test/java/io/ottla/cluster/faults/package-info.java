@@ -1,4 +1,7 @@
-/** Clients at work while things happen to real processes, the faults that are injected, and what is looked at when they are over. */
+/**
+ * Clients at work while things happen to real processes, the faults that are injected, and what is looked at when they
+ * are over.
+ */
 @NullMarked
 package io.ottla.cluster.faults;
 

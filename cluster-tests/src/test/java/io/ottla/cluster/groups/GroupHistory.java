@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What producers, members and an onlooker of one group were told, and what of that breaks a promise. Times are those of one clock, nanoseconds.
- * Any thread.
+ * What producers, members and an onlooker of one group were told, and what of that breaks a promise. Times are those of
+ * one clock, nanoseconds. Any thread.
  */
 final class GroupHistory {
   /** Of one partition: a member has these records from the answer on until it polls again. */

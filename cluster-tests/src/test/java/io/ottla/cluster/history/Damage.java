@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Damage done to a history on purpose: a checker that does not notice it has proven nothing about the history as it was. */
+/**
+ * Damage done to a history on purpose: a checker that does not notice it has proven nothing about the history as it
+ * was.
+ */
 public enum Damage {
   /** At the end an acknowledged record and all behind it are gone. */
   TAIL_LOST(Rule.LOST),
@@ -157,7 +160,10 @@ public enum Damage {
     return new Event.Replicas(replicas.topic(), replicas.partition(), changed);
   }
 
-  /** Any acknowledged record that a reader saw, and one before it in its partition that was acknowledged before it was sent. */
+  /**
+   * Any acknowledged record that a reader saw, and one before it in its partition that was acknowledged before it was
+   * sent.
+   */
   private static Pair pick(History history, Random random) {
     TopicFates topics = new TopicFates();
     List<Produce> acknowledged = new ArrayList<>();

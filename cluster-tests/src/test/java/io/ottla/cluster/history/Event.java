@@ -6,8 +6,9 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.util.List;
 
 /**
- * One line of a history. Times are nanoseconds of one monotonic clock: {@code start} before the first byte of a call was sent, {@code end}
- * after the last of its answer was read. A call that was begun is in the history, whatever became of it.
+ * One line of a history. Times are nanoseconds of one monotonic clock: {@code start} before the first byte of a call
+ * was sent, {@code end} after the last of its answer was read. A call that was begun is in the history, whatever became
+ * of it.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "event")
 @JsonSubTypes({@JsonSubTypes.Type(value = Event.Produce.class, name = "produce"),
@@ -76,7 +77,8 @@ public sealed interface Event {
   record Replica(int broker, long logStartOffset, long highWatermark, long logEndOffset, String digest) {}
 
   /**
-   * Something seen from outside that needs no history to be judged: the cluster did not come back, a process ended by itself.
+   * Something seen from outside that needs no history to be judged: the cluster did not come back, a process ended by
+   * itself.
    *
    * @param good whether it is as it must be
    */

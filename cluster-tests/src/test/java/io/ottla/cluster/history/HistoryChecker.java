@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what clients were told against each other and against what was there at the end. Knows nothing of the cluster but its promises. One
- * use per history.
+ * Holds what clients were told against each other and against what was there at the end. Knows nothing of the cluster
+ * but its promises. One use per history.
  */
 public final class HistoryChecker {
   private static final String OUT_OF_RANGE = "41601";

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Records of one key: all in one partition, in the order of their sending. One process writes a key, and waits for each answer. */
+/**
+ * Records of one key: all in one partition, in the order of their sending. One process writes a key, and waits for each
+ * answer.
+ */
 final class KeyOrder {
   private final Map<Key, TopicPartition> places = new HashMap<>();
 

@@ -97,7 +97,9 @@ final class SeenLog {
     return offset >= 0 && offset < records.size() ? records.get((int) offset) : null;
   }
 
-  /** I38: going down the offsets, nothing may have been sent after the earliest acknowledgement of anything above it. */
+  /**
+   * I38: going down the offsets, nothing may have been sent after the earliest acknowledgement of anything above it.
+   */
   void checkOrder(Function<String, @Nullable Sent> origins, Findings findings) {
     long earliestAckAbove = Long.MAX_VALUE;
     Event.Seen witness = null;

@@ -13,7 +13,8 @@ import java.util.Map;
  * @param operations calls by kind and outcome
  * @param faults by kind
  * @param recordsRead records in all reads together
- * @param staleWithinLease ends of logs that were said to be before what was known, as a replaced leader may for as long as its lease lasts
+ * @param staleWithinLease ends of logs that were said to be before what was known, as a replaced leader may for as long
+ *     as its lease lasts
  * @param partitionsEqual partitions whose replicas were found equal
  * @param counts how often each promise was broken; none of those that were kept
  * @param violations evidence of the first few of each

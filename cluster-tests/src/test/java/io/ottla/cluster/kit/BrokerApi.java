@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The client API of one broker, as far as the tests speak it. Values are JSON texts without spaces between tokens. Any thread. */
+/**
+ * The client API of one broker, as far as the tests speak it. Values are JSON texts without spaces between tokens. Any
+ * thread.
+ */
 public final class BrokerApi {
   private static final String JSON_FORMAT = "application/vnd.kafka.json.v2+json";
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(5);
@@ -81,7 +84,7 @@ public final class BrokerApi {
   public static WriteOutcome.Unacknowledged failure(Result result) {
     return switch (result) {
       case Result.Answered(Reply reply) ->
-        failure(reply.errorCode(), reply.errorCode() + " " + reply.errorMessage() + " " + reply.text());
+          failure(reply.errorCode(), reply.errorCode() + " " + reply.errorMessage() + " " + reply.text());
       case Result.NotSent(String reason) -> new WriteOutcome.Refused(reason);
       case Result.NoAnswer(String reason) -> new WriteOutcome.Unknown(reason);
     };

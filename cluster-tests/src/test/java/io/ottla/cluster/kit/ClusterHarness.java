@@ -34,8 +34,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A cluster of real processes on loopback for one test: started before it, stopped after it in every case, also when the test or its JVM
- * dies. After a failure the ends of the nodes' logs are printed and the directory is kept.
+ * A cluster of real processes on loopback for one test: started before it, stopped after it in every case, also when
+ * the test or its JVM dies. After a failure the ends of the nodes' logs are printed and the directory is kept.
  */
 public final class ClusterHarness implements BeforeEachCallback, AfterEachCallback {
   /** On a machine that is busy otherwise, give more with {@code -Dottla.cluster.ready.minutes=N}. */
@@ -372,7 +372,10 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return leaders.size() == 1 ? node(leaders.getFirst().nodeId()) : null;
   }
 
-  /** Waits until all controllers have applied the same metadata (I13); equal positions with different contents fail at once. */
+  /**
+   * Waits until all controllers have applied the same metadata (I13); equal positions with different contents fail at
+   * once.
+   */
   public void awaitEqualMetadata(Duration limit) {
     awaitEqualMetadata(controllers(), limit);
   }
@@ -423,7 +426,10 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
     return null;
   }
 
-  /** Waits until all replicas of the topic agree (I33): log end, high watermark, content. Returns the agreed end by partition. */
+  /**
+   * Waits until all replicas of the topic agree (I33): log end, high watermark, content. Returns the agreed end by
+   * partition.
+   */
   public Map<Integer, Long> awaitConverged(String topic, int partitions, Duration limit) {
     List<ReplicaStatusResponse> last = new ArrayList<>();
     return Waiting.until("all replicas of " + topic + " are equal", limit, () -> {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What clients were told about the topics they created, and the comparison with the cluster: acknowledged ones exist, refused ones do not,
- * each that exists is whole (I10, I11, I19). Any thread.
+ * What clients were told about the topics they created, and the comparison with the cluster: acknowledged ones exist,
+ * refused ones do not, each that exists is whole (I10, I11, I19). Any thread.
  */
 public final class CreatedTopics {
   private static final Duration VISIBLE = Duration.ofSeconds(20);

@@ -13,7 +13,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls of tests, by the command line's own client: its results tell whether a request may have had an effect. Any thread. */
+/**
+ * Calls of tests, by the command line's own client: its results tell whether a request may have had an effect. Any
+ * thread.
+ */
 public final class Http {
   private final HttpTransport transport;
 

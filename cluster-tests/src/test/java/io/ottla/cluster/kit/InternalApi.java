@@ -42,7 +42,10 @@ public final class InternalApi {
     return change(controller, "/raft/v1/snapshot", WireJson.mapper().createObjectNode());
   }
 
-  /** Makes a controller that follows as an observer a voter; asks the active one until it is not busy: the observer may not have caught up. */
+  /**
+   * Makes a controller that follows as an observer a voter; asks the active one until it is not busy: the observer may
+   * not have caught up.
+   */
   public void addVoter(Node active, int nodeId) {
     String url = active.internalUrl() + "/raft/v1/voters/add";
     String body = WireJson.mapper().createObjectNode().put("nodeId", nodeId).toString();
@@ -89,7 +92,10 @@ public final class InternalApi {
     change(node, FaultEndpoints.CLOCK, WireJson.mapper().valueToTree(new ClockFault(ahead.toMillis())));
   }
 
-  /** The sum of a metric's values whose labels match, as a node shows it to Prometheus; not a number while one of them is unknown. */
+  /**
+   * The sum of a metric's values whose labels match, as a node shows it to Prometheus; not a number while one of them
+   * is unknown.
+   */
   public double metric(Node node, String name, String labels) {
     String url = node.managementUrl() + "/actuator/prometheus";
     Reply answer = Http.answered(url, http.get(url, "text/plain", STATUS_LIMIT));
@@ -129,7 +135,7 @@ public final class InternalApi {
         new String(WireJson.write(request), StandardCharsets.UTF_8), limit);
     return switch (result) {
       case Result.Answered(Reply answer) when answer.ok() ->
-        new TopicOutcome(TopicOutcome.Kind.ACKNOWLEDGED, answer.text());
+          new TopicOutcome(TopicOutcome.Kind.ACKNOWLEDGED, answer.text());
       case Result.Answered(Reply answer) -> new TopicOutcome(kind(answer), answer.status() + " " + answer.text());
       case Result.NotSent(String reason) -> new TopicOutcome(TopicOutcome.Kind.REFUSED, reason);
       case Result.NoAnswer(String reason) -> new TopicOutcome(TopicOutcome.Kind.UNKNOWN, reason);

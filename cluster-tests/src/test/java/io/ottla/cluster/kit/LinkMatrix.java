@@ -12,8 +12,9 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * The network between controllers, a {@link TcpLink} for each directed pair of them. Clients and brokers do not use it. Cutting the way from
- * one node to another holds up every byte that flows so, be it a request on the one's connections or an answer on the other's. One thread.
+ * The network between controllers, a {@link TcpLink} for each directed pair of them. Clients and brokers do not use it.
+ * Cutting the way from one node to another holds up every byte that flows so, be it a request on the one's connections
+ * or an answer on the other's. One thread.
  */
 public final class LinkMatrix implements AutoCloseable {
   private record Pair(int from, int to) {}

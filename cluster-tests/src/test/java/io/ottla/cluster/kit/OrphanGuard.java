@@ -7,8 +7,9 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A shell that kills the registered processes when this JVM is gone, however it went: it reads process ids from a pipe whose other end only
- * this JVM holds. The ordinary path stops every node itself; this is for a test JVM that is killed.
+ * A shell that kills the registered processes when this JVM is gone, however it went: it reads process ids from a pipe
+ * whose other end only this JVM holds. The ordinary path stops every node itself; this is for a test JVM that is
+ * killed.
  */
 public final class OrphanGuard implements AutoCloseable {
   private static final String SCRIPT = """

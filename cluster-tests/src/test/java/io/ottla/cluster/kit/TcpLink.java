@@ -13,10 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of one node's connections to another, through this process: it forwards, until it is told to do what networks do. Answers come
- * back on the connection of their request, so each connection has two directions, which can be held up apart from each other. What is held
- * up is not lost but late, as with a real connection whose packets get lost for a while: it arrives once the direction is free again, if
- * the connection still lives. Virtual threads; its methods may be called by any thread.
+ * The way of one node's connections to another, through this process: it forwards, until it is told to do what networks
+ * do. Answers come back on the connection of their request, so each connection has two directions, which can be held up
+ * apart from each other. What is held up is not lost but late, as with a real connection whose packets get lost for a
+ * while: it arrives once the direction is free again, if the connection still lives. Virtual threads; its methods may
+ * be called by any thread.
  */
 public final class TcpLink implements AutoCloseable {
   /** Where bytes go on a connection. */
@@ -94,7 +95,9 @@ public final class TcpLink implements AutoCloseable {
     return java.util.Objects.requireNonNull(gates.get(direction));
   }
 
-  /** From now on nothing gets through in that direction, not even the end of a connection; new connections are accepted. */
+  /**
+   * From now on nothing gets through in that direction, not even the end of a connection; new connections are accepted.
+   */
   public void hold(Direction direction) {
     gate(direction).hold(true);
   }

@@ -9,8 +9,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The restart matrix (F12, F14, F22): every subset of three brokers goes down, in every order and every way, and comes back in every order. After
- * each step the partition is online or offline exactly as the rules say, and nothing acknowledged is ever missing.
+ * The restart matrix (F12, F14, F22): every subset of three brokers goes down, in every order and every way, and comes
+ * back in every order. After each step the partition is online or offline exactly as the rules say, and nothing
+ * acknowledged is ever missing.
  */
 class RestartMatrixTest {
   private static final List<Integer> BROKERS = List.of(1, 2, 3);

@@ -153,7 +153,10 @@ final class RestartNode {
     }
   }
 
-  /** P43, P45: the registration took a replica that lost something out of ISR and ELR; it begins anew when there is a leader. */
+  /**
+   * P43, P45: the registration took a replica that lost something out of ISR and ELR; it begins anew when there is a
+   * leader.
+   */
   private void open(Process now, PartitionState state) {
     PartitionLog log = now.store.log(world.partition).orElse(null);
     boolean lost = log == null && (now.store.isDamaged(world.partition) || now.manifest.lists(world.partition));

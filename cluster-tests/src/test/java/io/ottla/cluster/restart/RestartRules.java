@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the rules say of a partition with a replica on every broker, while brokers that were all in sync go down and come back once each.
+ * What the rules say of a partition with a replica on every broker, while brokers that were all in sync go down and
+ * come back once each.
  *
- * <p>In one sentence: while brokers stand, the partition is online, and writable with min ISR of them; when all are down, the last min ISR of them
- * to go hold everything, each of them alone, and the first to come back of those whose disk lost nothing makes it online again.
+ * <p>In one sentence: while brokers stand, the partition is online, and writable with min ISR of them; when all are
+ * down, the last min ISR of them to go hold everything, each of them alone, and the first to come back of those whose
+ * disk lost nothing makes it online again.
  */
 public final class RestartRules {
   private final int minIsr;

@@ -32,9 +32,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One controller whose entries commit at once, three brokers with logs on disks in memory, one partition on all of them. Nothing happens by
- * itself: the test lets brokers go and come, and the world brings metadata and replication to rest after each step. Everything that decides is
- * production code.
+ * One controller whose entries commit at once, three brokers with logs on disks in memory, one partition on all of
+ * them. Nothing happens by itself: the test lets brokers go and come, and the world brings metadata and replication to
+ * rest after each step. Everything that decides is production code.
  */
 final class RestartWorld implements BrokerStates {
   static final String CLUSTER = "cluster";

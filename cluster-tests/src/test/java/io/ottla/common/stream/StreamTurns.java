@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Both ends of a connection, production code, without its sockets: whoever owns it carries the bytes and says what time it is. */
+/**
+ * Both ends of a connection, production code, without its sockets: whoever owns it carries the bytes and says what time
+ * it is.
+ */
 public final class StreamTurns {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int KIND = 1;

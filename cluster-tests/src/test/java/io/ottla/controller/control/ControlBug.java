@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Bugs in how controllers decide about brokers and partitions, each planted alone into a control that is otherwise the production one. */
+/**
+ * Bugs in how controllers decide about brokers and partitions, each planted alone into a control that is otherwise the
+ * production one.
+ */
 public enum ControlBug {
   /** A broker that comes back with an empty disk is taken for one that merely crashed (M11, KAFKA-14139). */
   WIPED_BROKER_COUNTS_AS_CRASHED {
@@ -66,7 +69,10 @@ public enum ControlBug {
     }
   },
 
-  /** A replica that leaves an ISR stays eligible, also when the ISR is large enough to go on committing without it (M22). */
+  /**
+   * A replica that leaves an ISR stays eligible, also when the ISR is large enough to go on committing without it
+   * (M22).
+   */
   ELR_OUTLIVES_A_SUFFICIENT_ISR {
     @Override
     List<MetadataRecord> records(MetadataImage image, List<MetadataRecord> records) {

@@ -8,7 +8,9 @@ import java.util.List;
 public final class MetadataChecks {
   private final ImageInvariants invariants = new ImageInvariants();
 
-  /** Checks one entry that led from one image to the next; throws an {@link AssertionError} that names the invariant. */
+  /**
+   * Checks one entry that led from one image to the next; throws an {@link AssertionError} that names the invariant.
+   */
   public void check(MetadataImage before, List<MetadataRecord> records, MetadataImage after) {
     invariants.check(before, records, after);
   }

@@ -4,7 +4,9 @@ import io.ottla.common.random.RandomSource;
 import io.ottla.controller.raft.port.RaftLog;
 import io.ottla.controller.raft.port.SnapshotStore;
 
-/** Makes cores that follow rules other than the protocol's; lives here because production code offers no way to do that. */
+/**
+ * Makes cores that follow rules other than the protocol's; lives here because production code offers no way to do that.
+ */
 public final class CoreFactory {
   /** The protocol's rules. */
   public static final RaftRules PROTOCOL = RaftRules.PROTOCOL;

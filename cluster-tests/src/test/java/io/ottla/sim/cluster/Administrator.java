@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Makes, changes, moves and deletes topics, careless of what is going on: whether that is possible now is for the controllers to say. */
+/**
+ * Makes, changes, moves and deletes topics, careless of what is going on: whether that is possible now is for the
+ * controllers to say.
+ */
 final class Administrator {
   private static final long MS = 1000;
 
@@ -135,7 +138,10 @@ final class Administrator {
     return all;
   }
 
-  /** I39: no two blocks of producer ids overlap. They may become known in any order: a controller that stood still answers late. */
+  /**
+   * I39: no two blocks of producer ids overlap. They may become known in any order: a controller that stood still
+   * answers late.
+   */
   private void allocate(Controller controller) {
     for (BrokerRegistration broker : cluster.truth().newest().brokers().values()) {
       var _ = controller

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All clients: producers of values that never occur twice, readers of anything anywhere, and consumers that go on from where they
- * were. They ask any broker at any time, mostly the leader of some broker's metadata, and believe nothing but answers.
+ * All clients: producers of values that never occur twice, readers of anything anywhere, and consumers that go on from
+ * where they were. They ask any broker at any time, mostly the leader of some broker's metadata, and believe nothing
+ * but answers.
  */
 final class Clients extends SimProcess {
   private static final long PATIENCE_MS = 2_000;

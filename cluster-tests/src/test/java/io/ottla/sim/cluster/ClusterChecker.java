@@ -21,7 +21,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The invariants of partitions, looked at after every single thing a broker does, with knowledge of all (I24 to I30). */
+/**
+ * The invariants of partitions, looked at after every single thing a broker does, with knowledge of all (I24 to I30).
+ */
 final class ClusterChecker {
   private static final long TAIL = 30;
 
@@ -53,7 +55,10 @@ final class ClusterChecker {
     return elections;
   }
 
-  /** A disk failed a write or a force: until it is registered again, its next start may take it for damaged, and not for merely crashed. */
+  /**
+   * A disk failed a write or a force: until it is registered again, its next start may take it for damaged, and not for
+   * merely crashed.
+   */
   void diskFailed(SimBroker broker) {
     registeredDisks.remove(broker.disk().directoryId());
   }
@@ -117,8 +122,8 @@ final class ClusterChecker {
   }
 
   /**
-   * No replica is known to have everything any more. It happens when all that had it lose their disks after others have left: better offline than lossy
-   * (F22).
+   * No replica is known to have everything any more. It happens when all that had it lose their disks after others have
+   * left: better offline than lossy (F22).
    */
   static boolean isLost(PartitionState state) {
     return !state.hasLeader() && state.isr().isEmpty() && state.elr().isEmpty();
@@ -137,7 +142,9 @@ final class ClusterChecker {
     }
   }
 
-  /** A broker died in the middle of something; what it has called committed until then may have been told to clients. */
+  /**
+   * A broker died in the middle of something; what it has called committed until then may have been told to clients.
+   */
   void lastWords(SimBroker broker, BrokerTurns turns) {
     for (Hosted hosted : turns.hosted()) {
       PartitionHistory history = history(hosted.id());

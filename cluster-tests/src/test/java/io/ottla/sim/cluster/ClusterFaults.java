@@ -32,7 +32,28 @@ final class ClusterFaults {
 
   /** What can go wrong. */
   enum Kind {
-    KILL, POWER_CUT, DEATH_INSIDE, KILL_ALL, POWER_CUT_ALL, LEAVE, WIPE, PAUSE, SLOW_DISK, BAD_DISK, CUT_LINK, CUT_ONE_WAY, ISOLATE, KILL_CONTROLLER, CONTROLLER_DEATH_INSIDE, PAUSE_CONTROLLER, HINT, CLOCK_JUMP, FLAP, LOST_WHILE_JOINING, RAISED_WHILE_SHRINKING, CONTROLLER_LEFT_OUT
+    KILL,
+    POWER_CUT,
+    DEATH_INSIDE,
+    KILL_ALL,
+    POWER_CUT_ALL,
+    LEAVE,
+    WIPE,
+    PAUSE,
+    SLOW_DISK,
+    BAD_DISK,
+    CUT_LINK,
+    CUT_ONE_WAY,
+    ISOLATE,
+    KILL_CONTROLLER,
+    CONTROLLER_DEATH_INSIDE,
+    PAUSE_CONTROLLER,
+    HINT,
+    CLOCK_JUMP,
+    FLAP,
+    LOST_WHILE_JOINING,
+    RAISED_WHILE_SHRINKING,
+    CONTROLLER_LEFT_OUT
   }
 
   ClusterFaults(SimCluster cluster, SeededRandom random) {
@@ -51,7 +72,10 @@ final class ClusterFaults {
     next();
   }
 
-  /** Everything is repaired, and stays so; but where a majority is left, one controller may stay cut off from the others, not from the brokers. */
+  /**
+   * Everything is repaired, and stays so; but where a majority is left, one controller may stay cut off from the
+   * others, not from the brokers.
+   */
   void end() {
     ended = true;
     network.weather(Weather.CALM);
@@ -123,8 +147,8 @@ final class ClusterFaults {
   }
 
   /**
-   * An ISR change is about to be proposed, which is when it hurts most: the replica that is to join loses its disk or its log, and comes back before the proposal
-   * arrives; or the topic demands more members than are left.
+   * An ISR change is about to be proposed, which is when it hurts most: the replica that is to join loses its disk or
+   * its log, and comes back before the proposal arrives; or the topic demands more members than are left.
    *
    * @return how long the proposal is held up
    */
@@ -273,7 +297,10 @@ final class ClusterFaults {
     return true;
   }
 
-  /** Leaderships go round: each leader is told to be gone, one after the other, and comes back with its next heartbeat (F11). */
+  /**
+   * Leaderships go round: each leader is told to be gone, one after the other, and comes back with its next heartbeat
+   * (F11).
+   */
   private boolean flap() {
     for (int i = 0; i < 6; i++) {
       SimBroker broker = cluster.brokers().get(random.nextInt(cluster.brokers().size()));
@@ -292,8 +319,8 @@ final class ClusterFaults {
   }
 
   /**
-   * A disk may be lost only while, for each of its partitions, another running member of ISR or ELR has everything that is committed: more no mode
-   * promises.
+   * A disk may be lost only while, for each of its partitions, another running member of ISR or ELR has everything that
+   * is committed: more no mode promises.
    */
   private boolean lose(SimBroker broker, @Nullable TopicIdPartition only) {
     AtomicBoolean safe = new AtomicBoolean(true);

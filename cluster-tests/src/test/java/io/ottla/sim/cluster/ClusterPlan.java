@@ -4,7 +4,8 @@ import io.ottla.sim.SeededRandom;
 import io.ottla.sim.SimNetwork.Weather;
 
 /**
- * The parameters of one run, all drawn from its seed and printed when it fails. Times are averages in milliseconds unless said otherwise.
+ * The parameters of one run, all drawn from its seed and printed when it fails. Times are averages in milliseconds
+ * unless said otherwise.
  *
  * @param controllers voters of the quorum
  * @param brokers brokers

@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/** Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and beside whatever it runs. */
+/**
+ * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
+ * beside whatever it runs.
+ */
 final class ClusterSeedRuns {
   private static final long PROGRESS_EVERY = 500;
   private static final long BATCH = 8;
@@ -115,7 +118,8 @@ final class ClusterSeedRuns {
   @Override
   public String toString() {
     return String.format(
-        "%d seeds, %d failed, in %d s; %d events, %d metadata entries, %d elections, %d records acknowledged, %d requests unknown, %d refused, %d records read; faults %s",
+        "%d seeds, %d failed, in %d s; %d events, %d metadata entries, %d elections, %d records acknowledged, %d "
+            + "requests unknown, %d refused, %d records read; faults %s",
         runs, failures.size(), (System.nanoTime() - startNanos) / 1_000_000_000, events, entries, elections,
         acknowledged, unknown, refused, recordsRead, faults);
   }

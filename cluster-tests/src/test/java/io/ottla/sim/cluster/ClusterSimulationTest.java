@@ -6,8 +6,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Runs the cluster under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where to start,
- * {@code -Dottla.sim.seed=N} replays one and prints every step.
+ * Runs the cluster under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where
+ * to start, {@code -Dottla.sim.seed=N} replays one and prints every step.
  */
 @ExtendWith(QuietLogs.class)
 final class ClusterSimulationTest {

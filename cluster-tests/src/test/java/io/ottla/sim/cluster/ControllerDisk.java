@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a controller has on disk. Without power exactly what was forced stays; the finer ways in which disks lose and tear what was not are the
- * quorum simulation's business. The process can be made to die before any step.
+ * What a controller has on disk. Without power exactly what was forced stays; the finer ways in which disks lose and
+ * tear what was not are the quorum simulation's business. The process can be made to die before any step.
  */
 final class ControllerDisk {
   private final MemoryRaftLog entries = new MemoryRaftLog();

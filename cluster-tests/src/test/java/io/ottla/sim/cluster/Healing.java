@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must become of a cluster that is left alone: every partition has a leader and a full ISR, replicas are equal to the last byte, and everything
- * that was acknowledged is where it was said to be (I21, I33, I34).
+ * What must become of a cluster that is left alone: every partition has a leader and a full ISR, replicas are equal to
+ * the last byte, and everything that was acknowledged is where it was said to be (I21, I33, I34).
  */
 final class Healing {
   private static final long MS = 1000;

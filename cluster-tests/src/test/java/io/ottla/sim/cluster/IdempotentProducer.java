@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A producer that numbers its batches and sends each again, to the leader of that moment, until it is acknowledged (P37). Whatever happens, each of
- * its records is in the log once, in the order of their numbers (I36).
+ * A producer that numbers its batches and sends each again, to the leader of that moment, until it is acknowledged
+ * (P37). Whatever happens, each of its records is in the log once, in the order of their numbers (I36).
  */
 final class IdempotentProducer {
   private static final int MAX_IN_FLIGHT = 5;
@@ -139,8 +139,9 @@ final class IdempotentProducer {
   }
 
   /**
-   * Said to be written so long ago that its place is not known. A leader that got its log when retention had removed what this producer wrote does not
-   * know it, and takes any number for its first: then an overtaken batch looks old (P37).
+   * Said to be written so long ago that its place is not known. A leader that got its log when retention had removed
+   * what this producer wrote does not know it, and takes any number for its first: then an overtaken batch looks old
+   * (P37).
    */
   private void forgotten(Batch batch) {
     PartitionHistory history = cluster.checker().history(batch.partition);
@@ -154,9 +155,10 @@ final class IdempotentProducer {
   }
 
   /**
-   * Whether a log may miss what comes before the oldest batch in flight, for good. A leader that got its log when retention had removed that, and
-   * took an older batch for the producer's first, waits for the one after it, which was acknowledged long ago (P37). Nothing was written then, and
-   * the producer begins anew, as those inside the cluster do.
+   * Whether a log may miss what comes before the oldest batch in flight, for good. A leader that got its log when
+   * retention had removed that, and took an older batch for the producer's first, waits for the one after it, which was
+   * acknowledged long ago (P37). Nothing was written then, and the producer begins anew, as those inside the cluster
+   * do.
    */
   private boolean mayBeOutOfOrder(Batch batch) {
     Map.Entry<Integer, Long> earlier = offsets.lowerEntry(batch.sequence);
@@ -172,7 +174,8 @@ final class IdempotentProducer {
     }
     Map.Entry<Integer, Long> earlier = offsets.lowerEntry(batch.sequence);
     Map.Entry<Integer, Long> later = offsets.higherEntry(batch.sequence);
-    // Of a batch that retention has removed, some replicas know and others do not: those may write it again, behind its successors.
+    // Of a batch that retention has removed, some replicas know and others do not: those may write it again, behind its
+    // successors.
     if ((earlier != null && earlier.getValue() >= base && base >= history.logStart()) || (later != null
         && later.getValue() <= base && later.getValue() >= history.logStart())) {
       throw history.violation("I36", batch.values + " are at " + base + ", neighbours at " + earlier + " and "

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The committed metadata, learned from whichever controller applies an entry first; every entry is checked when it appears, and every other node
- * that applies it must have the same (I6, I13, I15 to I20).
+ * The committed metadata, learned from whichever controller applies an entry first; every entry is checked when it
+ * appears, and every other node that applies it must have the same (I6, I13, I15 to I20).
  */
 final class MetadataTruth {
   private final MetadataChecks checks = new MetadataChecks();

@@ -4,7 +4,10 @@ import io.ottla.common.wire.FetchRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A broken leader's view of a fetch that comes late on an older connection: it believes what the newest one says of who asks. */
+/**
+ * A broken leader's view of a fetch that comes late on an older connection: it believes what the newest one says of who
+ * asks.
+ */
 final class OlderFetch {
   private OlderFetch() {
   }

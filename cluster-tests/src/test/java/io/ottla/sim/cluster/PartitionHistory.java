@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Everything that ever became true about one partition: its records below the true high watermark T (the largest any legitimate leader had), what
- * clients sent, and what they were told.
+ * Everything that ever became true about one partition: its records below the true high watermark T (the largest any
+ * legitimate leader had), what clients sent, and what they were told.
  */
 final class PartitionHistory {
   private final TopicIdPartition id;
@@ -33,7 +33,10 @@ final class PartitionHistory {
 
   /** What a client knows of something it sent. */
   enum Fate {
-    OPEN, ACKNOWLEDGED, REFUSED, UNKNOWN
+    OPEN,
+    ACKNOWLEDGED,
+    REFUSED,
+    UNKNOWN
   }
 
   /** A record that some client sent. */
@@ -225,7 +228,10 @@ final class PartitionHistory {
     }
   }
 
-  /** A leader said where its log ends for readers (I44), to a client that knew of acknowledged records when it asked (I43). */
+  /**
+   * A leader said where its log ends for readers (I44), to a client that knew of acknowledged records when it asked
+   * (I43).
+   */
   void latest(int epoch, long highWatermark, boolean isCurrent, long known) {
     long before = latestByEpoch.headMap(epoch).values().stream().mapToLong(Long::longValue).max().orElse(0);
     if (highWatermark < before) {

@@ -26,7 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The endpoints of both services, as far as nodes ask each other: the same commands and the same order as behind HTTP. */
+/**
+ * The endpoints of both services, as far as nodes ask each other: the same commands and the same order as behind HTTP.
+ */
 final class Requests {
   private static final int PAGE_BYTES = 4_000;
 

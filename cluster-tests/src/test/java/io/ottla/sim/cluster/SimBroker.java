@@ -41,8 +41,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One broker: logs, replicas, metadata follower, registration and heartbeats of production, on a disk that loses what was not forced. Only the
- * threads are this class's: what a thread would do next is an event.
+ * One broker: logs, replicas, metadata follower, registration and heartbeats of production, on a disk that loses what
+ * was not forced. Only the threads are this class's: what a thread would do next is an event.
  */
 final class SimBroker extends SimProcess {
   static final long WALL_MS = 1_700_000_000_000L;
@@ -512,7 +512,9 @@ final class SimBroker extends SimProcess {
     }
   }
 
-  /** Late, repeated, and now and then to two controllers: which production does not do, but its core must not rely on. */
+  /**
+   * Late, repeated, and now and then to two controllers: which production does not do, but its core must not rely on.
+   */
   private void send(Life now, BrokerTurns.Proposed proposed) {
     SimController to = cluster.activeOr(now.controller);
     cluster.calls().call(this, to, ANSWER_MS, Requests.alter(to, proposed.request()), answer -> {

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster under one seed: warm up; faults under load, with every safety invariant looked at after every single act; then everything is
- * repaired, and all has to come together ({@link Healing}).
+ * A whole cluster under one seed: warm up; faults under load, with every safety invariant looked at after every single
+ * act; then everything is repaired, and all has to come together ({@link Healing}).
  */
 final class SimCluster {
   static final String CLUSTER = "sim";
@@ -128,7 +128,8 @@ final class SimCluster {
   private String describe(RuntimeException broken) {
     return "seed " + seed + " breaks " + broken + "\n  after event " + scheduler.executed() + " at "
         + scheduler.nowUs() / MS + " ms\n  " + plan + "\n" + transcript.newest()
-        + "replay: mvn -q -pl cluster-tests -am test -Dtest=ClusterSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
+        + "replay: mvn -q -pl cluster-tests -am test -Dtest=ClusterSimulationTest "
+        + "-Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
         + seed;
   }
 

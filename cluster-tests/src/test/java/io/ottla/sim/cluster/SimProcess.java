@@ -9,8 +9,9 @@ import java.util.Deque;
 import java.util.function.LongSupplier;
 
 /**
- * A controller's, a broker's or the clients' process. It does one thing after the other, each whole; what comes in while it stands still waits. It
- * can die inside of any of them: then {@link PowerCut} comes out, and nothing after that point has happened.
+ * A controller's, a broker's or the clients' process. It does one thing after the other, each whole; what comes in
+ * while it stands still waits. It can die inside of any of them: then {@link PowerCut} comes out, and nothing after
+ * that point has happened.
  */
 abstract class SimProcess extends SimNode {
   private static final int MAX_WAITING = 3_000;

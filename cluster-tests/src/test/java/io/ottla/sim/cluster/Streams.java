@@ -19,8 +19,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections on which processes call each other, with the frames and calls of production. The bytes of a connection come in order, in pieces that
- * end anywhere, late when one is lost, and not at all when it is lost again and again: then the connection is silent, or reset, and what it carried before may still arrive after what the next one carries.
+ * The connections on which processes call each other, with the frames and calls of production. The bytes of a
+ * connection come in order, in pieces that end anywhere, late when one is lost, and not at all when it is lost again
+ * and again: then the connection is silent, or reset, and what it carried before may still arrive after what the next
+ * one carries.
  */
 final class Streams {
   private static final int BULK_BYTES = 40_000;

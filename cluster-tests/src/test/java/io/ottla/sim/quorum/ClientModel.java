@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What clients asked and were told, and that one order of events explains it (I10, I11): a client that asks after an answer sees at least what was
- * answered; acknowledged proposals stay, whole and once; refused ones never appear.
+ * What clients asked and were told, and that one order of events explains it (I10, I11): a client that asks after an
+ * answer sees at least what was answered; acknowledged proposals stay, whole and once; refused ones never appear.
  */
 final class ClientModel {
   private static final long CHANGES_FROM = 1L << 40;
@@ -35,7 +35,10 @@ final class ClientModel {
   }
 
   private enum Fate {
-    UNKNOWN, ACKNOWLEDGED, REFUSED, LATER
+    UNKNOWN,
+    ACKNOWLEDGED,
+    REFUSED,
+    LATER
   }
 
   /** A proposal and what became of it. */
@@ -64,7 +67,9 @@ final class ClientModel {
     return proposal != null && proposal.fate == Fate.ACKNOWLEDGED;
   }
 
-  /** Whether it was refused for the moment: too much waits for commit (Q49), or leadership is being handed over (Q39). */
+  /**
+   * Whether it was refused for the moment: too much waits for commit (Q49), or leadership is being handed over (Q39).
+   */
   boolean mayComeAgain(long proposalId) {
     Proposal proposal = proposals.get(proposalId);
     return proposal != null && proposal.fate == Fate.LATER;
@@ -104,7 +109,7 @@ final class ClientModel {
             case BUSY, TRANSFERRING -> Fate.LATER;
             case NOT_LEADER, TOO_LARGE, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP,
                 WOULD_LOSE_QUORUM ->
-              Fate.REFUSED;
+                Fate.REFUSED;
           };
         }
       }
@@ -116,8 +121,8 @@ final class ClientModel {
         readsServed++;
       }
       case RaftNotice.RoleChanged _,RaftNotice.LeaderActivated _,RaftNotice.CommitAdvanced _,RaftNotice.ProposalAppended _,RaftNotice.ProposalIndeterminate _,RaftNotice.ReadRefused _,RaftNotice.PeersChanged _,RaftNotice.SnapshotInstalled _,RaftNotice.SnapshotRefused _,RaftNotice.ConfirmedEntriesLost _ ->
-        {
-        }
+          {
+          }
     }
   }
 

@@ -32,7 +32,10 @@ final class CommitChecker {
     retired.put(directory.key(), directory);
   }
 
-  /** A snapshot holds committed entries only, and so does what was dropped from the log; what counted for a commit is still there. */
+  /**
+   * A snapshot holds committed entries only, and so does what was dropped from the log; what counted for a commit is
+   * still there.
+   */
   void started(SimVoter node) {
     LogTrace trace = node.directory().trace();
     long start = trace.start().index();
@@ -94,7 +97,10 @@ final class CommitChecker {
         index, copies, voters);
   }
 
-  /** I5, looking ahead: a node that lacks a committed entry must not be able to win, whichever nodes crash now; an observer may campaign too (Q17). */
+  /**
+   * I5, looking ahead: a node that lacks a committed entry must not be able to win, whichever nodes crash now; an
+   * observer may campaign too (Q17).
+   */
   private void requireNobodyElectableWithout(long index) {
     for (SimVoter candidate : nodes) {
       LogTrace trace = candidate.directory().trace();

@@ -19,7 +19,10 @@ interface DriverOrder {
 
   /** What makes a written file a snapshot, and that it is told of (Q32). */
   enum Publication {
-    FORCE, RENAME, FORCE_DIRECTORY, REPORT
+    FORCE,
+    RENAME,
+    FORCE_DIRECTORY,
+    REPORT
   }
 
   /** What reaches the vote file when this state is to be stored. */
@@ -65,7 +68,10 @@ interface DriverOrder {
     return inUse;
   }
 
-  /** Whether the checker compares each storage step with the table of what must be durable first; otherwise only consequences count. */
+  /**
+   * Whether the checker compares each storage step with the table of what must be durable first; otherwise only
+   * consequences count.
+   */
   default boolean stepsAreChecked() {
     return true;
   }

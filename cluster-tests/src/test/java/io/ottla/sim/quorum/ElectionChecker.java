@@ -68,7 +68,9 @@ final class ElectionChecker {
         candidate, earlier, term);
   }
 
-  /** I1 and I5: one leader per term, once, by a majority of its voters; and it holds all that earlier terms committed. */
+  /**
+   * I1 and I5: one leader per term, once, by a majority of its voters; and it holds all that earlier terms committed.
+   */
   void leads(SimVoter node, long term) {
     var leadership = new Leadership(node.key(), node.incarnation());
     Leadership known = leaderOfTerm.putIfAbsent(term, leadership);

@@ -6,7 +6,8 @@ import io.ottla.sim.SeededRandom;
 import io.ottla.sim.SimNetwork.Weather;
 
 /**
- * The parameters of one run, all drawn from its seed and printed when it fails. Times are averages unless said otherwise.
+ * The parameters of one run, all drawn from its seed and printed when it fails. Times are averages unless said
+ * otherwise.
  *
  * @param voters size of the quorum at first
  * @param spares nodes that observe at first
@@ -30,7 +31,8 @@ record FaultPlan(int voters, int spares, long faultMs, Weather weather, Shares f
    *
    * @param deathRate probability of dying before any single effect or storage step
    * @param deathAfterReplyRate probability of dying right after a reply has left, to be back soon
-   * @param delicateDeathRate probability of dying within a few milliseconds of a vote, an election won, a truncation, or a snapshot's arrival
+   * @param delicateDeathRate probability of dying within a few milliseconds of a vote, an election won, a truncation,
+   *     or a snapshot's arrival
    * @param forceFailureRate probability that a force fails
    * @param powerLostShare share of crashes that take the page cache along
    * @param maxPauseMs longest pause

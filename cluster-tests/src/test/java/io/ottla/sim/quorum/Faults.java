@@ -139,7 +139,10 @@ final class Faults {
     }
   }
 
-  /** Whether a force that ends now has failed; if so the node has ended too, and what it had not forced is lost when the power goes, now or later (Q42). */
+  /**
+   * Whether a force that ends now has failed; if so the node has ended too, and what it had not forced is lost when the
+   * power goes, now or later (Q42).
+   */
   boolean forceFails(SimVoter node) {
     if (!active || !random.chance(plan.limits().forceFailureRate())) {
       return false;

@@ -5,7 +5,8 @@ import io.ottla.sim.SeededRandom;
 import java.util.Arrays;
 
 /**
- * A log entry as written: chained to the one before, so that a stale suffix behind new entries is recognised (Q40, Q43).
+ * A log entry as written: chained to the one before, so that a stale suffix behind new entries is recognised (Q40,
+ * Q43).
  *
  * @param entry the entry
  * @param previous digest of the frame before

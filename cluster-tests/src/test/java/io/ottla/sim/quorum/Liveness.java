@@ -13,11 +13,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a quorum owes once a majority is well: one leader, commands, equal logs, and terms that stand still (I11, I14). */
+/**
+ * What a quorum owes once a majority is well: one leader, commands, equal logs, and terms that stand still (I11, I14).
+ */
 final class Liveness {
   private static final long MS = 1000;
   private static final long ELECTION_MS = 3000;
-  /** Longer than a voter without a leader waits before it asks to be sent the log (observer timeout, 3 s, on a slow clock). */
+  /**
+   * Longer than a voter without a leader waits before it asks to be sent the log (observer timeout, 3 s, on a slow
+   * clock).
+   */
   private static final long PATIENCE_MS = 5000;
   private static final long LONGEST_MS = 60_000;
   private static final long COMMAND_MS = 500;
@@ -219,8 +224,8 @@ final class Liveness {
   }
 
   /**
-   * A command is done soon after those before it: it waits its turn where a voter that is needed has a long log to catch up with, and
-   * comes again when the leader is full or handing over.
+   * A command is done soon after those before it: it waits its turn where a voter that is needed has a long log to
+   * catch up with, and comes again when the leader is full or handing over.
    */
   private void requireCommand(SimVoter leader) {
     RaftInput.Propose command = clients.propose(leader.activeTerm());
@@ -283,8 +288,8 @@ final class Liveness {
   }
 
   /**
-   * Hints reach some or all; only where a majority believes them there is an election. A heartbeat between its pre-vote and its vote can
-   * void the vote: then the term has already moved, and a second election follows.
+   * Hints reach some or all; only where a majority believes them there is an election. A heartbeat between its pre-vote
+   * and its vote can void the vote: then the term has already moved, and a second election follows.
    */
   private void hintsAreOnlyHints() {
     for (int volley = 0; volley < VOLLEYS; volley++) {

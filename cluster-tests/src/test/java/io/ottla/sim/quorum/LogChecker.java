@@ -37,8 +37,8 @@ final class LogChecker {
   }
 
   /**
-   * Before the view changes: a leader removes nothing at all, and a follower nothing that leaders up to its term have committed. What a later leader has
-   * committed without it, the leader it still follows may replace.
+   * Before the view changes: a leader removes nothing at all, and a follower nothing that leaders up to its term have
+   * committed. What a later leader has committed without it, the leader it still follows may replace.
    */
   void changes(SimVoter node, boolean leads, LogWrite write) {
     SnapshotId reset = write.resetTo();

@@ -6,7 +6,9 @@ import io.ottla.controller.raft.VoterSet;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A log as its core sees it, durable or not, and the voter sets along it. Nothing is ever dropped from its beginning. */
+/**
+ * A log as its core sees it, durable or not, and the voter sets along it. Nothing is ever dropped from its beginning.
+ */
 final class LogTrace {
   private SimLogFile.Start start;
   private final List<Frame> frames = new ArrayList<>();

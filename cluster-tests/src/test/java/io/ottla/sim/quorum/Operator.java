@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator that adds and removes voters, careless of what is going on: whether that is safe now is for the core to say. A lost disk is replaced by
- * adding the new one and removing the old one (Q37, F15).
+ * The operator that adds and removes voters, careless of what is going on: whether that is safe now is for the core to
+ * say. A lost disk is replaced by adding the new one and removing the old one (Q37, F15).
  */
 final class Operator {
   private static final long MS = 1000;
@@ -110,7 +110,10 @@ final class Operator {
     return !nodes.get(key.nodeId()).key().equals(key);
   }
 
-  /** Takes the next step to replace what is lost; false when nothing is lost, or nothing can be done while the new disk's node is down. */
+  /**
+   * Takes the next step to replace what is lost; false when nothing is lost, or nothing can be done while the new
+   * disk's node is down.
+   */
   boolean repairs(SimVoter leader) {
     VoterChange repair = repair(leader.directory().trace().voters());
     if (repair == null) {
@@ -127,7 +130,10 @@ final class Operator {
     return true;
   }
 
-  /** A newcomer asks the voters it was told of at the beginning; if a later one leads, leadership has to move, for requests are not passed on. */
+  /**
+   * A newcomer asks the voters it was told of at the beginning; if a later one leads, leadership has to move, for
+   * requests are not passed on.
+   */
   private void moveLeadershipNear(SimVoter newcomer, SimVoter leader) {
     VoterSet known = newcomer.directory().trace().voters();
     if (!known.contains(leader.key())) {

@@ -22,7 +22,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 
-/** Bugs that Raft implementations have really had, each planted alone into a core or driver that is otherwise the production one. */
+/**
+ * Bugs that Raft implementations have really had, each planted alone into a core or driver that is otherwise the
+ * production one.
+ */
 @SuppressWarnings("ImmutableEnumChecker") // neither rules nor orders hold state
 enum PlantedBug {
   /** A voter votes for every candidate that asks (Q16). */
@@ -65,7 +68,10 @@ enum PlantedBug {
     }
   }),
 
-  /** An append removes everything behind it, although what is there matches (Q22): a delayed one deletes acknowledged entries. */
+  /**
+   * An append removes everything behind it, although what is there matches (Q22): a delayed one deletes acknowledged
+   * entries.
+   */
   TRUNCATES_MATCHING_ENTRIES(new BrokenRules() {
     @Override
     public long firstDifference(AppendRequest request, LogView log) {

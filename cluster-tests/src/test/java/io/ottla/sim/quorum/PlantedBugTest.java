@@ -7,7 +7,10 @@ import io.ottla.sim.quorum.SimQuorum.SimulationFailure;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The simulator bites: each planted bug breaks an invariant within two thousand seeds, nearly all within 300, where the real core breaks none. */
+/**
+ * The simulator bites: each planted bug breaks an invariant within two thousand seeds, nearly all within 300, where the
+ * real core breaks none.
+ */
 final class PlantedBugTest {
   private static final int SEEDS = 2_000;
 

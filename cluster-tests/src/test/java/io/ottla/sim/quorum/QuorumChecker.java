@@ -65,8 +65,8 @@ final class QuorumChecker {
   }
 
   /**
-   * After each step: terms do not fall, and what was committed in it is safe. This is the moment of the commit, since messages of this step may
-   * already speak of it.
+   * After each step: terms do not fall, and what was committed in it is safe. This is the moment of the commit, since
+   * messages of this step may already speak of it.
    *
    * @param led whether the node led at any time during the step
    */
@@ -79,8 +79,8 @@ final class QuorumChecker {
         case RaftNotice.ConfirmedEntriesLost lost -> throw new InvariantViolation("I4",
             node.key() + " believes that the disk of " + lost.peer() + " lost entries; here none does");
         case RaftNotice.RoleChanged _,RaftNotice.LeaderActivated _,RaftNotice.ProposalAppended _,RaftNotice.ProposalCommitted _,RaftNotice.ProposalRefused _,RaftNotice.ProposalIndeterminate _,RaftNotice.ReadReady _,RaftNotice.ReadRefused _,RaftNotice.PeersChanged _,RaftNotice.SnapshotRefused _ ->
-          {
-          }
+            {
+            }
       }
     }
   }

@@ -6,8 +6,8 @@ import io.ottla.sim.quorum.SimQuorum.Production;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the quorum under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where to start,
- * {@code -Dottla.sim.seed=N} replays one and prints every step.
+ * Runs the quorum under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where to
+ * start, {@code -Dottla.sim.seed=N} replays one and prints every step.
  */
 final class QuorumSimulationTest {
   private static SimQuorum.Result run(long seed, boolean verbose) {

@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
-/** Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and beside whatever it runs. */
+/**
+ * Many seeds on all processors. A run belongs to one thread from beginning to end, so it is the same wherever and
+ * beside whatever it runs.
+ */
 final class SeedRuns {
   private static final long PROGRESS_EVERY = 1000;
   private static final long BATCH = 16;
@@ -100,7 +103,8 @@ final class SeedRuns {
   @Override
   public String toString() {
     return String.format(
-        "%d seeds, %d failed; %d events, %d steps, %d elections, %d entries and %d voter sets committed, %d snapshots written, %d installed, %d proposals acknowledged, %d reads; faults %s",
+        "%d seeds, %d failed; %d events, %d steps, %d elections, %d entries and %d voter sets committed, %d snapshots "
+            + "written, %d installed, %d proposals acknowledged, %d reads; faults %s",
         runs, failures.size(), sum.events(), sum.steps(), sum.elections(), sum.committed(), sum.voterChanges(),
         sum.snapshotsWritten(), sum.snapshotsInstalled(), sum.acknowledged(), sum.reads(), faults);
   }

@@ -9,7 +9,10 @@ import io.ottla.sim.SeededRandom;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One formatted directory: identity, promises, log and snapshots. A wiped disk gets another one; this one never comes back. */
+/**
+ * One formatted directory: identity, promises, log and snapshots. A wiped disk gets another one; this one never comes
+ * back.
+ */
 final class SimDirectory {
   private final RaftIdentity identity;
   private final Recovery recovery;

@@ -8,11 +8,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a log under a page cache: numbered slots, one frame each, kept in pieces of {@value #PIECE} that are dropped whole. Readers see
- * every change at once. When the power goes, what was forced stays, and of what was not any subset: an operating system writes unforced pages
- * back in any order, so there are holes, torn frames, and old content that a truncation had removed.
+ * The files of a log under a page cache: numbered slots, one frame each, kept in pieces of {@value #PIECE} that are
+ * dropped whole. Readers see every change at once. When the power goes, what was forced stays, and of what was not any
+ * subset: an operating system writes unforced pages back in any order, so there are holes, torn frames, and old content
+ * that a truncation had removed.
  *
- * <p>After a force that failed, what it should have written can still be read and counts as clean: no later force writes it, only a copy does.
+ * <p>After a force that failed, what it should have written can still be read and counts as clean: no later force
+ * writes it, only a copy does.
  */
 final class SimLogFile {
   private static final int PIECE = 4;

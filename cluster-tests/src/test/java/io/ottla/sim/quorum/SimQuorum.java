@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A quorum of controllers under one seed. Four phases: warm up; faults under load, with every safety invariant checked at every step; repair
- * of a majority; then the quorum has to come together and stay calm ({@link Liveness}).
+ * A quorum of controllers under one seed. Four phases: warm up; faults under load, with every safety invariant checked
+ * at every step; repair of a majority; then the quorum has to come together and stay calm ({@link Liveness}).
  */
 final class SimQuorum {
   static final long MS = 1000;
@@ -133,7 +133,8 @@ final class SimQuorum {
     return "seed " + seed + " breaks " + connectionFailed.getMessage() + "\n  after event " + scheduler.executed()
         + " at "
         + scheduler.nowUs() / MS + " ms\n  " + plan + "\n" + transcript.newest()
-        + "replay: mvn -q -pl cluster-tests -am test -Dtest=QuorumSimulationTest -Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
+        + "replay: mvn -q -pl cluster-tests -am test -Dtest=QuorumSimulationTest "
+        + "-Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seed="
         + seed;
   }
 

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.ToLongFunction;
 
-/** The log port over simulated files; opening it cuts the tail at the first frame that does not continue the chain (Q44). */
+/**
+ * The log port over simulated files; opening it cuts the tail at the first frame that does not continue the chain
+ * (Q44).
+ */
 public final class SimRaftLog implements RaftLog {
   private final SimLogFile file;
   private final ToLongFunction<SnapshotId> digestOf;

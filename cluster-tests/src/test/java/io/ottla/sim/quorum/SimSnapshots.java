@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots in a simulated directory. A new one is a temporary file that is forced, renamed, and whose directory is forced; each of these is a
- * step of its own, so that a crash may fall between. What a crash leaves of an unforced file or name is left to chance.
+ * Snapshots in a simulated directory. A new one is a temporary file that is forced, renamed, and whose directory is
+ * forced; each of these is a step of its own, so that a crash may fall between. What a crash leaves of an unforced file
+ * or name is left to chance.
  */
 final class SimSnapshots implements SnapshotStore {
   private static final int KEPT = 2;

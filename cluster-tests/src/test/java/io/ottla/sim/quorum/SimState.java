@@ -6,7 +6,10 @@ import io.ottla.sim.SeededRandom;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** The state machine: a digest of everything applied, and registers that the entries write. One form in bytes for one state (Q35). */
+/**
+ * The state machine: a digest of everything applied, and registers that the entries write. One form in bytes for one
+ * state (Q35).
+ */
 final class SimState {
   private static final int REGISTERS = 8;
 

@@ -4,7 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.BooleanSupplier;
 
-/** A thread of a simulated process: carries out actions in order; some take time. The process can die before each of them. */
+/**
+ * A thread of a simulated process: carries out actions in order; some take time. The process can die before each of
+ * them.
+ */
 final class SimThread {
   private final SimVoter owner;
   private final BooleanSupplier more;
@@ -12,7 +15,10 @@ final class SimThread {
   private boolean blocked;
   private boolean running;
 
-  /** A thread of this process; whenever it has nothing left to do it asks for more, which may add actions and says whether to go on. */
+  /**
+   * A thread of this process; whenever it has nothing left to do it asks for more, which may add actions and says
+   * whether to go on.
+   */
   SimThread(SimVoter owner, BooleanSupplier more) {
     this.owner = owner;
     this.more = more;

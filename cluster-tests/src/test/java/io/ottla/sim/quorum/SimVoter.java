@@ -26,8 +26,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One controller: the production core, driven as the production driver drives it. Its three threads (Raft, storage, snapshots) are queues
- * that take turns with everything else in the simulation; a force takes time, and the process can die before any single effect or step.
+ * One controller: the production core, driven as the production driver drives it. Its three threads (Raft, storage,
+ * snapshots) are queues that take turns with everything else in the simulation; a force takes time, and the process can
+ * die before any single effect or step.
  */
 final class SimVoter extends SimNode {
   private static final long TICK_MS = 10;
@@ -247,7 +248,8 @@ final class SimVoter extends SimNode {
         quorum.delicate(this, DELICATE_MS);
       }
       case RaftEffect.Store store -> {
-        // Only now is a term of its own making durable; had it died before, another node could lead that term with other entries.
+        // Only now is a term of its own making durable; had it died before, another node could lead that term with
+        // other entries.
         appended.forEach(Runnable::run);
         appended.clear();
         storage.submit(store.task());
@@ -267,8 +269,8 @@ final class SimVoter extends SimNode {
       case RaftNotice.SnapshotInstalled installed -> load(installed.snapshot());
       case RaftNotice.CommitAdvanced advanced -> commitIndex = advanced.commitIndex();
       case RaftNotice.ProposalAppended _,RaftNotice.ProposalCommitted _,RaftNotice.ProposalIndeterminate _,RaftNotice.ProposalRefused _,RaftNotice.ReadReady _,RaftNotice.ReadRefused _,RaftNotice.PeersChanged _,RaftNotice.SnapshotRefused _,RaftNotice.ConfirmedEntriesLost _ ->
-        {
-        }
+          {
+          }
     }
     quorum.noticed(this, notice);
     apply();

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * The audit log. Changes are logged completely. Entries that a client can cause without any permission are truncated and rate-limited, and the number of
- * dropped entries is logged. Thread-safe.
+ * The audit log. Changes are logged completely. Entries that a client can cause without any permission are truncated
+ * and rate-limited, and the number of dropped entries is logged. Thread-safe.
  */
 public final class Audit {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
@@ -72,7 +72,10 @@ public final class Audit {
     LOG.info("event=credentials_read source={}", host);
   }
 
-  /** A holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose outcome may stay unknown. */
+  /**
+   * A holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose outcome
+   * may stay unknown.
+   */
   public static void changedWithoutLogin(String host, AlterSecurityRequest change) {
     describe(change).forEach(
         one -> LOG.warn("event=alarm kind=CHANGED_WITHOUT_LOGIN source={} change=\"{}\"", host, whole(one)));
@@ -127,7 +130,7 @@ public final class Audit {
     return switch (Character.getType(character)) {
       case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR,
           Character.SURROGATE, Character.UNASSIGNED ->
-        false;
+          false;
       default -> character != '"';
     };
   }

@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A fixed-window rate limiter for one kind of audit entry. It has a limit per client address, so that one client cannot crowd out the entries of
- * others, and a limit for all addresses together. An identical entry passes at most once per second. Thread-safe.
+ * A fixed-window rate limiter for one kind of audit entry. It has a limit per client address, so that one client cannot
+ * crowd out the entries of others, and a limit for all addresses together. An identical entry passes at most once per
+ * second. Thread-safe.
  */
 final class AuditLimiter {
   static final long WINDOW_MS = 10_000;
@@ -22,7 +23,8 @@ final class AuditLimiter {
 
   /** What happens to an entry. */
   enum Verdict {
-    WRITE, DROP,
+    WRITE,
+    DROP,
     /** The first entry dropped since {@link #takeDropped}: the caller schedules a report. */
     DROP_FIRST
   }

@@ -4,8 +4,8 @@ import io.ottla.common.security.Caller;
 import java.util.List;
 
 /**
- * A thread-local that carries the callers of an operation to the code that forwards it to another node. A shared batch has several callers. Child threads
- * inherit the value. Authorization never reads it.
+ * A thread-local that carries the callers of an operation to the code that forwards it to another node. A shared batch
+ * has several callers. Child threads inherit the value. Authorization never reads it.
  */
 public final class Clients {
   private static final ThreadLocal<List<Caller>> CURRENT = new InheritableThreadLocal<>() {

@@ -31,8 +31,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by the access control lists what clients may do, and notes what it denies. It is asked by the broker that a client talks to, and again on the
- * node where it happens: the first may not know yet of a right that was taken away. Any thread.
+ * Decides by the access control lists what clients may do, and notes what it denies. It is asked by the broker that a
+ * client talks to, and again on the node where it happens: the first may not know yet of a right that was taken away.
+ * Any thread.
  */
 public final class Rights {
   private final ClientSecurity settings;
@@ -69,9 +70,9 @@ public final class Rights {
   }
 
   /**
-   * For whom this thread works, as other nodes are told so that they decide again; null where there is nothing to decide. Super users are not among them:
-   * other nodes may have other settings while they are restarted one by one. One that shares a batch with these is named twice: two entries tell the
-   * leader that the batch can be taken apart.
+   * For whom this thread works, as other nodes are told so that they decide again; null where there is nothing to
+   * decide. Super users are not among them: other nodes may have other settings while they are restarted one by one.
+   * One that shares a batch with these is named twice: two entries tell the leader that the batch can be taken apart.
    */
   public @Nullable List<Caller> clients() {
     if (!areLimited()) {
@@ -133,8 +134,8 @@ public final class Rights {
   }
 
   /**
-   * The additional check for a client that did not present its password. An API key, a token or a certificate must not be enough to set a password, which
-   * would outlive that credential.
+   * The additional check for a client that did not present its password. An API key, a token or a certificate must not
+   * be enough to set a password, which would outlive that credential.
    */
   public void requireWithoutPassword(SecurityImage lists, Caller client, AdminRequest<?> request) {
     if (request instanceof AlterSecurityRequest alter && alter.isPasswordOf(client.principal())) {

@@ -16,8 +16,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Tries the files of the log before it begins. Without one to write to a node runs all the same, and says so in a line where Spring Boot prints
- * stack traces.
+ * Tries the files of the log before it begins. Without one to write to a node runs all the same, and says so in a line
+ * where Spring Boot prints stack traces.
  */
 final class LogFileCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
   /** The settings are read by then, and the log has not begun. */

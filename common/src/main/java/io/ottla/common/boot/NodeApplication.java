@@ -29,8 +29,8 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.web.context.support.StandardServletEnvironment;
 
 /**
- * A node as a Spring Boot application: settings come from Spring's environment, and {@link NodeConfig} is a bean before any other is made.
- * Expected reasons not to start are told in one line. Exit codes: 1 not started, 2 a failure that a
+ * A node as a Spring Boot application: settings come from Spring's environment, and {@link NodeConfig} is a bean before
+ * any other is made. Expected reasons not to start are told in one line. Exit codes: 1 not started, 2 a failure that a
  * restart may cure.
  */
 public class NodeApplication {

@@ -15,7 +15,10 @@ import org.springframework.core.io.Resource;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
-/** Reads files of settings as Spring Boot does, and says of one that cannot be read which it is, and where in it the fault lies. */
+/**
+ * Reads files of settings as Spring Boot does, and says of one that cannot be read which it is, and where in it the
+ * fault lies.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class SettingsFileLoader implements PropertySourceLoader {
   private final PropertySourceLoader yaml = new YamlPropertySourceLoader();

@@ -6,8 +6,9 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * A SIGTERM handler that starts the JVM's normal shutdown with exit status 0 instead of 143. Container runtimes report any other status as an
- * error, so the image requests this handler. Shutdown hooks run as usual, and a failure that halts the JVM keeps its own status.
+ * A SIGTERM handler that starts the JVM's normal shutdown with exit status 0 instead of 143. Container runtimes report
+ * any other status as an error, so the image requests this handler. Shutdown hooks run as usual, and a failure that
+ * halts the JVM keeps its own status.
  */
 final class SigtermExit {
   /** The system property that requests the handler. */
@@ -16,7 +17,10 @@ final class SigtermExit {
   private SigtermExit() {
   }
 
-  /** Uses reflection because javac warns about every direct use of {@code sun.misc.Signal}, which has no supported replacement. */
+  /**
+   * Uses reflection because javac warns about every direct use of {@code sun.misc.Signal}, which has no supported
+   * replacement.
+   */
   static void installIfRequested() {
     if (!Boolean.getBoolean(PROPERTY)) {
       return;

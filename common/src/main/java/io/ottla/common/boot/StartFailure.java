@@ -33,9 +33,9 @@ final class StartFailure {
         case PlaceholderResolutionException e -> e.getMessage();
         case BindException e -> unusable(e);
         case PortInUseException taken ->
-          "port " + taken.getPort() + " is in use by another process; choose another port or stop that process";
+            "port " + taken.getPort() + " is in use by another process; choose another port or stop that process";
         case IllegalStateException e when String.valueOf(e.getMessage()).startsWith("cannot listen on") ->
-          e.getMessage();
+            e.getMessage();
         case IllegalArgumentException e -> notListening(e);
         default -> null;
       };

@@ -8,8 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes names of users from the names in certificates, by Kafka's rules: {@code RULE:pattern/replacement/} with an {@code L} or {@code U} behind it for
- * small or capital letters, or {@code DEFAULT} for the name as it is. The first rule whose pattern matches the whole name counts.
+ * Makes names of users from the names in certificates, by Kafka's rules: {@code RULE:pattern/replacement/} with an
+ * {@code L} or {@code U} behind it for small or capital letters, or {@code DEFAULT} for the name as it is. The first
+ * rule whose pattern matches the whole name counts.
  */
 public final class CertificateNames {
   private static final String PART = "((?:\\\\.|[^/\\\\])*)/";

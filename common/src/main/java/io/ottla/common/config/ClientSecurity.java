@@ -26,11 +26,13 @@ public record ClientSecurity(
         + "instance behind a proxy that ends TLS.")
     List<String> protocols,
     @Name("authentication.mechanisms") @DefaultValue
-    @Doc("How clients log in: `basic` (users and passwords), `bearer` (tokens of an OIDC issuer), `mtls` (certificates that "
+    @Doc("How clients log in: `basic` (users and passwords), `bearer` (tokens of an OIDC issuer), `mtls` "
+        + "(certificates that "
         + "the bundle's trust store knows), or several. Without it nobody has to.")
     Set<Mechanism> mechanisms,
     @Name("ssl.principal.mapping.rules") @DefaultValue("DEFAULT")
-    @Doc("Who the owner of a client's certificate is, as in Kafka: `RULE:pattern/replacement/[LU],...`; `DEFAULT` is the "
+    @Doc("Who the owner of a client's certificate is, as in Kafka: `RULE:pattern/replacement/[LU],...`; `DEFAULT` is "
+        + "the "
         + "whole name in the certificate. Whom no rule knows is not let in.")
     String certificateRules,
     @Name("allow.anonymous")
@@ -58,7 +60,8 @@ public record ClientSecurity(
       @Name("sasl.oauthbearer.jwks.endpoint.url")
       @Doc("Where the issuer publishes its keys.") @Nullable URL keys,
       @Name("sasl.oauthbearer.jwks.endpoint.ssl.bundle")
-      @Doc("The SSL bundle whose trust store verifies the key set's endpoint. By default, the JVM's trust store is used.")
+      @Doc("The SSL bundle whose trust store verifies the key set's endpoint. By default, the JVM's trust store is "
+          + "used.")
       @Nullable String sslBundle,
       @Name("sasl.oauthbearer.jwks.endpoint.token.file")
       @Doc("A file with a bearer token for the key set's endpoint. The broker reads it for each fetch.")

@@ -1,6 +1,8 @@
 package io.ottla.common.config;
 
-/** The REST proxies for Kafka whose clients a listener serves. They share their paths, and differ in what they answer. */
+/**
+ * The REST proxies for Kafka whose clients a listener serves. They share their paths, and differ in what they answer.
+ */
 public enum Dialect {
   /** Confluent's REST Proxy, and Karapace. */
   CONFLUENT,

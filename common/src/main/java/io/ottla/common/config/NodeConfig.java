@@ -27,8 +27,9 @@ import org.springframework.boot.context.properties.bind.Name;
 
 // @formatter:off: one component after the other, each with its annotations
 /**
- * All settings of a node: their names, defaults, constraints and meanings. {@link SettingsBinder} makes it from Spring's
- * environment; what is left open is completed here from the other settings, so that every reader sees the value in force.
+ * All settings of a node: their names, defaults, constraints and meanings. {@link SettingsBinder} makes it from
+ * Spring's environment; what is left open is completed here from the other settings, so that every reader sees the
+ * value in force.
  *
  * @param hostName this host's name, published in place of 0.0.0.0; no setting
  */
@@ -207,7 +208,8 @@ public record NodeConfig(
       return electionMinMs < electionMaxMs;
     }
 
-    @AssertTrue(message = "controller.quorum.request.timeout.ms must be below controller.quorum.election.timeout.min.ms")
+    @AssertTrue(message = "controller.quorum.request.timeout.ms must be below "
+        + "controller.quorum.election.timeout.min.ms")
     boolean isRequestWithinElectionTimeout() {
       return requestTimeoutMs < electionMinMs;
     }
@@ -276,7 +278,8 @@ public record NodeConfig(
           + "certificate and the authorities of all nodes' certificates. Without it nodes talk plain HTTP.")
       @Nullable String sslBundle,
       @Name("ssl.internal.optional") @DefaultValue("false")
-      @Doc("For a cluster that gets TLS between its nodes while it runs: whether this node, which talks TLS, still takes "
+      @Doc("For a cluster that gets TLS between its nodes while it runs: whether this node, which talks TLS, still "
+          + "takes "
           + "calls without, and calls nodes without that have none.")
       boolean sslOptional) {}
 
@@ -358,7 +361,10 @@ public record NodeConfig(
     return clients;
   }
 
-  /** Whether the dialect of a client listener was chosen explicitly, by the listener's name or by {@code http.api.dialect}. */
+  /**
+   * Whether the dialect of a client listener was chosen explicitly, by the listener's name or by
+   * {@code http.api.dialect}.
+   */
   public boolean namesDialect(Listener listener) {
     return dialect != null || !listener.name().equals(Listener.CLIENT);
   }
@@ -390,7 +396,9 @@ public record NodeConfig(
         : bootstrap.stream().map(one -> new Listener(Listener.INTERNAL, one.host(), one.port())).toList();
   }
 
-  /** Controllers with which this one forms a cluster; none when the initial voters do not name it: then it joins theirs. */
+  /**
+   * Controllers with which this one forms a cluster; none when the initial voters do not name it: then it joins theirs.
+   */
   public List<QuorumMember> formingVoters() {
     return initialVoters.stream().anyMatch(voter -> voter.nodeId() == nodeId) ? initialVoters : List.of();
   }

@@ -17,8 +17,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Reads a node's settings from Spring's environment: {@code --name=value} arguments, {@code OTTLA_} variables, {@code application.yml}, in this
- * order. A name that is neither a setting nor Spring Boot's own is refused, wherever it is given.
+ * Reads a node's settings from Spring's environment: {@code --name=value} arguments, {@code OTTLA_} variables,
+ * {@code application.yml}, in this order. A name that is neither a setting nor Spring Boot's own is refused, wherever
+ * it is given.
  */
 public final class NodeSettings {
   private static final String PREFIX = "OTTLA_";
@@ -77,8 +78,8 @@ public final class NodeSettings {
   }
 
   /**
-   * The arguments as Spring Boot is to read them: of several for one setting only the last, since Spring would join them. Checked before
-   * anything is started, which takes no time.
+   * The arguments as Spring Boot is to read them: of several for one setting only the last, since Spring would join
+   * them. Checked before anything is started, which takes no time.
    *
    * @throws ConfigException for an unknown name, with the nearest known one
    */
@@ -103,8 +104,8 @@ public final class NodeSettings {
   }
 
   /**
-   * The machine's variables as Spring Boot is to read them: {@code OTTLA_} ones without the prefix, and of the others none that would then
-   * be taken for a setting.
+   * The machine's variables as Spring Boot is to read them: {@code OTTLA_} ones without the prefix, and of the others
+   * none that would then be taken for a setting.
    *
    * @throws ConfigException for an unknown {@code OTTLA_} name, with the nearest known one
    */

@@ -14,7 +14,8 @@ public record ProxySettings(
     List<AddressRange> trusted,
     @Name("http.allowed.hosts") @DefaultValue
     @Doc("Host names under which browsers may use a listener that has neither TLS nor authentication: "
-        + "`kafka.example.com`, `*.example.com`, or `*`. When empty, only connections to a loopback address are checked. "
+        + "`kafka.example.com`, `*.example.com`, or `*`. When empty, only connections to a loopback address are "
+        + "checked. "
         + "IP addresses, `localhost` and advertised names are always allowed.")
     List<String> allowedHosts) {
   // @formatter:on

@@ -1,7 +1,8 @@
 package io.ottla.common.config;
 
 /**
- * An initial voter, {@code id@host:port} in {@code controller.quorum.initial.voters}; the address is its INTERNAL listener.
+ * An initial voter, {@code id@host:port} in {@code controller.quorum.initial.voters}; the address is its INTERNAL
+ * listener.
  *
  * @param nodeId the controller's node id
  */

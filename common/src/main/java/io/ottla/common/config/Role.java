@@ -2,5 +2,6 @@ package io.ottla.common.config;
 
 /** What a process does; {@code process.roles} lists one or both. */
 public enum Role {
-  CONTROLLER, BROKER
+  CONTROLLER,
+  BROKER
 }

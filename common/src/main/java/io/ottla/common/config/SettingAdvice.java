@@ -8,7 +8,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Explains what to do about an unknown node setting: a Kafka setting gets its counterpart, and a typo gets the correct spelling. */
+/**
+ * Explains what to do about an unknown node setting: a Kafka setting gets its counterpart, and a typo gets the correct
+ * spelling.
+ */
 final class SettingAdvice {
   private static final String REMOVE = "; remove it";
   private static final List<Rule> KAFKA_SETTINGS = List.of(

@@ -2,7 +2,10 @@ package io.ottla.common.credential;
 
 import java.util.BitSet;
 
-/** Which of the latest numbers have been there. Requests overtake each other, since many are under way on many connections. Any thread. */
+/**
+ * Which of the latest numbers have been there. Requests overtake each other, since many are under way on many
+ * connections. Any thread.
+ */
 final class ReplayWindow {
   /** More than a client lets wait. */
   static final int SIZE = 8_192;

@@ -17,12 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bulkhead for the file I/O of one log directory. A virtual thread that blocks in a file system call also blocks its carrier, and all
- * requests share a few carriers. A virtual thread therefore hands its I/O to a platform thread of the directory and waits for the result. A
- * platform thread runs its I/O itself.
+ * A bulkhead for the file I/O of one log directory. A virtual thread that blocks in a file system call also blocks its
+ * carrier, and all requests share a few carriers. A virtual thread therefore hands its I/O to a platform thread of the
+ * directory and waits for the result. A platform thread runs its I/O itself.
  *
- * <p>The directory is <i>stalled</i> while one of its operations has been running for longer than the caller is willing to wait. A stall is
- * not a failure: it ends when the operation returns. Idle threads exit, so there is nothing to close. Thread-safe.
+ * <p>The directory is <i>stalled</i> while one of its operations has been running for longer than the caller is willing
+ * to wait. A stall is not a failure: it ends when the operation returns. Idle threads exit, so there is nothing to
+ * close. Thread-safe.
  */
 public final class DirectoryIo {
   /** How long a thread that serves several log directories waits for one of them. */
@@ -115,10 +116,11 @@ public final class DirectoryIo {
   // ---- tasks of several operations
 
   /**
-   * Runs all file operations of a client request with a single hand-off. The task must not wait for a lock that a virtual thread can hold
-   * during I/O, because that thread may be waiting for the task's permit.
+   * Runs all file operations of a client request with a single hand-off. The task must not wait for a lock that a
+   * virtual thread can hold during I/O, because that thread may be waiting for the task's permit.
    *
-   * @throws OttlaException {@link #stalled()} if the directory is stalled and all its threads are busy; the task has not run
+   * @throws OttlaException {@link #stalled()} if the directory is stalled and all its threads are busy; the task has
+   *     not run
    */
   public <T extends @Nullable Object> T request(Supplier<T> task) {
     if (!Thread.currentThread().isVirtual()) {
@@ -134,7 +136,10 @@ public final class DirectoryIo {
     }
   }
 
-  /** Starts a task on a platform thread without waiting for a permit. The caller limits how many such tasks it has in flight. */
+  /**
+   * Starts a task on a platform thread without waiting for a permit. The caller limits how many such tasks it has in
+   * flight.
+   */
   public <T> CompletableFuture<T> start(Supplier<T> task) {
     return CompletableFuture.supplyAsync(task, threads);
   }
@@ -169,7 +174,10 @@ public final class DirectoryIo {
     return isStalled(stallMs, false);
   }
 
-  /** Whether a read has been running for at least {@code stallMs}. A disk whose writes or flushes are slow can often still be read. */
+  /**
+   * Whether a read has been running for at least {@code stallMs}. A disk whose writes or flushes are slow can often
+   * still be read.
+   */
   public boolean isReadStalled(long stallMs) {
     return isStalled(stallMs, true);
   }
@@ -187,7 +195,10 @@ public final class DirectoryIo {
     return false;
   }
 
-  /** Acquires a lock whose holder may be blocked in this directory. Returns false, without the lock, once the directory is stalled. */
+  /**
+   * Acquires a lock whose holder may be blocked in this directory. Returns false, without the lock, once the directory
+   * is stalled.
+   */
   public boolean lockUnlessStalled(Lock lock, long stallMs) {
     return lock.tryLock() || acquire(lock::tryLock, stallMs);
   }

@@ -10,20 +10,24 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a failed operation on a file says about the disk under it. A force is not to be judged: whatever the reason, a failed one leaves it
- * unknown what has reached the disk.
+ * What a failed operation on a file says about the disk under it. A force is not to be judged: whatever the reason, a
+ * failed one leaves it unknown what has reached the disk.
  */
 public enum DiskTrouble {
   /** The device or the quota is full. What is there is intact, and there may be room again. */
   NO_ROOM,
   /**
-   * The process or the machine is out of file descriptors or memory. Nothing is known against the disk, and the same may work in a moment.
+   * The process or the machine is out of file descriptors or memory. Nothing is known against the disk, and the same
+   * may work in a moment.
    */
   NO_RESOURCES,
   /** The disk did not do what it was told. */
   BROKEN;
 
-  /** As the C library says it, glibc's words and musl's. Nodes are started with English messages ({@code LC_ALL=C.UTF-8}). */
+  /**
+   * As the C library says it, glibc's words and musl's. Nodes are started with English messages
+   * ({@code LC_ALL=C.UTF-8}).
+   */
   private static final List<String> NO_ROOM_WORDS = List.of("no space left", "quota exceeded");
   private static final List<String> NO_RESOURCES_WORDS = List.of("too many open files", "no file descriptors available",
       "cannot allocate memory", "out of memory", "resource temporarily unavailable", "interrupted system call");
@@ -33,7 +37,8 @@ public enum DiskTrouble {
   /**
    * Judges a failure to open, create or write a file.
    *
-   * @param place a file or directory on the same device, which is asked for its room when the message is in another language
+   * @param place a file or directory on the same device, which is asked for its room when the message is in another
+   *     language
    */
   public static DiskTrouble of(IOException failure, Path place) {
     return of(failure, () -> isFull(place), DiskTrouble::opensNothing);

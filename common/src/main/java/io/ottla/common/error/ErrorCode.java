@@ -1,8 +1,9 @@
 package io.ottla.common.error;
 
 /**
- * Every error this system answers with, between nodes by name and to clients by number. Each code carries what it says about the request's
- * effect ({@link Outcome}), the HTTP status and {@code error_code} a client sees, and whether trying again later can help.
+ * Every error this system answers with, between nodes by name and to clients by number. Each code carries what it says
+ * about the request's effect ({@link Outcome}), the HTTP status and {@code error_code} a client sees, and whether
+ * trying again later can help.
  */
 public enum ErrorCode {
   /** The request is malformed or a value is outside its range. */
@@ -11,17 +12,25 @@ public enum ErrorCode {
   INCOMPLETE_REQUEST(Outcome.REFUSED, 422, 422, false),
   /** A topic of that name lives already. */
   TOPIC_EXISTS(Outcome.REFUSED, 400, 40002, false),
-  /** A name outside {@code [a-zA-Z0-9._-]{1,249}}, or {@code .} or {@code ..}, or one that collides with another topic. */
-  INVALID_TOPIC_NAME(Outcome.REFUSED, 422, 42206, false), INVALID_PARTITIONS(Outcome.REFUSED, 400, 40002,
-      false), INVALID_REPLICATION_FACTOR(Outcome.REFUSED, 400, 40002, false), INVALID_REPLICA_ASSIGNMENT(
-          Outcome.REFUSED, 400, 40002, false), INVALID_CONFIG(Outcome.REFUSED, 400, 40002, false), UNKNOWN_TOPIC(
-              Outcome.REFUSED, 404, 40401, false), UNKNOWN_PARTITION(Outcome.REFUSED, 404, 40402, false),
-  /** A topic was deleted after the sender had chosen this id, so it may have been used already: another must be chosen. */
+  /**
+   * A name outside {@code [a-zA-Z0-9._-]{1,249}}, or {@code .} or {@code ..}, or one that collides with another topic.
+   */
+  INVALID_TOPIC_NAME(Outcome.REFUSED, 422, 42206, false),
+  INVALID_PARTITIONS(Outcome.REFUSED, 400, 40002, false),
+  INVALID_REPLICATION_FACTOR(Outcome.REFUSED, 400, 40002, false),
+  INVALID_REPLICA_ASSIGNMENT(Outcome.REFUSED, 400, 40002, false),
+  INVALID_CONFIG(Outcome.REFUSED, 400, 40002, false),
+  UNKNOWN_TOPIC(Outcome.REFUSED, 404, 40401, false),
+  UNKNOWN_PARTITION(Outcome.REFUSED, 404, 40402, false),
+  /**
+   * A topic was deleted after the sender had chosen this id, so it may have been used already: another must be chosen.
+   */
   STALE_TOPIC_ID(Outcome.REFUSED, 409, 40901, true),
   /** No topic has this id, or it was deleted. */
-  UNKNOWN_TOPIC_ID(Outcome.REFUSED, 404, 40403, false), RECORD_TOO_LARGE(Outcome.REFUSED, 413, 413,
-      false), INVALID_TIMESTAMP(Outcome.REFUSED, 400, 40002,
-          false), UNSUPPORTED_COMPRESSION(Outcome.REFUSED, 400, 40002, false),
+  UNKNOWN_TOPIC_ID(Outcome.REFUSED, 404, 40403, false),
+  RECORD_TOO_LARGE(Outcome.REFUSED, 413, 413, false),
+  INVALID_TIMESTAMP(Outcome.REFUSED, 400, 40002, false),
+  UNSUPPORTED_COMPRESSION(Outcome.REFUSED, 400, 40002, false),
   /** A batch whose checksum or structure is wrong. */
   CORRUPT_BATCH(Outcome.REFUSED, 400, 40002, false),
   /** Below the log start: the data was removed. */
@@ -31,7 +40,8 @@ public enum ErrorCode {
   /** A new leader has not yet proven its high watermark. */
   OFFSET_NOT_AVAILABLE(Outcome.REFUSED, 503, 50302, true),
   /** This broker does not lead the partition; nothing was appended. */
-  NOT_LEADER(Outcome.REFUSED, 503, 50302, true), LEADER_NOT_AVAILABLE(Outcome.REFUSED, 503, 50302, true),
+  NOT_LEADER(Outcome.REFUSED, 503, 50302, true),
+  LEADER_NOT_AVAILABLE(Outcome.REFUSED, 503, 50302, true),
   /** The requester's leader epoch is older than the leader's. */
   FENCED_LEADER_EPOCH(Outcome.REFUSED, 503, 50302, true),
   /** The requester's leader epoch is newer than this node's metadata. */
@@ -45,7 +55,8 @@ public enum ErrorCode {
   /** Leadership was lost, or the connection broke, after the request may have taken effect. */
   INDETERMINATE(Outcome.UNKNOWN, 503, 50003, true),
   /** Too much in flight; nothing was taken. */
-  BUSY(Outcome.REFUSED, 503, 50302, true), STORAGE_FULL(Outcome.REFUSED, 503, 50003, true),
+  BUSY(Outcome.REFUSED, 503, 50302, true),
+  STORAGE_FULL(Outcome.REFUSED, 503, 50003, true),
   /** An idempotent producer's batch does not continue what it wrote before; nothing was appended. */
   OUT_OF_ORDER_SEQUENCE(Outcome.REFUSED, 409, 40901, false),
   /** An idempotent producer's batch was written so long ago that its offsets are not remembered. */
@@ -57,10 +68,12 @@ public enum ErrorCode {
   /** This controller is not the active one; nothing was appended. */
   NOT_CONTROLLER(Outcome.REFUSED, 503, 50302, true),
   /** No controller could be reached, or none is active. */
-  CONTROLLER_NOT_AVAILABLE(Outcome.REFUSED, 503, 50302, true), STALE_BROKER_EPOCH(Outcome.REFUSED, 409, 40901,
-      false), UNKNOWN_BROKER(Outcome.REFUSED, 409, 40901, false),
+  CONTROLLER_NOT_AVAILABLE(Outcome.REFUSED, 503, 50302, true),
+  STALE_BROKER_EPOCH(Outcome.REFUSED, 409, 40901, false),
+  UNKNOWN_BROKER(Outcome.REFUSED, 409, 40901, false),
   /** Another live process holds this broker id. */
-  DUPLICATE_BROKER(Outcome.REFUSED, 409, 40901, true), INVALID_CLUSTER_ID(Outcome.REFUSED, 409, 40901, false),
+  DUPLICATE_BROKER(Outcome.REFUSED, 409, 40901, true),
+  INVALID_CLUSTER_ID(Outcome.REFUSED, 409, 40901, false),
   /** The partition epoch in the request is not the current one. */
   INVALID_UPDATE_VERSION(Outcome.REFUSED, 409, 40901, true),
   /** A proposed ISR member is fenced, shutting down, or of another broker epoch. */
@@ -80,7 +93,8 @@ public enum ErrorCode {
   /** The consumer group's coordinator has not read yet what its predecessors wrote. */
   COORDINATOR_LOAD_IN_PROGRESS(Outcome.REFUSED, 503, 50302, true),
   /** A name that no consumer group and no member can have. */
-  INVALID_GROUP_ID(Outcome.REFUSED, 400, 40002, false), GROUP_ID_NOT_FOUND(Outcome.REFUSED, 404, 40405, false),
+  INVALID_GROUP_ID(Outcome.REFUSED, 400, 40002, false),
+  GROUP_ID_NOT_FOUND(Outcome.REFUSED, 404, 40405, false),
   /** The consumer group has no such member, or has it no longer. */
   UNKNOWN_MEMBER_ID(Outcome.REFUSED, 404, 40403, false),
   /** The consumer group has a member of that name. */
@@ -95,12 +109,16 @@ public enum ErrorCode {
   NOT_AUTHORIZED(Outcome.REFUSED, 403, 40301, false),
   /** A quota is used up, or too many logins have failed. */
   THROTTLED(Outcome.REFUSED, 429, 42901, true),
-  /** More produces come than this broker can serve. Not 503, after which Tomcat ends the connection: new ones would take its time. */
+  /**
+   * More produces come than this broker can serve. Not 503, after which Tomcat ends the connection: new ones would take
+   * its time.
+   */
   OVERLOADED(Outcome.REFUSED, 429, 42902, true),
   /** The cluster's metadata have too low a level for this, or a node does not support the level asked for. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, 409, 40901, false),
   /** A user of that name exists, with another password. */
-  USER_EXISTS(Outcome.REFUSED, 409, 40902, false), UNKNOWN_USER(Outcome.REFUSED, 404, 404, false),
+  USER_EXISTS(Outcome.REFUSED, 409, 40902, false),
+  UNKNOWN_USER(Outcome.REFUSED, 404, 404, false),
   /** Nobody would be left who may change the cluster. */
   LAST_ADMINISTRATOR(Outcome.REFUSED, 409, 40901, false),
   /** A bug, reported without internals. */

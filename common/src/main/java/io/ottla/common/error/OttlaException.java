@@ -1,8 +1,8 @@
 package io.ottla.common.error;
 
 /**
- * An expected failure that is answered to the caller. Carries no stack trace: it is an answer, not a bug. The message is shown to people
- * and says what to do.
+ * An expected failure that is answered to the caller. Carries no stack trace: it is an answer, not a bug. The message
+ * is shown to people and says what to do.
  */
 public class OttlaException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -1,10 +1,11 @@
 package io.ottla.common.fault;
 
 /**
- * What happens to this node's calls of one peer. A cut of everything from one node to another needs a rule at both: one loses its requests,
- * the other the answers to its own.
+ * What happens to this node's calls of one peer. A cut of everything from one node to another needs a rule at both: one
+ * loses its requests, the other the answers to its own.
  *
- * @param peer {@code host:port} of the peer's internal listener as this node calls it, or {@code *} for all that have no rule of their own
+ * @param peer {@code host:port} of the peer's internal listener as this node calls it, or {@code *} for all that have
+ *     no rule of their own
  * @param dropRequests whether requests are lost on the way
  * @param dropAnswers whether answers are lost on the way back: the peer has acted
  * @param delayRequestsMs how much later requests arrive, milliseconds

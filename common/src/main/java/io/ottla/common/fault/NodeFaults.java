@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The faults in force in one node. The adapters of storage and of calls between nodes ask it before they act. Whether it can ever say
- * anything but "no fault" is decided when the node starts and never again. Any thread.
+ * The faults in force in one node. The adapters of storage and of calls between nodes ask it before they act. Whether
+ * it can ever say anything but "no fault" is decided when the node starts and never again. Any thread.
  */
 public final class NodeFaults {
   /** Of every node that was not started for a test: nothing can be switched on. */
@@ -117,8 +117,8 @@ public final class NodeFaults {
   }
 
   /**
-   * Blocks a write while its log directory is hung. As in the kernel, a virtual thread keeps its carrier and interrupts have no effect. The
-   * wait runs inside a stack walk because the walk's native frame pins the virtual thread.
+   * Blocks a write while its log directory is hung. As in the kernel, a virtual thread keeps its carrier and interrupts
+   * have no effect. The wait runs inside a stack walk because the walk's native frame pins the virtual thread.
    */
   public void beforeWrite(UUID directory) {
     if (directory.equals(storage.hungDirectory())) {

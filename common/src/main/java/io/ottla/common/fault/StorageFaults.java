@@ -6,13 +6,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a node's disk does wrong.
  *
- * @param dropUnforced whether a SIGKILL loses what was written and not forced since this was switched on, as a power cut would
- * @param writeBackPercent with dropUnforced: how often a write brings a part of what is unforced to the disk after all, in any order, as an
- *     operating system may at any time
+ * @param dropUnforced whether a SIGKILL loses what was written and not forced since this was switched on, as a power
+ *     cut would
+ * @param writeBackPercent with dropUnforced: how often a write brings a part of what is unforced to the disk after all,
+ *     in any order, as an operating system may at any time
  * @param forceDelayMs how much longer each force takes, milliseconds
  * @param failForces whether forces fail
  * @param full whether there is no room for more
- * @param hungDirectory the id of a broker's log directory in which writes block until this fault is cleared, as on a frozen file system
+ * @param hungDirectory the id of a broker's log directory in which writes block until this fault is cleared, as on a
+ *     frozen file system
  */
 public record StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
     boolean full, @Nullable UUID hungDirectory) {

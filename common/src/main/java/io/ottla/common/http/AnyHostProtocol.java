@@ -24,10 +24,11 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tomcat's HTTP/1.1 for hosts with an underscore in their name, which Compose gives to containers and DNS resolves: Tomcat itself refuses
- * them with 400 on every path and has no setting for it. It also tells handlers whether their client is still there, and closes connections whose
- * requests do not begin in time: Tomcat waits anew after every byte. A request that tells the length of its body in two ways is refused: whoever stands
- * before this server may have read the other one.
+ * Tomcat's HTTP/1.1 for hosts with an underscore in their name, which Compose gives to containers and DNS resolves:
+ * Tomcat itself refuses them with 400 on every path and has no setting for it. It also tells handlers whether their
+ * client is still there, and closes connections whose requests do not begin in time: Tomcat waits anew after every
+ * byte. A request that tells the length of its body in two ways is refused: whoever stands before this server may have
+ * read the other one.
  */
 public final class AnyHostProtocol extends Http11NioProtocol {
   private static final String CONNECTION = "io.ottla.connection";
@@ -53,13 +54,16 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     headTimeoutMs = ms;
   }
 
-  /** Whether the client has not closed its connection, as far as can be told. On the thread that handles the request. */
+  /**
+   * Whether the client has not closed its connection, as far as can be told. On the thread that handles the request.
+   */
   public static boolean isConnected(ServletRequest request) {
     return !(request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) || connection.isConnected();
   }
 
   /**
-   * Returns a thread-safe test of whether the server still has the request's socket open. The results for two requests of one connection are equal.
+   * Returns a thread-safe test of whether the server still has the request's socket open. The results for two requests
+   * of one connection are equal.
    */
   public static BooleanSupplier socketState(ServletRequest request) {
     return new SocketIsOpen(
@@ -80,7 +84,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     }
   }
 
-  /** Nothing more comes from the client, also for a thread that waits for it now. The answer can still be written. Any thread. */
+  /**
+   * Nothing more comes from the client, also for a thread that waits for it now. The answer can still be written. Any
+   * thread.
+   */
   public static void endInput(ServletRequest request) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
@@ -147,7 +154,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return state;
     }
 
-    /** Tomcat asks for it between reading a head and forgetting the Content-Length that stands beside a Transfer-Encoding. */
+    /**
+     * Tomcat asks for it between reading a head and forgetting the Content-Length that stands beside a
+     * Transfer-Encoding.
+     */
     @Override
     protected ErrorState getErrorState() {
       int stage = request.getRequestProcessor().getStage();
@@ -158,7 +168,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return super.getErrorState();
     }
 
-    /** Only a read tells the end of a connection from silence. What the client has sent already stays for the next request. */
+    /**
+     * Only a read tells the end of a connection from silence. What the client has sent already stays for the next
+     * request.
+     */
     private boolean isConnected() {
       SocketWrapperBase<?> socket = getSocketWrapper();
       if (socket == null) {
@@ -230,7 +243,9 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       }
     }
 
-    /** Has Tomcat check the name with letters in place of the underscores, then puts the real one where Tomcat put that. */
+    /**
+     * Has Tomcat check the name with letters in place of the underscores, then puts the real one where Tomcat put that.
+     */
     @Override
     protected void parseHost(MessageBytes host) {
       request.setAttribute(CONNECTION, this);

@@ -8,8 +8,9 @@ import java.nio.channels.WritableByteChannel;
 import java.util.function.IntConsumer;
 
 /**
- * A long body of an announced length. Tomcat would write it in pieces of 8 KiB, each with a system call and a wake-up of the client, so what the
- * socket takes at once goes there directly. Waiting for the client, and failing, stay with Tomcat. One thread.
+ * A long body of an announced length. Tomcat would write it in pieces of 8 KiB, each with a system call and a wake-up
+ * of the client, so what the socket takes at once goes there directly. Waiting for the client, and failing, stay with
+ * Tomcat. One thread.
  */
 final class BulkOutput extends FilterOutputStream {
   /** What Tomcat gets when the socket is full; it returns when there is room again. */

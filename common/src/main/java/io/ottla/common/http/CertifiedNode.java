@@ -12,7 +12,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Who the caller is by its certificate, which can name the node as {@code ottla://CLUSTER/ROLE/ID}, once for each of its roles.
+ * Who the caller is by its certificate, which can name the node as {@code ottla://CLUSTER/ROLE/ID}, once for each of
+ * its roles.
  *
  * @param names of that form; empty for a certificate, or a caller without one, that may speak for any node
  * @param refused told of each refusal

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /faults/v1/...} on the internal server, for tests: what a node does wrong is read and set there. The routes exist only on a node
- * that was started with {@code faults.enabled}; elsewhere they are as unknown as any other path.
+ * {@code /faults/v1/...} on the internal server, for tests: what a node does wrong is read and set there. The routes
+ * exist only on a node that was started with {@code faults.enabled}; elsewhere they are as unknown as any other path.
  */
 public final class FaultEndpoints {
   /** GET: what is in force. */

@@ -7,8 +7,9 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.transport.NameResolverProvider;
 
 /**
- * How names of other nodes become addresses. A restarted pod or container keeps its name and gets another address, so an answer is believed
- * for a second, whatever it says itself: Docker says ten minutes, and the JDK keeps it for thirty seconds.
+ * How names of other nodes become addresses. A restarted pod or container keeps its name and gets another address, so
+ * an answer is believed for a second, whatever it says itself: Docker says ten minutes, and the JDK keeps it for thirty
+ * seconds.
  */
 public final class HostNames {
   private static final int BELIEVED_S = 1;

@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server on which nodes talk to each other: a Tomcat of its own, so that client load cannot starve elections and a graceful stop of the
- * client server does not close it. Routes are exact paths; each request runs on a virtual thread. Routes may be added while it runs; until
- * a role has added its routes, callers get 404 and try again.
+ * The server on which nodes talk to each other: a Tomcat of its own, so that client load cannot starve elections and a
+ * graceful stop of the client server does not close it. Routes are exact paths; each request runs on a virtual thread.
+ * Routes may be added while it runs; until a role has added its routes, callers get 404 and try again.
  */
 public final class InternalServer implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InternalServer.class);
@@ -71,8 +71,8 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
       // Nothing is ever redeployed here, so Tomcat need not look for what a redeployment would leak.
       standard.setClearReferencesRmiTargets(false);
       standard.setClearReferencesThreadLocals(false);
-      // Long polls are under way at nearly every stop; waiting for them would leave callers on a server that no longer reads (2 s by default).
-      // Tomcat waits a twentieth of this at a time, and for ever when that is 0.
+      // Long polls are under way at nearly every stop; waiting for them would leave callers on a server that no longer
+      // reads (2 s by default). Tomcat waits a twentieth of this at a time, and for ever when that is 0.
       standard.setUnloadDelay(20);
     }
     Wrapper servlet = Tomcat.addServlet(context, "internal", new Router());
@@ -146,7 +146,10 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
     return callers.refused(reason);
   }
 
-  /** Registers this node's version, how many callers were refused (every reason at once), and how long the certificate is good. */
+  /**
+   * Registers this node's version, how many callers were refused (every reason at once), and how long the certificate
+   * is good.
+   */
   @Override
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("ottla.build.info", () -> 1).tag("version", MetadataLevel.VERSION)

@@ -8,7 +8,10 @@ import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
-/** Can leave the next request of a connection unread for a while. It has no thread and none of Tomcat's buffers meanwhile. */
+/**
+ * Can leave the next request of a connection unread for a while. It has no thread and none of Tomcat's buffers
+ * meanwhile.
+ */
 final class MutingEndpoint extends NioEndpoint {
   private final Map<SocketWrapperBase<?>, CompletionStage<?>> muted = new ConcurrentHashMap<>();
 

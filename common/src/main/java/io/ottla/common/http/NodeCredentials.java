@@ -37,8 +37,8 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * The secrets and the certificate of this node, by which nodes know each other. The files of the secrets are read again every few seconds, and
- * what cannot be read leaves them as they were. Any thread.
+ * The secrets and the certificate of this node, by which nodes know each other. The files of the secrets are read again
+ * every few seconds, and what cannot be read leaves them as they were. Any thread.
  */
 public final class NodeCredentials implements AutoCloseable {
   /** Of a node that has no secret: it shows none and asks for none. */
@@ -237,7 +237,10 @@ public final class NodeCredentials implements AutoCloseable {
     return tls == null || (plain != null && System.nanoTime() - plain < PLAIN_NANOS) ? null : tls.calls();
   }
 
-  /** Whether a peer with which TLS failed is to be called without: only one that has none, while the cluster changes over. */
+  /**
+   * Whether a peer with which TLS failed is to be called without: only one that has none, while the cluster changes
+   * over.
+   */
   public boolean handshakeFailed(String peer, SSLException failure) {
     boolean plain = failure instanceof NotSslRecordException;
     if (plain && !tlsRequired) {

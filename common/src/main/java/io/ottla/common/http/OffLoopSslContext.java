@@ -9,8 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
 /**
- * Computes handshakes on threads of their own. On the event loop, which is Netty's way, the first ones of a process would hold up calls to all
- * other peers, heartbeats too.
+ * Computes handshakes on threads of their own. On the event loop, which is Netty's way, the first ones of a process
+ * would hold up calls to all other peers, heartbeats too.
  */
 final class OffLoopSslContext extends SslContext {
   private final SslContext context;

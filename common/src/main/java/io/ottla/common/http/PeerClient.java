@@ -40,16 +40,19 @@ import reactor.netty.resources.LoopResources;
 import reactor.util.context.Context;
 
 /**
- * HTTP/1.1 to one peer for one class of traffic, so that bulk data never delays heartbeats. No call is ever repeated underneath: a lost
- * message stays lost, and the caller learns whether the peer may have seen it. Any thread.
+ * HTTP/1.1 to one peer for one class of traffic, so that bulk data never delays heartbeats. No call is ever repeated
+ * underneath: a lost message stays lost, and the caller learns whether the peer may have seen it. Any thread.
  */
 public final class PeerClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
-  /** Reactor's name for what is done with a failure that comes after the call was given up; by default it logs an error. */
+  /**
+   * Reactor's name for what is done with a failure that comes after the call was given up; by default it logs an error.
+   */
   private static final String LATE_FAILURE_HOOK = "reactor.onErrorDropped.local";
   private static final int CONNECT_TIMEOUT_MS = 1_000;
   /**
-   * For a connection, when all are in use. Shorter than the limits of calls, so that a caller that got none learns that nothing was sent.
+   * For a connection, when all are in use. Shorter than the limits of calls, so that a caller that got none learns that
+   * nothing was sent.
    */
   private static final Duration ACQUIRE = Duration.ofSeconds(1);
   private static final Duration IDLE = Duration.ofSeconds(60);
@@ -116,8 +119,9 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Sends bytes, and takes what the answer needs from the caller's memory while it comes in. Completes exceptionally with a {@link
-   * PeerException} only; its cause is an {@link io.ottla.common.error.OttlaException} when there was no room for the answer.
+   * Sends bytes, and takes what the answer needs from the caller's memory while it comes in. Completes exceptionally
+   * with a {@link PeerException} only; its cause is an {@link io.ottla.common.error.OttlaException} when there was no
+   * room for the answer.
    */
   public CompletableFuture<PeerResponse> post(String path, MediaType type, byte[] body, Duration timeout,
       HeldMemory memory) {
@@ -130,8 +134,8 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Gets something large, to be read while it comes in. Completes when status and headers are there, exceptionally with a {@link
-   * PeerException} only; the caller closes the stream.
+   * Gets something large, to be read while it comes in. Completes when status and headers are there, exceptionally with
+   * a {@link PeerException} only; the caller closes the stream.
    *
    * @param timeout limit until then
    * @param stall how long the reader may have to wait for the next part of the body
@@ -194,8 +198,9 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * To give up a call ends its connection, and with TLS another one takes long on a busy machine. Where it takes longer than calls wait, none of
-   * them would ever get one: so the connection is waited for all the same, and kept for the next call.
+   * To give up a call ends its connection, and with TLS another one takes long on a busy machine. Where it takes longer
+   * than calls wait, none of them would ever get one: so the connection is waited for all the same, and kept for the
+   * next call.
    */
   private static <T> Mono<T> outliving(Mono<T> exchange, SendState sendState) {
     return Mono.defer(() -> {
@@ -241,10 +246,14 @@ public final class PeerClient implements AutoCloseable {
     });
   }
 
-  /** Whether a call has begun to be sent. One that was given up before never is, so its caller may say so. Any thread. */
+  /**
+   * Whether a call has begun to be sent. One that was given up before never is, so its caller may say so. Any thread.
+   */
   private static final class SendState {
     private enum State {
-      WAITING, BEGUN, GIVEN_UP
+      WAITING,
+      BEGUN,
+      GIVEN_UP
     }
 
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);

@@ -14,7 +14,9 @@ import org.springframework.http.client.reactive.ReactorClientHttpConnector;
 import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
-/** Connects to one peer, over TLS if this node has a certificate, while URLs say {@code http} all the same. Any thread. */
+/**
+ * Connects to one peer, over TLS if this node has a certificate, while URLs say {@code http} all the same. Any thread.
+ */
 final class PeerConnector implements ClientHttpConnector {
   private final HttpClient http;
   private final String peer;

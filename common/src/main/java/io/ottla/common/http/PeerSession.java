@@ -13,8 +13,8 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /**
- * Sends the calls to one peer in a session that the first of them begins. A call that the peer refuses since it does not know the session any
- * more was not served, and is sent once more in a new one. Any thread.
+ * Sends the calls to one peer in a session that the first of them begins. A call that the peer refuses since it does
+ * not know the session any more was not served, and is sent once more in a new one. Any thread.
  */
 final class PeerSession {
   /** How long a peer without a secret is called without one before it is asked again. */
@@ -29,7 +29,10 @@ final class PeerSession {
   private final boolean betweenControllers;
   private final State state;
 
-  /** What all clients of a peer share, also when one of them is replaced. A peer that has just started may answer late; that counts all the same. */
+  /**
+   * What all clients of a peer share, also when one of them is replaced. A peer that has just started may answer late;
+   * that counts all the same.
+   */
   static final class State {
     private @Nullable Begun latest;
     private @Nullable CompletableFuture<Begun> beginning;
@@ -78,7 +81,7 @@ final class PeerSession {
   private <T> Mono<T> admitted(T answer, ToIntFunction<T> status) {
     return switch (status.applyAsInt(answer)) {
       case 401 ->
-        Mono.error(PeerException.notSent(false, peer + " asks for a secret that this node does not have", null));
+          Mono.error(PeerException.notSent(false, peer + " asks for a secret that this node does not have", null));
       case 403 -> Mono.error(PeerException.notSent(false, peer + " allows this only to controllers", null));
       default -> Mono.just(answer);
     };

@@ -16,9 +16,9 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * A peer's answer whose body is read while it comes in. The reader's thread waits, the event loop does not: it stops taking bytes from the
- * connection while the reader is busy. Only the time that the reader waits counts against the peer. To be closed, which ends the call if
- * the body was not read to its end. One thread.
+ * A peer's answer whose body is read while it comes in. The reader's thread waits, the event loop does not: it stops
+ * taking bytes from the connection while the reader is busy. Only the time that the reader waits counts against the
+ * peer. To be closed, which ends the call if the body was not read to its end. One thread.
  */
 public final class PeerStream implements AutoCloseable {
   /** Buffers of some kilobytes that may wait for the reader. */

@@ -29,8 +29,9 @@ import org.springframework.util.StringUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * A decorator of Spring Boot's SSL bundles that normalizes PEM certificate files. Spring Boot silently skips a certificate that starts on the last line of
- * the previous one, and rejects a chain that is not in order. Other bundles pass through unchanged.
+ * A decorator of Spring Boot's SSL bundles that normalizes PEM certificate files. Spring Boot silently skips a
+ * certificate that starts on the last line of the previous one, and rejects a chain that is not in order. Other bundles
+ * pass through unchanged.
  */
 public final class PemBundles implements SslBundles {
   private final SslBundles bundles;
@@ -141,7 +142,10 @@ public final class PemBundles implements SslBundles {
     return text.toString();
   }
 
-  /** Reads its files on first use, as Spring Boot's bundles do, so that an update handler sees the failure and can keep the old certificate. */
+  /**
+   * Reads its files on first use, as Spring Boot's bundles do, so that an update handler sees the failure and can keep
+   * the old certificate.
+   */
   private record LazyBundle(SingletonSupplier<SslBundle> loaded) implements SslBundle {
     @Override
     public SslStoreBundle getStores() {

@@ -10,7 +10,10 @@ import org.apache.tomcat.util.net.SecureNioChannel;
 import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketProperties;
 
-/** Serves TLS and plain HTTP on one port, as the first byte of each connection tells: for a cluster that gets TLS while it runs. */
+/**
+ * Serves TLS and plain HTTP on one port, as the first byte of each connection tells: for a cluster that gets TLS while
+ * it runs.
+ */
 final class PlainOrTlsEndpoint extends NioEndpoint {
   private static final int TLS_HANDSHAKE = 22;
 

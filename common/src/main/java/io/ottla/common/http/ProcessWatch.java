@@ -12,19 +12,19 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Notices at once that the process behind an address is gone. One idle TCP connection is kept to each target. When the operating system
- * closes or resets it, connecting again tells why: where every address of the target <em>refuses</em>, twice in a row, no process listens
- * there any more. That, and only that, is reported. Whatever else happens says nothing about the process and is answered by watching on: an
- * idle connection closed by the server, a reset by something in between, a process that is up again already, one that stands still and does
- * not accept, an address that cannot be reached or resolved.
+ * Notices at once that the process behind an address is gone. One idle TCP connection is kept to each target. When the
+ * operating system closes or resets it, connecting again tells why: where every address of the target <em>refuses</em>,
+ * twice in a row, no process listens there any more. That, and only that, is reported. Whatever else happens says
+ * nothing about the process and is answered by watching on: an idle connection closed by the server, a reset by
+ * something in between, a process that is up again already, one that stands still and does not accept, an address that
+ * cannot be reached or resolved.
  *
- * <p>
- * A report is a hint. It can be wrong (a firewall refuses like a dead process does), late, or repeated; what rests on it must stay safe
- * then.
+ * <p> A report is a hint. It can be wrong (a firewall refuses like a dead process does), late, or repeated; what rests
+ * on it must stay safe then.
  *
- * <p>
- * All methods may be called from any thread. Each target has a platform thread, for most of the time asleep in a read: a virtual one would
- * hold on to its carrier while a name is resolved, and a name server that hangs must not stop other virtual threads.
+ * <p> All methods may be called from any thread. Each target has a platform thread, for most of the time asleep in a
+ * read: a virtual one would hold on to its carrier while a name is resolved, and a name server that hangs must not stop
+ * other virtual threads.
  *
  * @param <K> what the caller knows a process by
  */

@@ -1,8 +1,8 @@
 package io.ottla.common.http;
 
 /**
- * Decides from attempts to connect whether a process has ended, and when to make the next attempt; see {@link ProcessWatch}. Pure: times
- * are arguments, monotonic milliseconds. Used by one thread.
+ * Decides from attempts to connect whether a process has ended, and when to make the next attempt; see
+ * {@link ProcessWatch}. Pure: times are arguments, monotonic milliseconds. Used by one thread.
  */
 public final class RefusalTracker {
   private static final long UNPROVEN_PAUSE_MS = 50;

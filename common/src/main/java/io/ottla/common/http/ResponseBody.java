@@ -6,8 +6,8 @@ import org.springframework.core.io.buffer.DataBuffer;
 import org.springframework.core.io.buffer.DataBufferUtils;
 
 /**
- * A body that is put together on the heap while it comes in, so that the network's own buffers are free again at once. One thread at a
- * time.
+ * A body that is put together on the heap while it comes in, so that the network's own buffers are free again at once.
+ * One thread at a time.
  */
 final class ResponseBody {
   private static final int MIN_BYTES = 256;

@@ -16,8 +16,9 @@ import jdk.net.ExtendedSocketOptions;
 /** Attempts to connect, and what they say about the process at the other end. Blocks; any thread. */
 final class TcpProbe {
   /**
-   * Far below the operating system's own limit (at least 3 s). A {@link ConnectException} stands for a refusal or for that limit, and its
-   * message is in the language of the system; with a shorter limit of ours, which raises another exception, it is a refusal.
+   * Far below the operating system's own limit (at least 3 s). A {@link ConnectException} stands for a refusal or for
+   * that limit, and its message is in the language of the system; with a shorter limit of ours, which raises another
+   * exception, it is a refusal.
    */
   static final int TIMEOUT_MS = 500;
   /** Ends connections of machines that vanished without a word after about ten seconds of silence. */
@@ -94,8 +95,9 @@ final class TcpProbe {
   }
 
   /**
-   * On one machine the port that an attempt starts from can by chance be the one it goes to, and TCP then connects the socket with itself.
-   * That proves that no process listens there, and the port must be free again before the process comes back.
+   * On one machine the port that an attempt starts from can by chance be the one it goes to, and TCP then connects the
+   * socket with itself. That proves that no process listens there, and the port must be free again before the process
+   * comes back.
    */
   private static boolean isConnectedToItself(Socket socket) {
     return socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());

@@ -37,8 +37,8 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * TLS with one of Spring Boot's bundles. A certificate that is renewed in its files holds for connections that begin from then on; with files
- * that cannot be used, the old one stays. Any thread.
+ * TLS with one of Spring Boot's bundles. A certificate that is renewed in its files holds for connections that begin
+ * from then on; with files that cannot be used, the old one stays. Any thread.
  */
 public final class Tls implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
@@ -104,7 +104,10 @@ public final class Tls implements MeterBinder {
     }
   }
 
-  /** For calls to others, who must have a certificate for the name by which they are called. Another one once the certificate is renewed. */
+  /**
+   * For calls to others, who must have a certificate for the name by which they are called. Another one once the
+   * certificate is renewed.
+   */
   SslContext calls() {
     return current.calls();
   }
@@ -143,7 +146,8 @@ public final class Tls implements MeterBinder {
   }
 
   /**
-   * Rejects a chain with a certificate that is expired or not valid yet. A certificate that is already being served makes nothing worse, and passes.
+   * Rejects a chain with a certificate that is expired or not valid yet. A certificate that is already being served
+   * makes nothing worse, and passes.
    *
    * @param retry runs when a certificate that is not valid yet becomes valid, because the files will not change again
    */

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One target of a {@link ProcessWatch} with its connection and its thread, which runs all but {@link #start} and {@link #stop}. */
+/**
+ * One target of a {@link ProcessWatch} with its connection and its thread, which runs all but {@link #start} and
+ * {@link #stop}.
+ */
 final class WatchedProcess<K> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedProcess.class);
 
@@ -105,7 +108,10 @@ final class WatchedProcess<K> {
     pause(verdict.pauseMs());
   }
 
-  /** Right after a loss no name is resolved: what counts is whether the process that was connected still listens where it did. */
+  /**
+   * Right after a loss no name is resolved: what counts is whether the process that was connected still listens where
+   * it did.
+   */
   private TcpProbe.Outcome connect() {
     if (addresses.isEmpty()) {
       try {

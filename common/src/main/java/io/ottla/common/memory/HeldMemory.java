@@ -4,11 +4,13 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
 /**
- * What one request holds of a {@link MemoryBudget}. Its owner adjusts it before it allocates more and after it has freed something, and
- * closes it in the end; work that goes on for an abandoned request then finds no room. Any thread.
+ * What one request holds of a {@link MemoryBudget}. Its owner adjusts it before it allocates more and after it has
+ * freed something, and closes it in the end; work that goes on for an abandoned request then finds no room. Any thread.
  */
 public final class HeldMemory implements AutoCloseable {
-  /** A page takes at most this part of the room there is, so that many readers get smaller pages before one gets none. */
+  /**
+   * A page takes at most this part of the room there is, so that many readers get smaller pages before one gets none.
+   */
   private static final int PAGE_SHARE = 8;
   private static final int MIN_PAGE = 64 * 1024;
   /** After work on so many bytes a request lets others go on. */
@@ -31,7 +33,9 @@ public final class HeldMemory implements AutoCloseable {
     return MemoryBudget.unlimited().open(MemoryUse.READ);
   }
 
-  /** Holds so much from now on, more or less than before; false, and nothing changed, when there is no room for more. */
+  /**
+   * Holds so much from now on, more or less than before; false, and nothing changed, when there is no room for more.
+   */
   public boolean tryHold(long bytes) {
     return change(bytes, false);
   }
@@ -93,8 +97,8 @@ public final class HeldMemory implements AutoCloseable {
   }
 
   /**
-   * Keeps so much for this request, whether it holds that yet or not, until another reservation: a large request that has begun can then be
-   * finished.
+   * Keeps so much for this request, whether it holds that yet or not, until another reservation: a large request that
+   * has begun can then be finished.
    *
    * @throws OttlaException BUSY when there is no room for it
    */
@@ -146,6 +150,7 @@ public final class HeldMemory implements AutoCloseable {
   /** The refusal when there is no room. */
   public static OttlaException busy() {
     return new OttlaException(ErrorCode.BUSY,
-        "The memory of this broker for requests is taken; nothing was done. Try again shortly, or ask for less at once.");
+        "The memory of this broker for requests is taken; nothing was done. Try again shortly, or ask for less at "
+            + "once.");
   }
 }

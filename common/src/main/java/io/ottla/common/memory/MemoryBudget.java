@@ -4,15 +4,18 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 
 /**
- * One limit for all memory that clients can make a broker hold. Every use may take what the others leave, but for a share that stays free for
- * each of them: so reads never starve writes, nor work for other brokers that for clients. The last part of what a use may take is for small
- * holdings, so that large requests leave room for small ones. When a write was refused, large holdings of other uses leave room for it until its
- * client has come back: reads, which are content with less, would otherwise always be quicker. Counts bytes, allocates nothing. Any
- * thread.
+ * One limit for all memory that clients can make a broker hold. Every use may take what the others leave, but for a
+ * share that stays free for each of them: so reads never starve writes, nor work for other brokers that for clients.
+ * The last part of what a use may take is for small holdings, so that large requests leave room for small ones. When a
+ * write was refused, large holdings of other uses leave room for it until its client has come back: reads, which are
+ * content with less, would otherwise always be quicker. Counts bytes, allocates nothing. Any thread.
  */
 @SuppressWarnings("EnumOrdinal") // a counter for each use
 public final class MemoryBudget {
-  /** What a request takes while it is served, beside what it brings and asks for: its thread, the server's buffers and objects. */
+  /**
+   * What a request takes while it is served, beside what it brings and asks for: its thread, the server's buffers and
+   * objects.
+   */
   public static final int REQUEST_BYTES = 112 * 1024;
   /** A share that others cannot take, as a part of the limit. */
   private static final int SHARE = 16;

@@ -4,7 +4,9 @@ package io.ottla.common.memory;
 public enum MemoryUse {
   /** Requests that write or change something: bodies, their records, the batches made of them. */
   PRODUCE(true),
-  /** Requests that read: stored batches, their records, the answer made of them, also for a client that takes it slowly. */
+  /**
+   * Requests that read: stored batches, their records, the answer made of them, also for a client that takes it slowly.
+   */
   READ(false),
   /** Batches that other brokers bring, until they are acknowledged. */
   FORWARDED_PRODUCE(true),

@@ -3,8 +3,9 @@ package io.ottla.common.metadata;
 import java.util.Optional;
 
 /**
- * Names of cluster-wide settings that live in the metadata log, so that every node reads the same value. The first active controller writes
- * them from its own settings; defaults of topic settings use the cluster names of {@link TopicConfigs}.
+ * Names of cluster-wide settings that live in the metadata log, so that every node reads the same value. The first
+ * active controller writes them from its own settings; defaults of topic settings use the cluster names of
+ * {@link TopicConfigs}.
  */
 public final class ClusterConfigs {
   /** Cluster-wide default of the least in-sync replicas. */

@@ -11,8 +11,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A known setting of topics. Values are text everywhere; only this definition knows which are valid, and brings each into the one spelling
- * that {@link TopicSettings} reads.
+ * A known setting of topics. Values are text everywhere; only this definition knows which are valid, and brings each
+ * into the one spelling that {@link TopicSettings} reads.
  *
  * @param name the topic-level name, such as {@code retention.ms}
  * @param clusterName the name of its cluster-wide default, such as {@code log.retention.ms}
@@ -105,7 +105,10 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
         });
   }
 
-  /** Whole numbers in any spelling, such as {@code 1e3} and {@code 1000.0}, which programs make of them on their way through JSON. */
+  /**
+   * Whole numbers in any spelling, such as {@code 1e3} and {@code 1000.0}, which programs make of them on their way
+   * through JSON.
+   */
   private static @Nullable String integer(String value, long min, long max) {
     if (value.length() > LONGEST_NUMBER) {
       return null;

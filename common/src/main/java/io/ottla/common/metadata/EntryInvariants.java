@@ -8,8 +8,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold after every entry, checked in production on every node for the partitions, brokers and topics it touches, and for all of
- * an image that was loaded. What a single partition state can check, {@link PartitionState} checks itself.
+ * What must hold after every entry, checked in production on every node for the partitions, brokers and topics it
+ * touches, and for all of an image that was loaded. What a single partition state can check, {@link PartitionState}
+ * checks itself.
  */
 final class EntryInvariants {
   private final MetadataImage image;
@@ -73,7 +74,9 @@ final class EntryInvariants {
     }
   }
 
-  /** A broker fenced, re-registered or removed by this entry is in no ISR, also not in those the entry did not touch. */
+  /**
+   * A broker fenced, re-registered or removed by this entry is in no ISR, also not in those the entry did not touch.
+   */
   private void checkBrokersThatLeftService(MetadataImage before, EntryApplication entry) {
     Set<Integer> left = new TreeSet<>();
     for (int id : entry.changedBrokers) {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Writes an image in one canonical order into a hash. Every field of every record of the image is part of it; numbers are big-endian, lists
- * and texts are preceded by their length.
+ * Writes an image in one canonical order into a hash. Every field of every record of the image is part of it; numbers
+ * are big-endian, lists and texts are preceded by their length.
  */
 final class ImageDigest {
   private static final int BUFFER_BYTES = 8 * 1024;

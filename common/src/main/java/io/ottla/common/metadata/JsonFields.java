@@ -13,9 +13,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of one JSON object after another, read from a stream strictly: right kind, nothing twice, nothing missing, nothing left over.
- * Violations are illegal arguments. Equal lists and ids are one object for as long as this reader lives, so that an image made of what it
- * read holds each of them once.
+ * The fields of one JSON object after another, read from a stream strictly: right kind, nothing twice, nothing missing,
+ * nothing left over. Violations are illegal arguments. Equal lists and ids are one object for as long as this reader
+ * lives, so that an image made of what it read holds each of them once.
  */
 @SuppressWarnings({"EnumOrdinal", "NonApiType"}) // slots of one object's fields, and maps that are never handed out
 final class JsonFields {
@@ -170,7 +170,8 @@ final class JsonFields {
   /**
    * To be called when all known fields were asked for.
    *
-   * @throws MetadataReplayException when the object has another one: a newer writer said something this reader would ignore
+   * @throws MetadataReplayException when the object has another one: a newer writer said something this reader would
+   *     ignore
    */
   void requireAllTaken() {
     long left = present & ~taken;

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Writes objects with {@code type} and {@code version} field by field; what is null, meaning unchanged or absent, is left out. */
+/**
+ * Writes objects with {@code type} and {@code version} field by field; what is null, meaning unchanged or absent, is
+ * left out.
+ */
 final class JsonObjectWriter {
   private final JsonGenerator json;
 

@@ -4,6 +4,9 @@ package io.ottla.common.metadata;
 public enum LeaderRecoveryState {
   /** The ordinary state. */
   RECOVERED,
-  /** The leader came from an unclean election and has not yet reported that its log is usable; the ISR is the leader alone. */
+  /**
+   * The leader came from an unclean election and has not yet reported that its log is usable; the ISR is the leader
+   * alone.
+   */
   RECOVERING
 }

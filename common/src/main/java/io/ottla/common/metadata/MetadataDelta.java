@@ -12,9 +12,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What one entry, or all that a snapshot skips, does to an image: the next image, and what changed on the way. Applying an entry is the
- * only path of change, on the active controller, on standbys, on brokers, and after a restart; epochs are derived here and nowhere else. An
- * entry takes effect as a whole: a delta that cannot be completed throws and leaves nothing behind. Immutable once made.
+ * What one entry, or all that a snapshot skips, does to an image: the next image, and what changed on the way. Applying
+ * an entry is the only path of change, on the active controller, on standbys, on brokers, and after a restart; epochs
+ * are derived here and nowhere else. An entry takes effect as a whole: a delta that cannot be completed throws and
+ * leaves nothing behind. Immutable once made.
  */
 public final class MetadataDelta {
   private final MetadataImage before;
@@ -61,8 +62,9 @@ public final class MetadataDelta {
   }
 
   /**
-   * What happened between two images of one log, as one delta. Its effect is that of all entries between them, without what they undid
-   * themselves: a topic created and deleted again does not occur, one deleted and created anew under the same name occurs as both.
+   * What happened between two images of one log, as one delta. Its effect is that of all entries between them, without
+   * what they undid themselves: a topic created and deleted again does not occur, one deleted and created anew under
+   * the same name occurs as both.
    *
    * @param before the image so far
    * @param after a later image, such as one from a snapshot; the same index is allowed for equal images

@@ -15,8 +15,9 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
 /**
- * The whole metadata after one entry. Immutable and shared freely between threads; successive images share all that did not change, so
- * changing one partition among 100,000 costs microseconds. Only {@link MetadataDelta} and {@link ImageSnapshot} make new ones.
+ * The whole metadata after one entry. Immutable and shared freely between threads; successive images share all that did
+ * not change, so changing one partition among 100,000 costs microseconds. Only {@link MetadataDelta} and
+ * {@link ImageSnapshot} make new ones.
  */
 public final class MetadataImage {
   /** Nothing yet: before the first entry. */
@@ -161,8 +162,9 @@ public final class MetadataImage {
   }
 
   /**
-   * The value in force for a topic's setting, in its usual spelling: topic, then cluster, then default. A stored value that the catalogue
-   * does not accept (any more) is passed over, so that it does no harm but to be missing. The key must be in the catalogue.
+   * The value in force for a topic's setting, in its usual spelling: topic, then cluster, then default. A stored value
+   * that the catalogue does not accept (any more) is passed over, so that it does no harm but to be missing. The key
+   * must be in the catalogue.
    */
   public ConfigValue topicConfig(TopicImage topic, String name) {
     return inForce(configs(ConfigResource.topic(topic.name())), keyOf(name));
@@ -203,7 +205,10 @@ public final class MetadataImage {
     return values;
   }
 
-  /** Least in-sync replicas in force for one partition: the configured number, but no more than it has replicas that count. */
+  /**
+   * Least in-sync replicas in force for one partition: the configured number, but no more than it has replicas that
+   * count.
+   */
   public int effectiveMinIsr(TopicImage topic, PartitionState partition) {
     return Math.min(configuredMinIsr(topic), partition.countedReplicas());
   }
@@ -244,8 +249,8 @@ public final class MetadataImage {
   }
 
   /**
-   * Digest of the content, as lower-case hexadecimal SHA-256: equal exactly when the content is equal, however it came about. The index is
-   * left out, since entries that concern only the quorum move it without changing anything.
+   * Digest of the content, as lower-case hexadecimal SHA-256: equal exactly when the content is equal, however it came
+   * about. The index is left out, since entries that concern only the quorum move it without changing anything.
    */
   public String digest() {
     return ImageDigest.of(this);

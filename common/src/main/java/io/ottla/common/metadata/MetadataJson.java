@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Entries as JSON: a UTF-8 array of records, each an object with {@code type}, {@code version} and its fields in a fixed order, so that
- * equal entries have equal bytes. Reading is strict: an unknown type, version or field, a missing field or a wrong kind of value throws,
- * because a node that guesses diverges from the others. Any thread.
+ * Entries as JSON: a UTF-8 array of records, each an object with {@code type}, {@code version} and its fields in a
+ * fixed order, so that equal entries have equal bytes. Reading is strict: an unknown type, version or field, a missing
+ * field or a wrong kind of value throws, because a node that guesses diverges from the others. Any thread.
  */
 public final class MetadataJson {
   private static final JsonFactory FACTORY = new JsonFactory();

@@ -55,7 +55,8 @@ final class MetadataJsonReader {
           fields.optionalText(JsonField.VALUE));
       case "ProducerIds" -> new ProducerIds(fields.number(JsonField.BROKER_ID),
           fields.longNumber(JsonField.BROKER_EPOCH), fields.longNumber(JsonField.NEXT_PRODUCER_ID));
-      // Checked before anything else is read: the same entry may go on with kinds of records that this version does not know.
+      // Checked before anything else is read: the same entry may go on with kinds of records that this version does not
+      // know.
       case SnapshotLine.FEATURE_LEVEL -> new FeatureLevel(fields.text(JsonField.NAME),
           MetadataLevel.known(fields.number(JsonField.LEVEL)));
       default -> SecurityJson.read(type, fields);

@@ -26,7 +26,9 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Upper bounds of the encoded size of records: names and punctuation at their longest, plus what has no fixed length. */
+/**
+ * Upper bounds of the encoded size of records: names and punctuation at their longest, plus what has no fixed length.
+ */
 final class MetadataJsonSize {
   /** All names of fields, punctuation, and every value of fixed length but those of lists. */
   private static final int FIXED = 340;
@@ -77,7 +79,7 @@ final class MetadataJsonSize {
       case AclRecord(Acl acl) -> bound(acl);
       case RemoveAcl(Acl acl) -> bound(acl);
       case QuotaRecord(QuotaEntity entity, String key, Double _) ->
-        text(entity.user()) + text(entity.clientId()) + text(entity.ip()) + text(key);
+          text(entity.user()) + text(entity.clientId()) + text(entity.ip()) + text(key);
     };
   }
 

@@ -7,9 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The feature {@code metadata.level}: which kinds of records the metadata log may have. A node refuses a cluster whose level it does not know,
- * and the level is raised only when all nodes know the next one; so nodes of two versions work together, and until it is raised the older
- * version may come back.
+ * The feature {@code metadata.level}: which kinds of records the metadata log may have. A node refuses a cluster whose
+ * level it does not know, and the level is raised only when all nodes know the next one; so nodes of two versions work
+ * together, and until it is raised the older version may come back.
  */
 public final class MetadataLevel {
   /** Name of the feature. */

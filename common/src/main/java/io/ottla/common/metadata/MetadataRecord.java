@@ -12,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of the metadata. A list of records is one entry of the controllers' log and takes effect as a whole or not at all. Records say
- * what changed; epochs are derived when a record is applied and never stored twice.
+ * One change of the metadata. A list of records is one entry of the controllers' log and takes effect as a whole or not
+ * at all. Records say what changed; epochs are derived when a record is applied and never stored twice.
  */
 public sealed interface MetadataRecord {
   /** Most records one entry may hold. */
@@ -106,8 +106,8 @@ public sealed interface MetadataRecord {
   record PartitionRecord(UUID topicId, int partition, PartitionState state) implements MetadataRecord {}
 
   /**
-   * A partition changes. Null means unchanged. Applying it always raises the partition epoch by one, and the leader epoch by one exactly
-   * when {@code leader} is present, even when it names the same broker or none.
+   * A partition changes. Null means unchanged. Applying it always raises the partition epoch by one, and the leader
+   * epoch by one exactly when {@code leader} is present, even when it names the same broker or none.
    *
    * @param topicId the topic
    * @param partition number
@@ -136,14 +136,17 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * The change that turns one state into another. The leader field is present when the leader differs; epochs of {@code after} are
-     * ignored, since applying decides them.
+     * The change that turns one state into another. The leader field is present when the leader differs; epochs of
+     * {@code after} are ignored, since applying decides them.
      */
     public static PartitionChange between(UUID topicId, int partition, PartitionState before, PartitionState after) {
       return between(topicId, partition, before, after, before.leader() != after.leader());
     }
 
-    /** As the other form, with the leader field present also when the same broker starts a new leadership (an unclean election). */
+    /**
+     * As the other form, with the leader field present also when the same broker starts a new leadership (an unclean
+     * election).
+     */
     public static PartitionChange between(UUID topicId, int partition, PartitionState before, PartitionState after,
         boolean newLeadership) {
       return new PartitionChange(topicId, partition, changed(before.replicas(), after.replicas()),
@@ -169,8 +172,8 @@ public sealed interface MetadataRecord {
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
 
   /**
-   * A broker gets a block of producer ids: those from the image's next one on, up to before {@code nextProducerId}. None of them was given
-   * out before, and none will be given out again.
+   * A broker gets a block of producer ids: those from the image's next one on, up to before {@code nextProducerId}.
+   * None of them was given out before, and none will be given out again.
    *
    * @param brokerId the broker that gets the block
    * @param brokerEpoch its registration at the time of the decision

@@ -1,8 +1,9 @@
 package io.ottla.common.metadata;
 
 /**
- * A committed entry cannot be applied: its bytes, a record's type or version are unknown, or its effect would break an invariant of the
- * image. The node must stop applying and quarantine itself; skipping the entry would let it diverge from the others.
+ * A committed entry cannot be applied: its bytes, a record's type or version are unknown, or its effect would break an
+ * invariant of the image. The node must stop applying and quarantine itself; skipping the entry would let it diverge
+ * from the others.
  */
 public class MetadataReplayException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -8,9 +8,9 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a topic by number. Immutable: replacing one copies its chunk and the array of chunks and shares the rest, some hundred
- * references at most. Chunks rather than a persistent tree, because scans over all partitions wait for memory: a tree costs a node, and a
- * cache miss, per partition.
+ * The partitions of a topic by number. Immutable: replacing one copies its chunk and the array of chunks and shares the
+ * rest, some hundred references at most. Chunks rather than a persistent tree, because scans over all partitions wait
+ * for memory: a tree costs a node, and a cache miss, per partition.
  */
 final class PartitionList extends AbstractList<PartitionState> implements RandomAccess {
   static final PartitionList EMPTY = new PartitionList(new PartitionState[0][], 0);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaderRecoveryState whether the leader came from an unclean election
  * @param leaderEpoch number of the leadership, raised when the leader field of a change is present
  * @param partitionEpoch raised by every change
- * @param directories directory of each replica in assignment order; {@link #UNASSIGNED_DIRECTORY} when the broker chooses
+ * @param directories directory of each replica in assignment order; {@link #UNASSIGNED_DIRECTORY} when the broker
+ *     chooses
  */
 public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Integer> elr, int lastKnownLeader,
     List<Integer> adding, List<Integer> removing, int leader, LeaderRecoveryState leaderRecoveryState, int leaderEpoch,
@@ -74,14 +75,16 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     return removing.isEmpty() ? replicas : replicas.stream().filter(id -> !removing.contains(id)).toList();
   }
 
-  /** The replicas before the running reassignment; their order was lost to that of the target. All when none is running. */
+  /**
+   * The replicas before the running reassignment; their order was lost to that of the target. All when none is running.
+   */
   public List<Integer> original() {
     return adding.isEmpty() ? replicas : replicas.stream().filter(id -> !adding.contains(id)).toList();
   }
 
   /**
-   * How many replicas bound the effective min ISR: those a reassignment adds count once it is complete. They hold nothing at first, and a
-   * partition with one replica must not stop taking records because a second one is on its way.
+   * How many replicas bound the effective min ISR: those a reassignment adds count once it is complete. They hold
+   * nothing at first, and a partition with one replica must not stop taking records because a second one is on its way.
    */
   public int countedReplicas() {
     return replicas.size() - adding.size();

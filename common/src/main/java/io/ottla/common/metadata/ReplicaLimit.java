@@ -5,8 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How many replicas fit into a broker's heap. The broker registers the number as a supported range beside its features, which controllers of
- * every version store, so it needs no new metadata record.
+ * How many replicas fit into a broker's heap. The broker registers the number as a supported range beside its features,
+ * which controllers of every version store, so it needs no new metadata record.
  */
 public final class ReplicaLimit {
   private static final String NAME = "replica.count";

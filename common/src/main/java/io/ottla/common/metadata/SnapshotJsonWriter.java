@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Writes an image line by line, in one order. What is as it usually is for a partition is left out, which makes its line a third as long.
+ * Writes an image line by line, in one order. What is as it usually is for a partition is left out, which makes its
+ * line a third as long.
  */
 final class SnapshotJsonWriter {
   private final JsonGenerator generator;

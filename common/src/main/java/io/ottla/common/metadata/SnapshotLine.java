@@ -1,9 +1,9 @@
 package io.ottla.common.metadata;
 
 /**
- * The lines of a snapshot's state, one JSON object each, in this order: one head; brokers by id; topics by name, each followed by its
- * partitions; settings by resource and key; the next producer id if any was given; users, API keys, access control entries and quotas; one
- * end. From the second level on, the level follows the head.
+ * The lines of a snapshot's state, one JSON object each, in this order: one head; brokers by id; topics by name, each
+ * followed by its partitions; settings by resource and key; the next producer id if any was given; users, API keys,
+ * access control entries and quotas; one end. From the second level on, the level follows the head.
  */
 final class SnapshotLine {
   /** Index and term of the last entry in it. */
@@ -24,7 +24,8 @@ final class SnapshotLine {
   static final String END = "End";
 
   /**
-   * Stands for {@link PartitionState#UNASSIGNED_DIRECTORY} among directory numbers, which are places in the broker's list of directories.
+   * Stands for {@link PartitionState#UNASSIGNED_DIRECTORY} among directory numbers, which are places in the broker's
+   * list of directories.
    */
   static final int UNASSIGNED_DIRECTORY = -1;
   /** A directory that its broker does not have; then all directories of the partition are written as ids. */

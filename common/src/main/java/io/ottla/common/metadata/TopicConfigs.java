@@ -14,8 +14,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The catalogue of topic settings: names, defaults, what is valid and what it does. Whatever it accepts a log can apply; {@link
- * TopicSettings} reads the values. The table in docs/settings.md is made from it.
+ * The catalogue of topic settings: names, defaults, what is valid and what it does. Whatever it accepts a log can
+ * apply; {@link TopicSettings} reads the values. The table in docs/settings.md is made from it.
  */
 public final class TopicConfigs {
   /** Least in-sync replicas for anything to commit. */
@@ -124,7 +124,9 @@ public final class TopicConfigs {
     return key == null ? Optional.of(unknown(name)) : key.problem(value);
   }
 
-  /** Finds a setting by its own name, by the name of its cluster-wide default, or by another name that Kafka has for it. */
+  /**
+   * Finds a setting by its own name, by the name of its cluster-wide default, or by another name that Kafka has for it.
+   */
   public static Optional<ConfigKey> keyOfAnyName(String name) {
     return key(OTHER_NAMES.getOrDefault(name, name));
   }
@@ -138,7 +140,8 @@ public final class TopicConfigs {
     }
     if (COUNTS.contains(plain)) {
       return unknown
-          + " The numbers of a topic's partitions and replicas are no settings: they are given when it is created, or changed later.";
+          + " The numbers of a topic's partitions and replicas are no settings: they are given when it is created, or "
+          + "changed later.";
     }
     if (plain.length() > LONGEST_SUGGESTED_FOR) {
       return unknown;
@@ -195,7 +198,8 @@ public final class TopicConfigs {
     TreeMap<String, ConfigKey> keys = new TreeMap<>();
     List.of(
         ConfigKey.choices(CLEANUP_POLICY, "log.cleanup.policy", DELETE,
-            "`delete`: old segments go by `retention.ms` and `retention.bytes`. `compact`: of each key the newest record stays.",
+            "`delete`: old segments go by `retention.ms` and `retention.bytes`. `compact`: of each key the newest "
+                + "record stays.",
             DELETE, COMPACT),
         ConfigKey.choice(COMPRESSION_TYPE, "compression.type", "producer",
             "How record batches are stored; `producer` as they come, `none` and `uncompressed` mean the same.",
@@ -205,13 +209,16 @@ public final class TopicConfigs {
         ConfigKey.number(FILE_DELETE_DELAY_MS, "log.segment.delete.delay.ms", 60_000, 0, MAX, MILLIS,
             "How long the files of removed segments stay on the disk for reads that are under way."),
         ConfigKey.number(FLUSH_MESSAGES, "log.flush.interval.messages", MAX, 1, MAX, "records",
-            "With `durability=interval` or `os`: records are forced to disk when there are so many new ones. With `sync` they always are before an ack."),
+            "With `durability=interval` or `os`: records are forced to disk when there are so many new ones. With "
+                + "`sync` they always are before an ack."),
         ConfigKey.number(FLUSH_MS, "log.flush.scheduler.interval.ms", MAX, 0, MAX, MILLIS,
-            "With `durability=interval` or `os`: records are forced to disk at the latest after this time, looked at once a second. With `sync` they always are before an ack."),
+            "With `durability=interval` or `os`: records are forced to disk at the latest after this time, looked at "
+                + "once a second. With `sync` they always are before an ack."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "Bytes of records between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
-            "A compacted topic is cleaned at the latest when a record that was never cleaned is this old, however little there is to clean."),
+            "A compacted topic is cleaned at the latest when a record that was never cleaned is this old, however "
+                + "little there is to clean."),
         ConfigKey.number(MAX_MESSAGE_BYTES, "message.max.bytes", 1_048_588, LEAST_MAX_MESSAGE_BYTES, MAX_INT,
             "bytes; a record without key and value takes " + LEAST_MAX_MESSAGE_BYTES, "Largest record batch."),
         ConfigKey.number(MESSAGE_TIMESTAMP_AFTER_MAX_MS, "log.message.timestamp.after.max.ms", 3_600_000, 0, MAX,
@@ -244,7 +251,8 @@ public final class TopicConfigs {
         ConfigKey.flag(UNCLEAN_LEADER_ELECTION_ENABLE, UNCLEAN_LEADER_ELECTION_ENABLE,
             "Whether a replica that may lack acknowledged records may lead when no other can."),
         ConfigKey.choice(UNCLEAN_RECOVERY, UNCLEAN_RECOVERY, "",
-            "Whether the last known leader may lead when no safe replica is left; when empty not with `durability=sync`, else yes.",
+            "Whether the last known leader may lead when no safe replica is left; when empty not with "
+                + "`durability=sync`, else yes.",
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /**
- * The settings in force for a topic, as what they mean: the only place where a setting's text becomes a number. Reading cannot fail, since
- * {@link MetadataImage} puts no value in force that the catalogue does not accept.
+ * The settings in force for a topic, as what they mean: the only place where a setting's text becomes a number. Reading
+ * cannot fail, since {@link MetadataImage} puts no value in force that the catalogue does not accept.
  */
 public final class TopicSettings {
   private final UnaryOperator<String> values;

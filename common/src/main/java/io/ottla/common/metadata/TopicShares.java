@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How many of a topic's partitions each broker holds, leads, and has in sync. Counted once per image of a topic, so that scans over the
- * cluster pass by topics that have nothing to do with what they look for. Immutable.
+ * How many of a topic's partitions each broker holds, leads, and has in sync. Counted once per image of a topic, so
+ * that scans over the cluster pass by topics that have nothing to do with what they look for. Immutable.
  */
 public final class TopicShares {
   private static final Share NONE = new Share(0, 0, 0, 0, 0, 0);

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back what a thread would do after each of several steps, and does it once behind the last: a write to a socket, or waking another thread.
- * As with {@code TCP_CORK} there is a time limit, since a step may meet a slow disk or a lock: after 20 to 40 ms other threads do what is held, and
- * the steps that have not begun.
+ * Holds back what a thread would do after each of several steps, and does it once behind the last: a write to a socket,
+ * or waking another thread. As with {@code TCP_CORK} there is a time limit, since a step may meet a slow disk or a
+ * lock: after 20 to 40 ms other threads do what is held, and the steps that have not begun.
  */
 public final class Cork {
   private static final Logger LOG = LoggerFactory.getLogger(Cork.class);
@@ -42,7 +42,10 @@ public final class Cork {
     this.relief = relief;
   }
 
-  /** Does the work on this thread, then what it has deferred, also if it fails. Inside another cork that is left to the outer one. */
+  /**
+   * Does the work on this thread, then what it has deferred, also if it fails. Inside another cork that is left to the
+   * outer one.
+   */
   public static void around(Runnable work) {
     if (CURRENT.get() == null) {
       new Cork(List.of(), null).run(work);
@@ -51,7 +54,10 @@ public final class Cork {
     }
   }
 
-  /** Does steps that do not depend on each other, in a turn or on a thread that has no cork yet. Some may still be to come on return. */
+  /**
+   * Does steps that do not depend on each other, in a turn or on a thread that has no cork yet. Some may still be to
+   * come on return.
+   */
   public static void each(List<Runnable> steps) {
     if (isShared()) {
       steps.stream().filter(step -> !inThisTurn(step)).forEach(Cork::elsewhere);
@@ -66,7 +72,8 @@ public final class Cork {
   }
 
   /**
-   * Does one of the {@link Turns}: its steps, what they hold, its {@linkplain #endTurnWith last steps}, what these hold.
+   * Does one of the {@link Turns}: its steps, what they hold, its {@linkplain #endTurnWith last steps}, what these
+   * hold.
    *
    * @param relief run by another thread when the time limit strikes, before this returns false
    */
@@ -83,7 +90,10 @@ public final class Cork {
     return true;
   }
 
-  /** Does it at the end of this thread's cork, once however often it is given, and on any thread; without a cork at once. */
+  /**
+   * Does it at the end of this thread's cork, once however often it is given, and on any thread; without a cork at
+   * once.
+   */
   public static void defer(Runnable action) {
     Cork cork = CURRENT.get();
     if (cork == null || !cork.hold(action)) {
@@ -108,7 +118,10 @@ public final class Cork {
     return cork != null && cork.add(step, false);
   }
 
-  /** Adds a step, once however often it is given, for when all that this thread's turn holds has left; false when there is no turn. */
+  /**
+   * Adds a step, once however often it is given, for when all that this thread's turn holds has left; false when there
+   * is no turn.
+   */
   public static boolean endTurnWith(Runnable step) {
     Cork cork = CURRENT.get();
     return cork != null && cork.add(step, true);

@@ -5,8 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The turns of a thread that also waits for sockets, and so must not be away for long. When a step holds it up, another thread relieves it, and no
- * steps are taken until it is back and some time more: a disk that hangs costs the others one {@link Cork}'s time limit, and the turns for as long as it hangs.
+ * The turns of a thread that also waits for sockets, and so must not be away for long. When a step holds it up, another
+ * thread relieves it, and no steps are taken until it is back and some time more: a disk that hangs costs the others
+ * one {@link Cork}'s time limit, and the turns for as long as it hangs.
  */
 public final class LoopTurns implements Turns {
 
@@ -61,7 +62,10 @@ public final class LoopTurns implements Turns {
     asleep = false;
   }
 
-  /** Does the steps that wait, on the loop's thread. False when that was relieved meanwhile: it is the loop's thread no longer. */
+  /**
+   * Does the steps that wait, on the loop's thread. False when that was relieved meanwhile: it is the loop's thread no
+   * longer.
+   */
   public boolean take() {
     List<Runnable> steps = takeWaiting();
     if (steps.isEmpty()) {

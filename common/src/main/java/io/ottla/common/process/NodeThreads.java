@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How nodes start threads. One that ends by something it does not catch ends the process, be it a bug, want of direct memory, or a thread
- * that the system refuses to make: its work would stop, and a node that is half alive keeps others from taking over. A restart may help.
+ * How nodes start threads. One that ends by something it does not catch ends the process, be it a bug, want of direct
+ * memory, or a thread that the system refuses to make: its work would stop, and a node that is half alive keeps others
+ * from taking over. A restart may help.
  */
 public final class NodeThreads {
   private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
@@ -73,7 +74,10 @@ public final class NodeThreads {
     }
   }
 
-  /** Starts a thread for something that has to be done and that the caller cannot wait for; does not keep the process alive. */
+  /**
+   * Starts a thread for something that has to be done and that the caller cannot wait for; does not keep the process
+   * alive.
+   */
   public static Thread start(String name, Runnable work) {
     Thread thread = loop(name, work);
     thread.setDaemon(true);
@@ -96,7 +100,10 @@ public final class NodeThreads {
     return ofNode(name).daemon().factory();
   }
 
-  /** Runs short things at their time, on one thread. What a task does not catch is not kept in its future but ends the process. */
+  /**
+   * Runs short things at their time, on one thread. What a task does not catch is not kept in its future but ends the
+   * process.
+   */
   public static ScheduledThreadPoolExecutor timer(String name) {
     return new ScheduledThreadPoolExecutor(1, daemons(name)) {
       @Override

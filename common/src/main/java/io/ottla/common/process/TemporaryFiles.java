@@ -10,8 +10,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What web servers and libraries unpack, in a directory of the node's own: the start script sets {@code java.io.tmpdir} to one called
- * {@value #NAME}. After a SIGKILL files are left there, which the next start removes.
+ * What web servers and libraries unpack, in a directory of the node's own: the start script sets {@code java.io.tmpdir}
+ * to one called {@value #NAME}. After a SIGKILL files are left there, which the next start removes.
  */
 public final class TemporaryFiles {
   /** Only a directory of this name is ever emptied. */

@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records into one batch, ready for a leader to stamp. Reusable after {@link #reset}; not thread-safe. Adding a record makes no
- * garbage but the header keys' bytes.
+ * Writes records into one batch, ready for a leader to stamp. Reusable after {@link #reset}; not thread-safe. Adding a
+ * record makes no garbage but the header keys' bytes.
  */
 public final class BatchBuilder {
   private static final long NO_TIMESTAMP = TimestampRules.NONE;
@@ -48,7 +48,9 @@ public final class BatchBuilder {
     baseSequence = sequence;
   }
 
-  /** Some records have no timestamp, and get the leader's time ({@link LeaderTime}). To be called before any is added. */
+  /**
+   * Some records have no timestamp, and get the leader's time ({@link LeaderTime}). To be called before any is added.
+   */
   public void leaderGivesTimes() {
     leaderGivesTimes = true;
   }
@@ -81,7 +83,8 @@ public final class BatchBuilder {
   /**
    * Appends a record.
    *
-   * @param timestamp milliseconds since 1970, not negative; {@link TimestampRules#NONE} only after {@link #leaderGivesTimes}
+   * @param timestamp milliseconds since 1970, not negative; {@link TimestampRules#NONE} only after
+   *     {@link #leaderGivesTimes}
    */
   public void add(long timestamp, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
     add(timestamp, key == null ? NOTHING : key, 0, key == null ? -1 : key.length, value == null ? NOTHING : value, 0,
@@ -118,7 +121,8 @@ public final class BatchBuilder {
   }
 
   /**
-   * The batch as {@link #build()} makes it, but in this builder's own buffer, so that no record is copied again. The builder begins anew.
+   * The batch as {@link #build()} makes it, but in this builder's own buffer, so that no record is copied again. The
+   * builder begins anew.
    *
    * @param compression of the records; they stay uncompressed if that would be larger
    */
@@ -135,7 +139,9 @@ public final class BatchBuilder {
     return compression == Compression.NONE ? plain : BatchCompression.recompress(plain, compression);
   }
 
-  /** The batch with base offset 0 and no leader epoch, in a buffer of its own. At least one record must have been added. */
+  /**
+   * The batch with base offset 0 and no leader epoch, in a buffer of its own. At least one record must have been added.
+   */
   public ByteBuffer build() {
     return batch(Arrays.copyOf(buffer, position));
   }

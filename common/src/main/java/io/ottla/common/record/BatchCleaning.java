@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * What a cleaner makes of batches. Offsets never change: a batch that lost records still covers the range it covered, and where whole
- * batches went an empty one says so, so that batches follow one another without a hole. Results have a checksum of their own. Stateless.
+ * What a cleaner makes of batches. Offsets never change: a batch that lost records still covers the range it covered,
+ * and where whole batches went an empty one says so, so that batches follow one another without a hole. Results have a
+ * checksum of their own. Stateless.
  */
 public final class BatchCleaning {
   private BatchCleaning() {
@@ -39,8 +40,8 @@ public final class BatchCleaning {
   }
 
   /**
-   * Lets a vacancy begin later, in place: a log that ends inside it takes the rest. The end of any log is the end of a batch as it was once
-   * produced, so no batch with records is ever cut like this.
+   * Lets a vacancy begin later, in place: a log that ends inside it takes the rest. The end of any log is the end of a
+   * batch as it was once produced, so no batch with records is ever cut like this.
    */
   public static void beginAt(ByteBuffer buffer, int at, long baseOffset) {
     long last = BatchFormat.lastOffset(buffer, at);

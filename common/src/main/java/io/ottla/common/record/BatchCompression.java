@@ -9,8 +9,9 @@ public final class BatchCompression {
   }
 
   /**
-   * The batches between the buffer's position and limit, all of them compressed as asked: a new buffer, or the same if there is nothing to
-   * do. A batch that would become larger, or that is not sound, is left as it is: the append checks it anyway.
+   * The batches between the buffer's position and limit, all of them compressed as asked: a new buffer, or the same if
+   * there is nothing to do. A batch that would become larger, or that is not sound, is left as it is: the append checks
+   * it anyway.
    *
    * @param type not {@link Compression#UNKNOWN}
    */

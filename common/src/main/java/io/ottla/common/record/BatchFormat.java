@@ -4,12 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Where each field of a record batch lies, and how to read and stamp it in place without making an object. Positions are absolute; the
- * buffer's own position and limit are never moved. All fields are big-endian, so buffers must keep their default order.
+ * Where each field of a record batch lies, and how to read and stamp it in place without making an object. Positions
+ * are absolute; the buffer's own position and limit are never moved. All fields are big-endian, so buffers must keep
+ * their default order.
  *
- * <p>{@code baseOffset} and {@code partitionLeaderEpoch} lie before the checksummed part: the leader stamps them and the checksum the
- * producer computed stays valid. The checksum therefore says nothing about them; {@link BatchValidator} and the log check them by other
- * means.
+ * <p>{@code baseOffset} and {@code partitionLeaderEpoch} lie before the checksummed part: the leader stamps them and
+ * the checksum the producer computed stays valid. The checksum therefore says nothing about them;
+ * {@link BatchValidator} and the log check them by other means.
  */
 public final class BatchFormat {
   /** Offset of the first record; i64. */
@@ -144,7 +145,10 @@ public final class BatchFormat {
     buffer.putInt(at + PARTITION_LEADER_EPOCH, leaderEpoch);
   }
 
-  /** What an idempotent producer does before it sends a batch. The fields are part of the checksum, which is computed anew. */
+  /**
+   * What an idempotent producer does before it sends a batch. The fields are part of the checksum, which is computed
+   * anew.
+   */
   public static void stampProducer(ByteBuffer buffer, int at, long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(at + PRODUCER_ID, producerId);
     buffer.putShort(at + PRODUCER_EPOCH, producerEpoch);

@@ -19,8 +19,8 @@ final class BatchRewrite {
   }
 
   /**
-   * The batches between the buffer's position and limit, changed: a new buffer, or the same if none was, or if they are not sound: the
-   * append checks them anyway.
+   * The batches between the buffer's position and limit, changed: a new buffer, or the same if none was, or if they are
+   * not sound: the append checks them anyway.
    */
   static ByteBuffer each(ByteBuffer batches, Change change) {
     int count = count(batches);

@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The checks a batch passes before it enters a log, or after it was read from one. Stateless; never moves the buffer's position. */
+/**
+ * The checks a batch passes before it enters a log, or after it was read from one. Stateless; never moves the buffer's
+ * position.
+ */
 public final class BatchValidator {
   private BatchValidator() {
   }
 
   /**
-   * Why the bytes at {@code at} are no sound batch, or null if they are one: complete, version 2, checksum right, counts possible. It does
-   * not look into the records: a follower takes what the leader sent, and recovery what was once appended.
+   * Why the bytes at {@code at} are no sound batch, or null if they are one: complete, version 2, checksum right,
+   * counts possible. It does not look into the records: a follower takes what the leader sent, and recovery what was
+   * once appended.
    */
   public static @Nullable String problem(ByteBuffer buffer, int at, int limit) {
     String problem = headerProblem(buffer, at, limit);
@@ -52,7 +56,8 @@ public final class BatchValidator {
    *
    * @param nowMs wall clock of the leader, to compare timestamps with
    * @throws RecordsRefusedException INVALID_TIMESTAMP or INVALID_REQUEST if only some records are at fault
-   * @throws OttlaException CORRUPT_BATCH, RECORD_TOO_LARGE, UNSUPPORTED_COMPRESSION, INVALID_TIMESTAMP or INVALID_REQUEST
+   * @throws OttlaException CORRUPT_BATCH, RECORD_TOO_LARGE, UNSUPPORTED_COMPRESSION, INVALID_TIMESTAMP or
+   *     INVALID_REQUEST
    */
   public static int checkForAppend(ByteBuffer buffer, int at, int limit, AppendLimits limits, long nowMs) {
     String problem = headerProblem(buffer, at, limit);

@@ -18,9 +18,9 @@ public enum Compression {
   UNKNOWN(-1);
 
   /**
-   * The most bytes the records of a compressed batch may take. A few bytes can claim to be gigabytes; readers and checks stop at this
-   * limit, so that a small heap survives several such batches at once. Producers fill batches by what they take uncompressed, a mebibyte or
-   * so.
+   * The most bytes the records of a compressed batch may take. A few bytes can claim to be gigabytes; readers and
+   * checks stop at this limit, so that a small heap survives several such batches at once. Producers fill batches by
+   * what they take uncompressed, a mebibyte or so.
    */
   public static final int MAX_UNCOMPRESSED_BYTES = 16 * 1024 * 1024;
 
@@ -33,9 +33,11 @@ public enum Compression {
   }
 
   /**
-   * What a topic's {@code compression.type} asks of the broker; empty when batches are stored as their producer compressed them.
+   * What a topic's {@code compression.type} asks of the broker; empty when batches are stored as their producer
+   * compressed them.
    *
-   * @param value {@code producer}, {@code uncompressed}, {@code none}, {@code gzip}, {@code snappy}, {@code lz4} or {@code zstd}
+   * @param value {@code producer}, {@code uncompressed}, {@code none}, {@code gzip}, {@code snappy}, {@code lz4} or
+   *     {@code zstd}
    */
   public static Optional<Compression> ofTopicSetting(String value) {
     return switch (value) {

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a partition's leader gives to records. Producers inside the cluster send a record without a time with {@link
- * TimestampRules#NONE}, in a batch whose base timestamp is the same. Stateless; never moves a buffer's position.
+ * The time that a partition's leader gives to records. Producers inside the cluster send a record without a time with
+ * {@link TimestampRules#NONE}, in a batch whose base timestamp is the same. Stateless; never moves a buffer's position.
  */
 public final class LeaderTime {
   private LeaderTime() {
@@ -17,8 +17,8 @@ public final class LeaderTime {
   }
 
   /**
-   * The batches between the buffer's position and limit with this time on every record that has none: a new buffer, or the same if there is
-   * nothing to do.
+   * The batches between the buffer's position and limit with this time on every record that has none: a new buffer, or
+   * the same if there is nothing to do.
    */
   public static ByteBuffer fill(ByteBuffer batches, long nowMs) {
     int at = batches.position();

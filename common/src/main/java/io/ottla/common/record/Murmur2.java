@@ -1,6 +1,9 @@
 package io.ottla.common.record;
 
-/** The key hash of the default partitioner: the same key goes to the same partition as with any client of the field. Stateless. */
+/**
+ * The key hash of the default partitioner: the same key goes to the same partition as with any client of the field.
+ * Stateless.
+ */
 public final class Murmur2 {
   private static final int SEED = 0x9747b28c;
   private static final int M = 0x5bd1e995;

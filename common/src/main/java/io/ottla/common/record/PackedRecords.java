@@ -10,8 +10,8 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that were read, without an object for each: keys and values lie one behind the other in a few arrays. An answer is written from there;
- * {@link #get} makes a copy. Immutable.
+ * Records that were read, without an object for each: keys and values lie one behind the other in a few arrays. An
+ * answer is written from there; {@link #get} makes a copy. Immutable.
  */
 public final class PackedRecords extends AbstractList<Record> implements RandomAccess {
   private static final int OFFSET = 0;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("AvoidCommonTypeNames") // the field's own word, and java.lang.Record is never meant here
 public record Record(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value,
     List<Header> headers) {
-  /** Copies the list of headers. Written out because a compact constructor loses the nullness of its arrays in the class file. */
+  /**
+   * Copies the list of headers. Written out because a compact constructor loses the nullness of its arrays in the class
+   * file.
+   */
   public Record(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
     this.offset = offset;
     this.timestamp = timestamp;

@@ -6,8 +6,8 @@ import java.util.NoSuchElementException;
 import java.util.OptionalLong;
 
 /**
- * A view of one whole batch inside a buffer. Cheap to make, copies nothing, and is valid only as long as the buffer's bytes stay as they
- * are. Iterating decodes the records; {@link #cursor} does so without garbage.
+ * A view of one whole batch inside a buffer. Cheap to make, copies nothing, and is valid only as long as the buffer's
+ * bytes stay as they are. Iterating decodes the records; {@link #cursor} does so without garbage.
  */
 public final class RecordBatch implements Iterable<Record> {
   private final ByteBuffer buffer;

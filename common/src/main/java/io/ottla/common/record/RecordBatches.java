@@ -30,7 +30,8 @@ public final class RecordBatches {
   }
 
   /**
-   * Checks that whole, sound batches lie between the buffer's position and limit, every checksum included. The buffer's position stays.
+   * Checks that whole, sound batches lie between the buffer's position and limit, every checksum included. The buffer's
+   * position stays.
    *
    * @throws MalformedBatchException if there is anything else
    */
@@ -46,8 +47,9 @@ public final class RecordBatches {
   }
 
   /**
-   * The records with offsets in {@code [fromOffset, toOffset)} of the batches between the buffer's position and limit, checksums verified:
-   * a read begins at a batch's start and may end beyond what a reader may see, so both ends are trimmed here.
+   * The records with offsets in {@code [fromOffset, toOffset)} of the batches between the buffer's position and limit,
+   * checksums verified: a read begins at a batch's start and may end beyond what a reader may see, so both ends are
+   * trimmed here.
    *
    * @throws MalformedBatchException if the bytes are anything but whole, sound batches
    */

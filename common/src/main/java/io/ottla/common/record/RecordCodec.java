@@ -16,8 +16,9 @@ import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
- * Compresses and decompresses the records of a batch with the libraries the field uses. What comes in is not trusted: anything that is not
- * well-formed is a {@link MalformedBatchException}, and no more than the limit is ever made of it. Stateless.
+ * Compresses and decompresses the records of a batch with the libraries the field uses. What comes in is not trusted:
+ * anything that is not well-formed is a {@link MalformedBatchException}, and no more than the limit is ever made of it.
+ * Stateless.
  */
 final class RecordCodec {
   private static final int MIN_BUFFER_BYTES = 4096;

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the records of one batch without making an object per record; those of a compressed batch are all decompressed first. Checks that
- * every field stays within its record and every record within its batch; anything else is a {@link MalformedBatchException}. One thread;
- * the batch's bytes must not change meanwhile.
+ * Walks the records of one batch without making an object per record; those of a compressed batch are all decompressed
+ * first. Checks that every field stays within its record and every record within its batch; anything else is a
+ * {@link MalformedBatchException}. One thread; the batch's bytes must not change meanwhile.
  */
 public final class RecordCursor {
   private static final int NULL_SIZE = -1;

@@ -6,9 +6,9 @@ import java.util.Arrays;
 import org.xerial.snappy.Snappy;
 
 /**
- * Reads what the Java library's stream writes: a header of 16 bytes, then blocks, each with its length before it. Streams may follow one
- * another. Other writers leave the header out and send one block. The library's own stream allocates whatever a block claims to become;
- * here the claim is checked first. Stateless.
+ * Reads what the Java library's stream writes: a header of 16 bytes, then blocks, each with its length before it.
+ * Streams may follow one another. Other writers leave the header out and send one block. The library's own stream
+ * allocates whatever a block claims to become; here the claim is checked first. Stateless.
  */
 final class SnappyFrames {
   private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};

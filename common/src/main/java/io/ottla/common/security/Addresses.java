@@ -4,7 +4,10 @@ import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Compares IP addresses by value instead of by spelling. It parses literals only, and never queries DNS or the network interfaces. */
+/**
+ * Compares IP addresses by value instead of by spelling. It parses literals only, and never queries DNS or the network
+ * interfaces.
+ */
 public final class Addresses {
   /** Leading zeros are excluded, because some tools read them as octal and others as decimal. */
   private static final Pattern IPV4 = Pattern.compile("(0|[1-9][0-9]{0,2})(\\.(0|[1-9][0-9]{0,2})){3}");
@@ -13,7 +16,10 @@ public final class Addresses {
   private Addresses() {
   }
 
-  /** Returns the canonical spelling of an address, or empty if the text is not an address. An IPv4-mapped IPv6 address becomes IPv4. */
+  /**
+   * Returns the canonical spelling of an address, or empty if the text is not an address. An IPv4-mapped IPv6 address
+   * becomes IPv4.
+   */
   public static Optional<String> canonical(String text) {
     if (!IPV4.matcher(text).matches() && !IPV6.matcher(text).matches()) {
       return Optional.empty();
@@ -25,7 +31,10 @@ public final class Addresses {
     }
   }
 
-  /** Whether two texts are equal or denote the same address. The zone of a link-local address ({@code %eth0}) is ignored. */
+  /**
+   * Whether two texts are equal or denote the same address. The zone of a link-local address ({@code %eth0}) is
+   * ignored.
+   */
   public static boolean same(String one, String other) {
     if (one.equals(other)) {
       return true;

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides as Kafka does: an entry that denies wins over all that allow, and what nothing allows is denied. Super users may do everything. Immutable;
- * made anew when the lists change.
+ * Decides as Kafka does: an entry that denies wins over all that allow, and what nothing allows is denied. Super users
+ * may do everything. Immutable; made anew when the lists change.
  */
 public final class Authorizer {
   private static final Set<AclOperation> DESCRIBERS = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ,

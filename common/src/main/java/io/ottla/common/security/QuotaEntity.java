@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a quota is for: a user, a client id, both together, or an address. {@link #DEFAULT} in place of a name means all that have no quota
- * of their own.
+ * Whom a quota is for: a user, a client id, both together, or an address. {@link #DEFAULT} in place of a name means all
+ * that have no quota of their own.
  *
  * @param user name of a user, or null for whichever
  * @param clientId what clients call themselves, or null for whichever
@@ -21,7 +21,9 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId,
   private static final Comparator<QuotaEntity> ORDER = Comparator.comparing(QuotaEntity::user, ABSENT_FIRST)
       .thenComparing(QuotaEntity::clientId, ABSENT_FIRST).thenComparing(QuotaEntity::ip, ABSENT_FIRST);
 
-  /** Returns a sentence that says why this entity matches no user and how to correct it, or empty if it can match one. */
+  /**
+   * Returns a sentence that says why this entity matches no user and how to correct it, or empty if it can match one.
+   */
   public Optional<String> mistake() {
     if (user == null) {
       return Optional.empty();

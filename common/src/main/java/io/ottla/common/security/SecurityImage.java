@@ -7,8 +7,8 @@ import org.pcollections.TreePSet;
 /**
  * All that the metadata say about security after one entry. Immutable.
  *
- * @param changedAt index of the entry that last changed it, or of the snapshot that it was loaded from; 0 for none. What was derived from an
- *     image holds as long as this stays the same
+ * @param changedAt index of the entry that last changed it, or of the snapshot that it was loaded from; 0 for none.
+ *     What was derived from an image holds as long as this stays the same
  * @param users by name
  * @param keys API keys by id
  * @param acls access control entries

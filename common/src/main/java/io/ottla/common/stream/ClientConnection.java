@@ -35,7 +35,10 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   private static final int OPEN_TIMEOUT_MS = 10_000;
   /** The first of a process take long. */
   private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
-  /** Then the next call opens another one, for which this node must still know a secret. The peer gives it twice the time. */
+  /**
+   * Then the next call opens another one, for which this node must still know a secret. The peer gives it twice the
+   * time.
+   */
   static final long SIGNED_LIFE_MS = 300_000;
   /** So many buffers, then others have their turn. */
   private static final int MAX_READS = 8;

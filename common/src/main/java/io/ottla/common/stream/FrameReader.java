@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts messages together from the bytes of one connection, however they are cut. A frame is a header (int32 length of this part, int32 length
- * of the message, int64 id, int8 kind, all big-endian) and a part of a message; between the parts of one message come frames of others. One
- * thread at a time.
+ * Puts messages together from the bytes of one connection, however they are cut. A frame is a header (int32 length of
+ * this part, int32 length of the message, int64 id, int8 kind, all big-endian) and a part of a message; between the
+ * parts of one message come frames of others. One thread at a time.
  */
 public final class FrameReader {
   static final int HEADER_BYTES = 17;

@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Writes what waits in a queue: the thread that comes first writes for all that come meanwhile, and none of them waits. Any thread. */
+/**
+ * Writes what waits in a queue: the thread that comes first writes for all that come meanwhile, and none of them waits.
+ * Any thread.
+ */
 final class FrameWriter {
   static final int BUFFER_BYTES = 64 * 1024;
 

@@ -25,8 +25,8 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The same calls as HTTP requests, for brokers from before the stream: an upgrade restarts one broker at a time, and meanwhile old and new
- * ones replicate from each other. Any thread.
+ * The same calls as HTTP requests, for brokers from before the stream: an upgrade restarts one broker at a time, and
+ * meanwhile old and new ones replicate from each other. Any thread.
  */
 final class HttpCalls implements AutoCloseable {
   private static final MediaType FRAME = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);

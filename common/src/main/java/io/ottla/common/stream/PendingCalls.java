@@ -14,8 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one connection that wait for their answers. Ids are never used again on a connection, and each connection has calls of its
- * own: so nothing that comes late, or on an older connection, is taken for another call's answer. Any thread.
+ * The calls of one connection that wait for their answers. Ids are never used again on a connection, and each
+ * connection has calls of its own: so nothing that comes late, or on an older connection, is taken for another call's
+ * answer. Any thread.
  */
 public final class PendingCalls implements FrameReader.Receiver {
   /** The kind of an answer to a call that did what was asked. */
@@ -43,8 +44,8 @@ public final class PendingCalls implements FrameReader.Receiver {
   }
 
   /**
-   * Puts a call into the queue. The answer completes exceptionally with a {@link PeerException} only, by the thread that reads; its cause is an
-   * {@link OttlaException} when there was no memory for the answer.
+   * Puts a call into the queue. The answer completes exceptionally with a {@link PeerException} only, by the thread
+   * that reads; its cause is an {@link OttlaException} when there was no memory for the answer.
    *
    * @param memory what the answer is taken from
    * @return null when this connection takes no more calls
@@ -120,8 +121,8 @@ public final class PendingCalls implements FrameReader.Receiver {
   }
 
   /**
-   * Ends the calls whose time is up. When nothing was heard while one of them waited, the connection may be dead: it takes no more calls, and
-   * those under way go on waiting.
+   * Ends the calls whose time is up. When nothing was heard while one of them waited, the connection may be dead: it
+   * takes no more calls, and those under way go on waiting.
    */
   public void expire(long nowMs) {
     List<Call> late = new ArrayList<>();

@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What waits to be sent on one connection. Small messages go before the parts of large ones, which take turns; of a large one some part is
- * in every buffer, so that it comes to its end. Any thread.
+ * What waits to be sent on one connection. Small messages go before the parts of large ones, which take turns; of a
+ * large one some part is in every buffer, so that it comes to its end. Any thread.
  */
 public final class SendQueue {
   private final long maxBytes;

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's connection at the server. The loop's thread reads, and serves short calls in its turns and hands others to virtual threads; answers are written by the
- * threads that give them, through the container.
+ * A peer's connection at the server. The loop's thread reads, and serves short calls in its turns and hands others to
+ * virtual threads; answers are written by the threads that give them, through the container.
  */
 public final class ServerConnection
     implements

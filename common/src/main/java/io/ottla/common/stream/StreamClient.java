@@ -13,7 +13,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one peer on one connection, which is opened by the first call at the latest, and again after it broke. No call is ever repeated. Any thread. */
+/**
+ * Calls one peer on one connection, which is opened by the first call at the latest, and again after it broke. No call
+ * is ever repeated. Any thread.
+ */
 public final class StreamClient {
   /** How long a peer that knows no stream is called by HTTP before it is asked again. */
   private static final long HTTP_MS = 1_000;
@@ -33,7 +36,8 @@ public final class StreamClient {
   }
 
   /**
-   * Sends a call. Completes exceptionally with a {@link PeerException} only, by the thread that reads for all peers: dependents are short.
+   * Sends a call. Completes exceptionally with a {@link PeerException} only, by the thread that reads for all peers:
+   * dependents are short.
    *
    * @param memory what the answer is taken from
    */
@@ -41,10 +45,16 @@ public final class StreamClient {
     return call(kind, timeout, memory, _ -> body);
   }
 
-  /** The body of a call, made when it is known on which connection it goes: the peer may have been replaced by an older one. */
+  /**
+   * The body of a call, made when it is known on which connection it goes: the peer may have been replaced by an older
+   * one.
+   */
   @FunctionalInterface
   public interface Body {
-    /** @param binary whether the peer reads headers as {@link io.ottla.common.wire.BinaryHeaders} writes them, beside JSON */
+    /**
+     * @param binary whether the peer reads headers as {@link io.ottla.common.wire.BinaryHeaders} writes them, beside
+     * JSON
+     */
     ByteBuffer[] write(boolean binary);
   }
 

@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The thread that reads from all peers, whoever has connected, watches over deadlines and takes {@link Turns}, and the clients it serves. Any thread. */
+/**
+ * The thread that reads from all peers, whoever has connected, watches over deadlines and takes {@link Turns}, and the
+ * clients it serves. Any thread.
+ */
 public final class StreamLoop implements AutoCloseable {
   private static final long TICK_MS = 50;
   /** Shorter than the server's patience, so that no call meets a connection that the server is about to close. */
@@ -92,7 +95,8 @@ public final class StreamLoop implements AutoCloseable {
     ClientConnection connection = new ClientConnection(this, credentials, host, port);
     connections.add(connection);
     selector.wakeup();
-    NodeThreads.start("ottla-stream-connect", connection::open); // resolving a name would pin a virtual thread's carrier
+    // resolving a name would pin a virtual thread's carrier
+    NodeThreads.start("ottla-stream-connect", connection::open);
     return connection;
   }
 

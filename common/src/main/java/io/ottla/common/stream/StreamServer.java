@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the calls of peers on connections that began as HTTP requests to the internal server. Routes are added before {@link #addTo}. */
+/**
+ * Serves the calls of peers on connections that began as HTTP requests to the internal server. Routes are added before
+ * {@link #addTo}.
+ */
 public final class StreamServer implements InternalHandler {
 
   static final String PATH = "/replica/v1/stream";
@@ -69,7 +72,10 @@ public final class StreamServer implements InternalHandler {
     return this;
   }
 
-  /** Serves calls whose handler waits for no other node. Small ones that arrive together share a {@link Cork}, mostly in a turn of the loop. */
+  /**
+   * Serves calls whose handler waits for no other node. Small ones that arrive together share a {@link Cork}, mostly in
+   * a turn of the loop.
+   */
   public StreamServer routeTogether(int kind, MemoryUse use, int maxBytes, Handler handler) {
     routes.put(kind, new Route(use, maxBytes, false, handler));
     return this;

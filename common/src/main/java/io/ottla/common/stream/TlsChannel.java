@@ -27,7 +27,8 @@ final class TlsChannel implements ByteChannel {
    * Shakes hands.
    *
    * @param socket one that blocks as yet
-   * @throws SSLException when the peer does not believe this node, or this node the peer; {@link NotSslRecordException} when it talks no TLS
+   * @throws SSLException when the peer does not believe this node, or this node the peer; {@link NotSslRecordException}
+   *     when it talks no TLS
    */
   TlsChannel(ByteChannel socket, SSLEngine engine) throws IOException {
     this.socket = socket;
@@ -107,7 +108,10 @@ final class TlsChannel implements ByteChannel {
     return into.position() - before;
   }
 
-  /** Bytes count as written once all that was made of them is sent. Until then it is to be called again with the same ones. */
+  /**
+   * Bytes count as written once all that was made of them is sent. Until then it is to be called again with the same
+   * ones.
+   */
   @Override
   public int write(ByteBuffer from) throws IOException {
     int before = from.position();

@@ -8,8 +8,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small files that people can read: lines of text, the last one the CRC32C of all before it. Decoding gives null for what is absent, of another
- * kind, or damaged. The forms differ as they have been on disk from the first release on. Stateless.
+ * Small files that people can read: lines of text, the last one the CRC32C of all before it. Decoding gives null for
+ * what is absent, of another kind, or damaged. The forms differ as they have been on disk from the first release on.
+ * Stateless.
  */
 public final class ChecksummedText {
   private static final String VALUES_END = "crc32c=%08x\n";

@@ -22,7 +22,10 @@ public final class NearestName {
     return best;
   }
 
-  /** Returns the nearest name if it is close enough to be what was meant: three edits away at most, fewer for a short name. */
+  /**
+   * Returns the nearest name if it is close enough to be what was meant: three edits away at most, fewer for a short
+   * name.
+   */
   public static Optional<String> ofTypo(String wrong, Collection<String> names) {
     String nearest = of(wrong, names);
     return distance(wrong, nearest) <= Math.clamp(wrong.length() / 4, 1, 3) ? Optional.of(nearest) : Optional.empty();

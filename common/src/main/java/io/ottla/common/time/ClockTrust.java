@@ -1,11 +1,12 @@
 package io.ottla.common.time;
 
 /**
- * How far a broker believes its wall clock. Where the clocks of most brokers contradict it, they are right. And a jump counts only after
- * the clocks have stood by it for a whole period, even if all of them jump; until then the time lies between what was believed and what
- * they say.
+ * How far a broker believes its wall clock. Where the clocks of most brokers contradict it, they are right. And a jump
+ * counts only after the clocks have stood by it for a whole period, even if all of them jump; until then the time lies
+ * between what was believed and what they say.
  *
- * <p>Pure and immutable. A clock is kept as its offset from the monotonic one, which changes only when that clock jumps.
+ * <p>Pure and immutable. A clock is kept as its offset from the monotonic one, which changes only when that clock
+ * jumps.
  *
  * @param believed the offset that is believed, or {@link #NONE}
  * @param lowest smallest offset since the period began; while none is believed, of the times that records were given
@@ -14,7 +15,10 @@ package io.ottla.common.time;
  * @param others offsets of most brokers' clocks
  */
 public record ClockTrust(long believed, long lowest, long highest, long sinceMs, TimeInterval others) {
-  /** Long enough to notice a wrong clock and to set it right, short enough for retention to come in time after a long stop. */
+  /**
+   * Long enough to notice a wrong clock and to set it right, short enough for retention to come in time after a long
+   * stop.
+   */
   static final long PERIOD_MS = 30 * 60_000;
   /** Clocks that differ by no more agree. */
   public static final long NEAR_MS = 10_000;
@@ -25,8 +29,9 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
   /**
    * A process starts.
    *
-   * @param knownMs the time that the last one believed when it ended; 0 if there was none: then nothing is old before the clocks agree with
-   *     each other and with the time that records were given, or have been compared for a whole period
+   * @param knownMs the time that the last one believed when it ended; 0 if there was none: then nothing is old before
+   *     the clocks agree with each other and with the time that records were given, or have been compared for a whole
+   *     period
    */
   public static ClockTrust begin(long knownMs, long monotonicMs) {
     return beginPeriod(knownMs == 0 ? NONE : knownMs - monotonicMs, monotonicMs, ANY);
@@ -41,7 +46,10 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
     return believed != NONE;
   }
 
-  /** Records were given this time while none was believed. If it is wrong, they look old as soon as the right one is known. */
+  /**
+   * Records were given this time while none was believed. If it is wrong, they look old as soon as the right one is
+   * known.
+   */
   public ClockTrust given(long ms, long monotonicMs) {
     return new ClockTrust(believed, Math.min(lowest, ms - monotonicMs), highest, sinceMs, others);
   }

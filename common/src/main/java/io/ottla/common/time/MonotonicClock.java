@@ -1,8 +1,8 @@
 package io.ottla.common.time;
 
 /**
- * Milliseconds that only move forward, from an arbitrary origin. All protocol timers use this clock; wall time never influences a protocol.
- * Any thread.
+ * Milliseconds that only move forward, from an arbitrary origin. All protocol timers use this clock; wall time never
+ * influences a protocol. Any thread.
  */
 @FunctionalInterface
 public interface MonotonicClock {

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For whom an administrator's request is made, so that the controller decides again whether they may. Stands in the same JSON as the fields of the request,
- * which is all that older controllers read.
+ * For whom an administrator's request is made, so that the controller decides again whether they may. Stands in the
+ * same JSON as the fields of the request, which is all that older controllers read.
  *
  * @param clients null where there is nothing to decide, and from older brokers
  */

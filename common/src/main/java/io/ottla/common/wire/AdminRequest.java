@@ -1,8 +1,8 @@
 package io.ottla.common.wire;
 
 /**
- * What an administrator asks of the active controller. The same record goes all the way, from the broker that was asked to the decision;
- * {@link AdminCall} says how.
+ * What an administrator asks of the active controller. The same record goes all the way, from the broker that was asked
+ * to the decision; {@link AdminCall} says how.
  *
  * @param <R> the answer
  */

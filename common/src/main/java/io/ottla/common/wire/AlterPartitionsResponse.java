@@ -11,7 +11,8 @@ public record AlterPartitionsResponse(List<Item> partitions) {
    * @param error null when accepted
    * @param leaderEpoch resulting, or current when refused
    * @param partitionEpoch resulting, or current when refused
-   * @param metadataIndex index of the entry that holds the change; the sender adopts the ISR when its own image got there
+   * @param metadataIndex index of the entry that holds the change; the sender adopts the ISR when its own image got
+   *     there
    */
   public record Item(UUID topicId, int partition, @Nullable ErrorCode error, @Nullable String message, int leaderEpoch,
       int partitionEpoch, long metadataIndex) {}

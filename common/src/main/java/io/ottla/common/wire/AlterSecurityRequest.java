@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/security}: users, API keys, access control entries and quotas change together or not at all. What is to be removed
- * and is not there, or to be made and is there already, is as it should be.
+ * {@code POST /cluster/v1/security}: users, API keys, access control entries and quotas change together or not at all.
+ * What is to be removed and is not there, or to be made and is there already, is as it should be.
  *
  * @param users users to make, change or remove
  * @param newKeys API keys to make
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param newAcls access control entries to make
  * @param removedAcls access control entries to remove
  * @param quotas quotas to set or remove
- * @param restoring whether the entries come from a backup, which may hold ACLs and quotas that would be rejected as new ones
+ * @param restoring whether the entries come from a backup, which may hold ACLs and quotas that would be rejected as new
+ *     ones
  */
 public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys,
     List<Acl> newAcls, List<Acl> removedAcls,

@@ -1,8 +1,8 @@
 package io.ottla.common.wire;
 
 /**
- * {@code GET /replica/v1/applied?index=&maxWaitMs=}: how far a broker has applied the metadata, once that is the index asked for or the
- * wait is over.
+ * {@code GET /replica/v1/applied?index=&maxWaitMs=}: how far a broker has applied the metadata, once that is the index
+ * asked for or the wait is over.
  *
  * @param index the last entry applied
  */

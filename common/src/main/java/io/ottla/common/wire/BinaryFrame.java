@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A JSON header and raw bytes in one body: header length (int32, big-endian), header, payload. Used where record batches travel verbatim.
+ * A JSON header and raw bytes in one body: header length (int32, big-endian), header, payload. Used where record
+ * batches travel verbatim.
  *
  * @param header the JSON header's bytes
  * @param payload what follows

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The headers that every produce needs several of, fetches and forwarded appends with their answers: as plain fields for peers that read them, else
- * as JSON. The first byte of a body tells which it is. Answers with an error or a truncation are rare, and always JSON. Stateless.
+ * The headers that every produce needs several of, fetches and forwarded appends with their answers: as plain fields
+ * for peers that read them, else as JSON. The first byte of a body tells which it is. Answers with an error or a
+ * truncation are rare, and always JSON. Stateless.
  */
 public final class BinaryHeaders {
   /** Begins neither JSON nor the length of a {@link BinaryFrame}'s header. Other fields need another mark. */

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param assignments broker ids by partition number, instead of the two counts
  * @param configs topic settings
  * @param validateOnly check everything, create nothing
- * @param topicId id chosen by the sender, so that the request can be sent again when its answer is lost; null to let the controller choose
- * @param chosenAtIndex an index that the metadata had reached when the id was chosen, so that the id was in no entry up to it
+ * @param topicId id chosen by the sender, so that the request can be sent again when its answer is lost; null to let
+ *     the controller choose
+ * @param chosenAtIndex an index that the metadata had reached when the id was chosen, so that the id was in no entry up
+ *     to it
  */
 public record CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
     @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly,

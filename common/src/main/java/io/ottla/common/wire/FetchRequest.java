@@ -27,10 +27,11 @@ public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, lon
   }
 
   /**
-   * A series of requests, each sent after the answer to the one before. The leader remembers what was asked for and not answered yet.
+   * A series of requests, each sent after the answer to the one before. The leader remembers what was asked for and not
+   * answered yet.
    *
-   * @param round 0 for the first one, which names all partitions; {@link #HURRY} for one beside them, which says that the follower has more to
-   *     ask for, so that the request under way is answered at once
+   * @param round 0 for the first one, which names all partitions; {@link #HURRY} for one beside them, which says that
+   *     the follower has more to ask for, so that the request under way is answered at once
    */
   public record Session(long id, int round) {
     /** The round of a request that hurries the one under way. */

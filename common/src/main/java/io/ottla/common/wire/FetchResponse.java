@@ -6,10 +6,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a fetch answer; the record batches follow it verbatim, in the order of the partitions (see {@link BinaryFrame}).
+ * The header of a fetch answer; the record batches follow it verbatim, in the order of the partitions (see
+ * {@link BinaryFrame}).
  *
  * @param partitions those that there is something to say of
- * @param sessionGoesOn whether the leader remembers what else was asked for; otherwise the next request names all partitions
+ * @param sessionGoesOn whether the leader remembers what else was asked for; otherwise the next request names all
+ *     partitions
  */
 public record FetchResponse(List<Partition> partitions, boolean sessionGoesOn) {
   /**

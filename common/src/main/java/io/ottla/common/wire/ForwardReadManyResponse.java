@@ -5,9 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of the answer to a read of many partitions; their record batches follow in the same order (see {@link BinaryFrame}).
+ * The header of the answer to a read of many partitions; their record batches follow in the same order (see
+ * {@link BinaryFrame}).
  *
- * @param parts one for each position, but for the last ones when there was no room for more; null from a broker that does not know such reads
+ * @param parts one for each position, but for the last ones when there was no room for more; null from a broker that
+ *     does not know such reads
  */
 public record ForwardReadManyResponse(@Nullable List<Part> parts) {
   /**

@@ -1,7 +1,8 @@
 package io.ottla.common.wire;
 
 /**
- * The header of a read's answer; whole record batches follow, which may begin before the offset asked for (see {@link BinaryFrame}).
+ * The header of a read's answer; whole record batches follow, which may begin before the offset asked for (see
+ * {@link BinaryFrame}).
  *
  * @param startOffset the offset the read resolved to
  * @param highWatermark first offset not committed

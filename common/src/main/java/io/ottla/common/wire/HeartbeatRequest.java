@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param wantShutdown the broker asks for a controlled shutdown
  * @param offlineDirectoryIds directories that failed
  * @param lostReplicas replicas whose log cannot be used any more
- * @param replicaDirectories replicas that are in another directory than the metadata says, or in one it does not know of
+ * @param replicaDirectories replicas that are in another directory than the metadata says, or in one it does not know
+ *     of
  * @param clockMs what the broker's wall clock says; null from an older one
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,

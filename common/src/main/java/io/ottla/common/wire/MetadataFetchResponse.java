@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /cluster/v1/metadata?fromIndex=&maxBytes=&maxWaitMs=}: committed entries only, every index present. For an index below the
- * log's start there are none, and the broker needs a snapshot first ({@link MetadataSnapshotCall}).
+ * {@code GET /cluster/v1/metadata?fromIndex=&maxBytes=&maxWaitMs=}: committed entries only, every index present. For an
+ * index below the log's start there are none, and the broker needs a snapshot first ({@link MetadataSnapshotCall}).
  *
  * @param logStartIndex first index that can be asked for
  * @param leader the active controller, when known

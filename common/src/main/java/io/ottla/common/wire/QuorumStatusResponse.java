@@ -5,8 +5,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /raft/v1/status}: one controller's own view, for operators and checkers. While the controller is not RUNNING, only identity
- * and state mean something.
+ * {@code GET /raft/v1/status}: one controller's own view, for operators and checkers. While the controller is not
+ * RUNNING, only identity and state mean something.
  *
  * @param directoryId id of its metadata directory
  * @param clusterId null until it belongs to a cluster
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotIndex last index in its newest snapshot, 0 for none
  * @param snapshotBytes size of that snapshot
  * @param digestIndex index to which {@code imageDigest} belongs
- * @param imageDigest digest of the metadata at {@code digestIndex}; null unless asked for with {@code digest=true}, or when the index asked
- *     for with {@code digestIndex=} is not kept
+ * @param imageDigest digest of the metadata at {@code digestIndex}; null unless asked for with {@code digest=true}, or
+ *     when the index asked for with {@code digestIndex=} is not kept
  * @param sinceLeaderContactMs milliseconds since a follower heard its leader, -1 if never, or if it leads
  * @param voters the voters in force
  * @param votersIndex index of the entry that put them into force; where the log begins if none did

@@ -1,6 +1,9 @@
 package io.ottla.common.wire;
 
-/** The kinds of calls that brokers make on their stream. Bodies are a {@link BinaryFrame}, JSON where no batches follow, or {@link BinaryHeaders}. */
+/**
+ * The kinds of calls that brokers make on their stream. Bodies are a {@link BinaryFrame}, JSON where no batches follow,
+ * or {@link BinaryHeaders}.
+ */
 public final class ReplicaCalls {
   /** {@link FetchRequest}, answered by a {@link FetchResponse} and batches. */
   public static final int FETCH = 1;

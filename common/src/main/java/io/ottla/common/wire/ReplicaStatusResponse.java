@@ -8,7 +8,8 @@ public record ReplicaStatusResponse(int brokerId, long brokerEpoch, long applied
     List<Replica> replicas) {
   /**
    * @param role LEADER, FOLLOWER or OFFLINE
-   * @param digest of the bytes in {@code [logStartOffset, highWatermark)}, only when asked for with {@code ?digest=true}
+   * @param digest of the bytes in {@code [logStartOffset, highWatermark)}, only when asked for with
+   *     {@code ?digest=true}
    */
   public record Replica(UUID topicId, String topic, int partition, String role, int leaderEpoch, long logStartOffset,
       long highWatermark, long durableOffset, long logEndOffset, String digest) {}

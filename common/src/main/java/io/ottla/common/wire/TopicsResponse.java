@@ -8,8 +8,8 @@ import java.util.UUID;
  *
  * @param term term of the newest entry in the answer's state
  * @param index index of that entry; an answer with a higher one is newer
- * @param linearizable whether a majority has confirmed that nothing acknowledged before the question is missing; otherwise the answer may
- *     be old, though never wrong
+ * @param linearizable whether a majority has confirmed that nothing acknowledged before the question is missing;
+ *     otherwise the answer may be old, though never wrong
  * @param topics by name
  */
 public record TopicsResponse(String clusterId, long term, long index, boolean linearizable, List<Topic> topics) {

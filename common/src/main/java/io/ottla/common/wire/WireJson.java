@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 
-/** JSON of the calls between nodes. Unknown fields are ignored, so that a newer node can talk to an older one. Any thread. */
+/**
+ * JSON of the calls between nodes. Unknown fields are ignored, so that a newer node can talk to an older one. Any
+ * thread.
+ */
 public final class WireJson {
   private static final ObjectMapper MAPPER = new ObjectMapper()
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

@@ -20,7 +20,9 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.logging.LogFile;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** What Spring Boot cannot begin with is told like any other setting that is wrong: what, where, and why, in one line. */
+/**
+ * What Spring Boot cannot begin with is told like any other setting that is wrong: what, where, and why, in one line.
+ */
 final class StartFailureTest {
   @TempDir
   private Path directory;

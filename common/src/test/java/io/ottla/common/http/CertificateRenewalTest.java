@@ -39,7 +39,10 @@ import org.springframework.boot.ssl.SslStoreBundle;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
-/** Certificate files as operators and tools write them. One key signs every certificate, because only names and dates matter here. */
+/**
+ * Certificate files as operators and tools write them. One key signs every certificate, because only names and dates
+ * matter here.
+ */
 class CertificateRenewalTest {
   private static final Instant NOW = Instant.parse("2030-06-01T00:00:00Z");
 

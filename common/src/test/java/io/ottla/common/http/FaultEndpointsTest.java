@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
-/** Faults are off unless the node was started with them; then they are switched on the internal server, and calls obey. */
+/**
+ * Faults are off unless the node was started with them; then they are switched on the internal server, and calls obey.
+ */
 class FaultEndpointsTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Duration SHORT = Duration.ofMillis(200);

@@ -17,7 +17,10 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
-/** A restarted pod is found under its old name, although the name server says that its old address is good for ten minutes. */
+/**
+ * A restarted pod is found under its old name, although the name server says that its old address is good for ten
+ * minutes.
+ */
 class HostNamesTest {
   private static final int HEADER = 12;
   private static final int TEN_MINUTES = 600;

@@ -144,7 +144,10 @@ class NodeCredentialsTest {
     assertThat(call(client(server, node("controller", "c", "b")), path)).isEqualTo("200");
   }
 
-  /** Secrets of controllers and brokers here and there, and what becomes of a vote, a heartbeat, and a call on the stream. */
+  /**
+   * Secrets of controllers and brokers here and there, and what becomes of a vote, a heartbeat, and a call on the
+   * stream.
+   */
   @ParameterizedTest
   @CsvSource(textBlock = """
       controller, c, b, false, controller, c, b, false, 200, 200, 200

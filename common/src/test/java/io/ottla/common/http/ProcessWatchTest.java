@@ -266,7 +266,10 @@ class ProcessWatchTest {
     }
   }
 
-  /** A process that stands still: the system completes connections for it until its backlog is full, and then drops them. */
+  /**
+   * A process that stands still: the system completes connections for it until its backlog is full, and then drops
+   * them.
+   */
   @Test
   void aProcessThatStandsStillIsNeverReported() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName(LOOPBACK))) {

@@ -79,7 +79,10 @@ class MetadataImageTest {
     assertThat(other.digest()).isEqualTo(one.digest());
   }
 
-  /** One change among 100,000 partitions shares the rest: 20,000 changes stay far below copying 2,000,000,000 references. */
+  /**
+   * One change among 100,000 partitions shares the rest: 20,000 changes stay far below copying 2,000,000,000
+   * references.
+   */
   @Test
   void oneChangeAmongManyPartitionsIsCheap() {
     MetadataImage image = threeBrokersOneTopic();

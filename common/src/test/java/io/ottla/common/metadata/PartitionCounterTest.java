@@ -17,7 +17,9 @@ class PartitionCounterTest {
     return Stream.of(text.split(" ", -1)).filter(id -> !id.isEmpty()).map(Integer::valueOf).toList();
   }
 
-  /** Replicas, those of them that are being added, ISR and leader of a partition whose topic wants two replicas in sync. */
+  /**
+   * Replicas, those of them that are being added, ISR and leader of a partition whose topic wants two replicas in sync.
+   */
   @ParameterizedTest
   @CsvSource({"1 2 3, '', 1 2 3, 1, TOTAL", "1 2 3, '', 1 2 3, 2, TOTAL NON_PREFERRED",
       "1 2 3, '', 1 3, 1, TOTAL UNDER_REPLICATED", "1 2 3, '', 1, 1, TOTAL UNDER_REPLICATED UNDER_MIN_ISR",

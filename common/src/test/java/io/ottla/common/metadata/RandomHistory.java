@@ -19,8 +19,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries as controllers might write them, chosen by a seed: brokers register again, are fenced and unfenced, topics are deleted and created anew
- * under their old names, ISRs shrink and grow, settings come and go. Every entry is valid after the ones before it.
+ * Entries as controllers might write them, chosen by a seed: brokers register again, are fenced and unfenced, topics
+ * are deleted and created anew under their old names, ISRs shrink and grow, settings come and go. Every entry is valid
+ * after the ones before it.
  */
 final class RandomHistory {
   private static final int BROKERS = 5;

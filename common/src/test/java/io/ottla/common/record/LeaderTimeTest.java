@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Records without a time get the leader's, all of them if the topic says so, and the field's own library agrees (P6). */
+/**
+ * Records without a time get the leader's, all of them if the topic says so, and the field's own library agrees (P6).
+ */
 class LeaderTimeTest {
   private static final long NOW = 1_700_000_000_000L;
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AuthorizerTest {
   private static final Caller ALICE = new Caller("User:alice", Set.of("Group:staff"), "10.0.0.1");
 
-  /** {@code +} allows, {@code -} denies; {@code a*} stands for all names that begin with a, {@code @} goes before a host. */
+  /**
+   * {@code +} allows, {@code -} denies; {@code a*} stands for all names that begin with a, {@code @} goes before a
+   * host.
+   */
   private static Acl acl(String text) {
     String[] words = text.substring(1).split(" ");
     boolean prefixed = words[2].length() > 1 && words[2].endsWith("*");

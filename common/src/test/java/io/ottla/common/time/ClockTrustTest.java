@@ -31,7 +31,10 @@ class ClockTrustTest {
     return ClockTrust.begin(knownMs, monotonicMs);
   }
 
-  /** The clocks are compared every ten seconds; 50 ms pass between question and answer, and the clocks were read in between. */
+  /**
+   * The clocks are compared every ten seconds; 50 ms pass between question and answer, and the clocks were read in
+   * between.
+   */
   private void pass(long ms) {
     for (long end = monotonicMs + ms; monotonicMs < end;) {
       monotonicMs += 10_000;

@@ -4,7 +4,10 @@ import io.ottla.common.boot.NodeApplication;
 import io.ottla.common.config.Role;
 import java.util.Set;
 
-/** Entry point of a controller process. Exit codes beside those of every node: 3 damaged directory that needs an operator. */
+/**
+ * Entry point of a controller process. Exit codes beside those of every node: 3 damaged directory that needs an
+ * operator.
+ */
 public final class ControllerApplication {
   private ControllerApplication() {
   }

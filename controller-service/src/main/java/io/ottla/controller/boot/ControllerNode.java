@@ -50,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller role of a node, without Spring: it opens its directory, forms or rejoins the quorum, and serves on the node's internal
- * server. A process with both roles runs one of these beside its broker.
+ * The controller role of a node, without Spring: it opens its directory, forms or rejoins the quorum, and serves on the
+ * node's internal server. A process with both roles runs one of these beside its broker.
  */
 public final class ControllerNode implements ControllerHost, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);

@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.SmartLifecycle;
 
-/** Internal server and controller in Spring's lifecycle: up after the management server answers, down before it stops. */
+/**
+ * Internal server and controller in Spring's lifecycle: up after the management server answers, down before it stops.
+ */
 final class ControllerProcess implements SmartLifecycle {
   private static final NodeState NOT_STARTED = new NodeState(NodeState.Stage.STARTING, "");
 

@@ -6,7 +6,10 @@ import java.util.function.Supplier;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
-/** Whether the controller's threads still go round; if not, a restart of this process helps. Looks at nothing outside the process. */
+/**
+ * Whether the controller's threads still go round; if not, a restart of this process helps. Looks at nothing outside
+ * the process.
+ */
 public final class LoopsHealthIndicator implements HealthIndicator {
   private static final long MAX_AGE_MS = 60_000;
 

@@ -13,11 +13,13 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
 /**
- * Whether this controller is attached to the quorum: it leads and has applied its term's first entry, or it follows a leader heard of in
- * the last five seconds and has applied nearly all that is committed. Says nothing about the other controllers.
+ * Whether this controller is attached to the quorum: it leads and has applied its term's first entry, or it follows a
+ * leader heard of in the last five seconds and has applied nearly all that is committed. Says nothing about the other
+ * controllers.
  *
- * <p>A controller that lost its disk is not ready until its old directory has been removed from the voters. Until then the quorum counts a
- * voter that can never respond, so a disruption budget or a rolling restart must not stop another controller.
+ * <p>A controller that lost its disk is not ready until its old directory has been removed from the voters. Until then
+ * the quorum counts a voter that can never respond, so a disruption budget or a rolling restart must not stop another
+ * controller.
  */
 public final class QuorumHealthIndicator implements HealthIndicator {
   private static final long MAX_SILENCE_MS = 5_000;

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * As much of a large change as goes into one entry. Far below the limits of an entry, because deciding, applying and encoding it holds up
- * the quorum's heartbeats, which run on the same thread; room is left for a broker's own record.
+ * As much of a large change as goes into one entry. Far below the limits of an entry, because deciding, applying and
+ * encoding it holds up the quorum's heartbeats, which run on the same thread; room is left for a broker's own record.
  */
 final class BoundedEntry {
   /** About 10 ms of work. */

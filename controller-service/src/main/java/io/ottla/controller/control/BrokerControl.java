@@ -20,13 +20,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about brokers: registration, heartbeats, fencing and controlled shutdown. Changes no metadata; of the sessions only what it need
- * not look for again.
+ * Decides about brokers: registration, heartbeats, fencing and controlled shutdown. Changes no metadata; of the
+ * sessions only what it need not look for again.
  *
- * <p>
- * What concerns more partitions than a {@link BoundedEntry} holds goes into several entries. After each of them the cluster is consistent:
- * the broker has left some ISRs and not yet others, and only the entry with the last of them fences, registers or unfences it. Whatever
- * interrupts this, a heartbeat of a broker thought dead or a failover, leaves nothing to undo.
+ * <p> What concerns more partitions than a {@link BoundedEntry} holds goes into several entries. After each of them the
+ * cluster is consistent: the broker has left some ISRs and not yet others, and only the entry with the last of them
+ * fences, registers or unfences it. Whatever interrupts this, a heartbeat of a broker thought dead or a failover,
+ * leaves nothing to undo.
  */
 final class BrokerControl {
   private final ControlSettings settings;
@@ -113,9 +113,9 @@ final class BrokerControl {
   }
 
   /**
-   * The directories must have lived through the last epoch under which the broker was unfenced. A later epoch of the same broker is as
-   * good: under it the broker was in no ISR, so nothing was confirmed that they could lack. A crash between registration and unfencing must
-   * not cost the broker its eligibility.
+   * The directories must have lived through the last epoch under which the broker was unfenced. A later epoch of the
+   * same broker is as good: under it the broker was in no ISR, so nothing was confirmed that they could lack. A crash
+   * between registration and unfencing must not cost the broker its eligibility.
    */
   private static boolean isUnclean(@Nullable BrokerRegistration old,
       RegisterBrokerCommand command) {
@@ -180,7 +180,10 @@ final class BrokerControl {
     return records;
   }
 
-  /** Out of every ISR and fenced, in one entry. Where it takes several, the ISRs go first and the fence comes with the last. */
+  /**
+   * Out of every ISR and fenced, in one entry. Where it takes several, the ISRs go first and the fence comes with the
+   * last.
+   */
   List<MetadataRecord> fence(MetadataImage image, BrokerRegistration broker) {
     BoundedEntry moves = new BoundedEntry(maxEntryRecords);
     LeaderAndIsrUpdates.brokerFenced(image, broker.brokerId(), moves);
@@ -209,7 +212,9 @@ final class BrokerControl {
     return Decision.accept(fencing, new Acknowledged(fences(fencing), fences(fencing), caughtUp), image.index());
   }
 
-  /** Some of what another broker can take over from one that shuts down. Looked for only while something may be found. */
+  /**
+   * Some of what another broker can take over from one that shuts down. Looked for only while something may be found.
+   */
   private List<MetadataRecord> handOver(MetadataImage image, BrokerSessions sessions, BrokerRegistration broker) {
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.inControlledShutdown()) {

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each broker was last heard of. Soft state of the active controller, rebuilt by its successor. Times are monotonic milliseconds
- * handed in. One thread.
+ * When each broker was last heard of. Soft state of the active controller, rebuilt by its successor. Times are
+ * monotonic milliseconds handed in. One thread.
  */
 final class BrokerSessions {
   private static final long NOT_APPLIED = -1;
@@ -44,7 +44,9 @@ final class BrokerSessions {
     return taken;
   }
 
-  /** Looks at the clock; a gap since the last look is this controller's own stall and is not held against the brokers. */
+  /**
+   * Looks at the clock; a gap since the last look is this controller's own stall and is not held against the brokers.
+   */
   void look(long nowMs) {
     long gap = nowMs - lastLookMs;
     if (gap > stallThresholdMs) {
@@ -124,8 +126,8 @@ final class BrokerSessions {
   }
 
   /**
-   * What the clocks of most brokers say: the median, as an interval. Fenced brokers count, since their clocks go on. Null until more than
-   * half of the brokers have reported.
+   * What the clocks of most brokers say: the median, as an interval. Fenced brokers count, since their clocks go on.
+   * Null until more than half of the brokers have reported.
    */
   @Nullable
   TimeInterval clocks(long nowMs) {
@@ -160,7 +162,10 @@ final class BrokerSessions {
     }
   }
 
-  /** Whether it is worth looking for something the broker could hand over: a heartbeat is no reason to look at every partition. */
+  /**
+   * Whether it is worth looking for something the broker could hand over: a heartbeat is no reason to look at every
+   * partition.
+   */
   boolean mayHandOver(int brokerId) {
     Session session = sessions.get(brokerId);
     return session == null || !session.nothingToHandOver;
@@ -172,8 +177,8 @@ final class BrokerSessions {
   }
 
   /**
-   * Whether another process may have this id: not while the session lives, and after a hint that the process has ended only once a live
-   * broker would have been heard of again.
+   * Whether another process may have this id: not while the session lives, and after a hint that the process has ended
+   * only once a live broker would have been heard of again.
    */
   boolean mayBeReplaced(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
@@ -214,7 +219,10 @@ final class BrokerSessions {
     private long lastContactMs;
     /** When the process was seen to have ended, if that has ended the session and nothing has been heard since. */
     private long goneMs = NEVER;
-    /** Something was heard after such a hint, so further hints about this registration need the broker's silence as well. */
+    /**
+     * Something was heard after such a hint, so further hints about this registration need the broker's silence as
+     * well.
+     */
     private boolean contradicted;
     private @Nullable Long clockAheadMs;
     private long unfencedSinceMs;

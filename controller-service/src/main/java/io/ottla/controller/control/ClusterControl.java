@@ -44,14 +44,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata side of a controller. On every controller it applies committed entries; on the active one it also decides: each command is
- * judged against the <em>speculative</em> image, that is the committed one plus all entries appended and not yet committed, and yields a
- * {@link Decision}. The caller appends its records as one entry, reports that with {@link #appended} before asking for the next decision,
- * and replies once the entry, and whatever the decision rests on, is committed. Others only ever see {@link #committed}.
+ * The metadata side of a controller. On every controller it applies committed entries; on the active one it also
+ * decides: each command is judged against the <em>speculative</em> image, that is the committed one plus all entries
+ * appended and not yet committed, and yields a {@link Decision}. The caller appends its records as one entry, reports
+ * that with {@link #appended} before asking for the next decision, and replies once the entry, and whatever the
+ * decision rests on, is committed. Others only ever see {@link #committed}.
  *
- * <p>
- * Nothing here is durable: resigning drops the speculative image and the sessions, and a successor derives everything that is due from the
- * image. All methods belong to one thread.
+ * <p> Nothing here is durable: resigning drops the speculative image and the sessions, and a successor derives
+ * everything that is due from the image. All methods belong to one thread.
  */
 public class ClusterControl {
   private final ControlSettings settings;
@@ -105,7 +105,10 @@ public class ClusterControl {
     return active == null ? committed : active.speculative;
   }
 
-  /** Takes the state of a snapshot over, which is ahead of all entries applied. Not while active: a leader has every committed entry. */
+  /**
+   * Takes the state of a snapshot over, which is ahead of all entries applied. Not while active: a leader has every
+   * committed entry.
+   */
   public void load(MetadataImage image) {
     if (activity != null || image.index() <= committed.index()) {
       throw new IllegalStateException(image + " cannot replace " + committed + ", active=" + active());
@@ -129,7 +132,10 @@ public class ClusterControl {
         lastRemovalIndex());
   }
 
-  /** The newest committed entry that deleted a topic, as far as entries were looked at: what a snapshot stands for may hide some. */
+  /**
+   * The newest committed entry that deleted a topic, as far as entries were looked at: what a snapshot stands for may
+   * hide some.
+   */
   private long lastRemovalIndex() {
     return lookedThroughIndex == committed.index() ? lastRemovalIndex : committed.index();
   }
@@ -179,10 +185,10 @@ public class ClusterControl {
   }
 
   /**
-   * A hint that a broker's process has ended: its address refused connections. Ends its session, so that it is fenced as after a timeout
-   * and a new process may register. The hint is ignored when it is about another registration, when the broker was heard of since the
-   * observation, or when its address has refused before while heartbeats went on, unless two of them are missing. A live broker comes back
-   * with its next heartbeat. Harmless when not active.
+   * A hint that a broker's process has ended: its address refused connections. Ends its session, so that it is fenced
+   * as after a timeout and a new process may register. The hint is ignored when it is about another registration, when
+   * the broker was heard of since the observation, or when its address has refused before while heartbeats went on,
+   * unless two of them are missing. A live broker comes back with its next heartbeat. Harmless when not active.
    *
    * @param observedMs monotonic time at which the address was first seen to refuse
    * @return whether the session has ended by this
@@ -218,7 +224,7 @@ public class ClusterControl {
         case AlterClusterConfigsRequest alter -> ClusterConfigControl.alter(image, alter);
         case ElectLeadersRequest elect -> new ElectLeaders(image, new BoundedEntry(maxEntryRecords), elect).decide();
         case ReassignPartitionsRequest reassign ->
-          ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);
+            ReassignPartitions.decide(image, new BoundedEntry(maxEntryRecords), reassign);
         case DecommissionBrokerRequest decommission -> Decommissioning.decide(image, decommission);
         case UnregisterBrokerRequest unregister -> Decommissioning.decide(image, unregister);
         case AlterSecurityRequest alter -> SecurityControl.alter(image, alter);
@@ -230,9 +236,10 @@ public class ClusterControl {
   }
 
   /**
-   * What the active controller does by itself: write missing cluster settings, fence a broker not heard of, elect where it is due, complete
-   * reassignments, decommission brokers, move leaderships back. To be called at every tick until it returns nothing; each call sees the
-   * effect of the one before. After a large entry it returns nothing for some milliseconds, so that the thread gets to heartbeats.
+   * What the active controller does by itself: write missing cluster settings, fence a broker not heard of, elect where
+   * it is due, complete reassignments, decommission brokers, move leaderships back. To be called at every tick until it
+   * returns nothing; each call sees the effect of the one before. After a large entry it returns nothing for some
+   * milliseconds, so that the thread gets to heartbeats.
    *
    * @param nowMs monotonic time
    * @return records to append as one entry, or empty when nothing is due; what is not appended is due again
@@ -243,7 +250,8 @@ public class ClusterControl {
   }
 
   /**
-   * An entry was appended to the log, be it of a command, of a periodic task, or of the quorum itself (then without records).
+   * An entry was appended to the log, be it of a command, of a periodic task, or of the quorum itself (then without
+   * records).
    *
    * @param index the entry's index: the next one, since only this controller appends
    * @param term the entry's term
@@ -323,7 +331,10 @@ public class ClusterControl {
     }
   }
 
-  /** Remembers the last entry that moved something away from a broker that is shutting down, and whether it may have more to give. */
+  /**
+   * Remembers the last entry that moved something away from a broker that is shutting down, and whether it may have
+   * more to give.
+   */
   private static void followShutdowns(Activity active, MetadataDelta delta) {
     for (BrokerRegistration broker : delta.image().brokers().values()) {
       if (broker.inControlledShutdown() && !broker.fenced()) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId id of the cluster, which registering brokers must name
  * @param clusterConfigs cluster-wide settings the first active controller writes into the log where they are missing
  * @param sessionTimeoutMs a broker without contact for this long is fenced
- * @param stallThresholdMs a longer gap between two looks at the clock counts as a stall of this controller and extends all sessions
+ * @param stallThresholdMs a longer gap between two looks at the clock counts as a stall of this controller and extends
+ *     all sessions
  * @param balanceIntervalMs time between two checks of preferred leaderships; 0 for never
  * @param imbalancePercent share of a broker's preferred leaderships that may be elsewhere before they are moved back
  * @param balanceMinUnfencedMs a broker unfenced for less than this gets no leadership back yet

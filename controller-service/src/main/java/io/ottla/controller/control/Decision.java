@@ -7,12 +7,13 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The outcome of a command: records to append as one entry, and the reply. Deciding changes no metadata; only appended records do.
+ * The outcome of a command: records to append as one entry, and the reply. Deciding changes no metadata; only appended
+ * records do.
  *
  * @param records the entry, possibly empty
  * @param result the reply, to be given once the entry is committed
- * @param waitForIndex the reply rests on the metadata up to this index and must wait until that is committed too, or a client could see
- *     what is then undone
+ * @param waitForIndex the reply rests on the metadata up to this index and must wait until that is committed too, or a
+ *     client could see what is then undone
  * @param <R> the value of an accepted command
  */
 public record Decision<R>(List<MetadataRecord> records, Result<R> result, long waitForIndex) {

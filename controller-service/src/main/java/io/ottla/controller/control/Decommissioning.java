@@ -23,8 +23,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Moves the replicas of brokers that are being decommissioned to others, some at a time, and unregisters those that hold nothing any more
- * and have stopped. Pure: all of it follows from the image, so that a new controller goes on where the last one stopped.
+ * Moves the replicas of brokers that are being decommissioned to others, some at a time, and unregisters those that
+ * hold nothing any more and have stopped. Pure: all of it follows from the image, so that a new controller goes on
+ * where the last one stopped.
  */
 final class Decommissioning {
   /** Partitions moved at once: enough to keep disks and network busy, few enough that something is finished soon. */
@@ -52,8 +53,8 @@ final class Decommissioning {
   }
 
   /**
-   * Also for what others that leave still hold, since this broker could have taken it; and for what a partition goes back to when its move
-   * is cancelled.
+   * Also for what others that leave still hold, since this broker could have taken it; and for what a partition goes
+   * back to when its move is cancelled.
    */
   private static void checkThatOthersCanTakeOver(MetadataImage image, int brokerId) {
     Set<Integer> leaving = new TreeSet<>(Set.of(brokerId));

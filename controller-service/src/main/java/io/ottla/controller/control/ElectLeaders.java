@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for elections of preferred leaders, or of any replica where a partition has no leader and no replica known to hold everything
- * committed can lead. The latter may lose data, so a topic must be named.
+ * One request for elections of preferred leaders, or of any replica where a partition has no leader and no replica
+ * known to hold everything committed can lead. The latter may lose data, so a topic must be named.
  */
 final class ElectLeaders {
   /** Failures listed in one reply. */

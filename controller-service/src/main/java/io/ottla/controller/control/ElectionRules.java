@@ -71,7 +71,10 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
     return image.settings(topic).uncleanLeaderElection();
   }
 
-  /** Where nothing is set, the durability mode decides: with a mode that forces before it acknowledges, no data need be lost. */
+  /**
+   * Where nothing is set, the durability mode decides: with a mode that forces before it acknowledges, no data need be
+   * lost.
+   */
   private static boolean lastKnownLeaderMayLead(MetadataImage image, TopicImage topic) {
     String recovery = image.settings(topic).uncleanRecovery();
     return recovery.isEmpty()

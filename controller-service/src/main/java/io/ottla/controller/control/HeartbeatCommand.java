@@ -32,7 +32,8 @@ public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetad
   /**
    * A replica without a log.
    *
-   * @param leaderEpoch newest leader epoch the broker knew of while the replica had no log; in a later one it may have one again
+   * @param leaderEpoch newest leader epoch the broker knew of while the replica had no log; in a later one it may have
+   *     one again
    */
   public record Lost(TopicIdPartition id, int leaderEpoch) {}
 

@@ -16,9 +16,9 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Partition changes after a broker came, went or lost logs. Pure. What does not fit the entry is left out; since every change removes its
- * own cause, the same call on the image with the entry applied gives the next changes, also on another controller. Topics that are not
- * concerned cost next to nothing.
+ * Partition changes after a broker came, went or lost logs. Pure. What does not fit the entry is left out; since every
+ * change removes its own cause, the same call on the image with the entry applied gives the next changes, also on
+ * another controller. Topics that are not concerned cost next to nothing.
  */
 final class LeaderAndIsrUpdates {
   private final MetadataImage image;
@@ -31,7 +31,10 @@ final class LeaderAndIsrUpdates {
 
   /** How a broker has stopped. */
   enum Shutdown {
-    /** It stops, or restarted with a log that holds everything it confirmed: ISR membership turns into ELR membership as usual. */
+    /**
+     * It stops, or restarted with a log that holds everything it confirmed: ISR membership turns into ELR membership as
+     * usual.
+     */
     CLEAN,
     /** Its log may lack confirmed data: it leaves ISRs and ELRs. */
     UNCLEAN;
@@ -64,7 +67,10 @@ final class LeaderAndIsrUpdates {
     }
   }
 
-  /** The broker leaves every ISR; leaderships move where they can, and before anything else, since those partitions stand still. */
+  /**
+   * The broker leaves every ISR; leaderships move where they can, and before anything else, since those partitions
+   * stand still.
+   */
   static void brokerFenced(MetadataImage image, int brokerId, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
     updates.scan(shares -> shares.of(brokerId).led() > 0, (topic, number, state, rules) -> {
@@ -80,10 +86,11 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * The logs of these replicas of the broker are gone, so they leave ISRs and ELRs. A new leader epoch begins even if the leader stays:
-   * what such a replica reported of its log before, and ISR changes proposed because of it, are void from then on, however late they
-   * arrive. That concerns a replica outside ISR and ELR too. A report made in an epoch that is over is void itself: since then the replica
-   * may have been begun anew and let in again, and if not, it will be reported again. Does not look at any other partition.
+   * The logs of these replicas of the broker are gone, so they leave ISRs and ELRs. A new leader epoch begins even if
+   * the leader stays: what such a replica reported of its log before, and ISR changes proposed because of it, are void
+   * from then on, however late they arrive. That concerns a replica outside ISR and ELR too. A report made in an epoch
+   * that is over is void itself: since then the replica may have been begun anew and let in again, and if not, it will
+   * be reported again. Does not look at any other partition.
    */
   static void logsLost(MetadataImage image, int brokerId, List<HeartbeatCommand.Lost> lost, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
@@ -100,7 +107,10 @@ final class LeaderAndIsrUpdates {
     }
   }
 
-  /** Everything the broker had in these directories is gone; new logs come into the one that is left, or the broker chooses. */
+  /**
+   * Everything the broker had in these directories is gone; new logs come into the one that is left, or the broker
+   * chooses.
+   */
   static void directoriesLost(MetadataImage image, int brokerId, List<UUID> directories, List<UUID> left,
       BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
@@ -144,8 +154,8 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * A broker registers again: it leaves ISRs (and ELRs when unclean) as in fencing, and replicas whose directory is gone move to the
-   * directory the broker has now. With an empty log it is not the last known leader any more.
+   * A broker registers again: it leaves ISRs (and ELRs when unclean) as in fencing, and replicas whose directory is
+   * gone move to the directory the broker has now. With an empty log it is not the last known leader any more.
    */
   static void brokerRegistered(MetadataImage image, int brokerId, Shutdown departure, List<UUID> directoryIds,
       BoundedEntry entry) {
@@ -180,7 +190,10 @@ final class LeaderAndIsrUpdates {
         state.leaderRecoveryState(), state.leaderEpoch(), state.partitionEpoch(), directories);
   }
 
-  /** The broker, about to shut down, leaves every ISR in which another active member stays, and its leaderships with them. */
+  /**
+   * The broker, about to shut down, leaves every ISR in which another active member stays, and its leaderships with
+   * them.
+   */
   static void controlledShutdown(MetadataImage image, int brokerId, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
     updates.scan(shares -> shares.of(brokerId).inSync() > 0, (topic, number, state, rules) -> {

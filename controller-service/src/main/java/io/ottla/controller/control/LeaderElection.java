@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Elects a partition's leader after its ISR or the set of active brokers changed, and maintains the ELR: replicas outside the ISR that
- * still hold everything committed. Pure.
+ * Elects a partition's leader after its ISR or the set of active brokers changed, and maintains the ELR: replicas
+ * outside the ISR that still hold everything committed. Pure.
  */
 final class LeaderElection {
   private LeaderElection() {
@@ -69,7 +69,9 @@ final class LeaderElection {
         : result(old, uncleanlyLed(changed, unclean), true);
   }
 
-  /** Below min ISR nothing commits, so replicas that were in the ISR when it fell below still hold everything committed. */
+  /**
+   * Below min ISR nothing commits, so replicas that were in the ISR when it fell below still hold everything committed.
+   */
   private static PartitionState withIsr(PartitionState old, List<Integer> isr, Set<Integer> uncleanReplicas,
       int minIsr) {
     if (isr.size() >= minIsr) {

@@ -19,10 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides about ISR changes proposed by partition leaders. A proposal of the ISR in force is accepted and written like any other: it raises
- * the partition epoch, which voids every earlier proposal still under way, and that is how a leader gets certainty after an attempt without
- * an answer. Pure; the cost does not depend on how many partitions there are. Of a request for more than a {@link BoundedEntry} the first
- * proposals are decided and the others refused as BUSY.
+ * Decides about ISR changes proposed by partition leaders. A proposal of the ISR in force is accepted and written like
+ * any other: it raises the partition epoch, which voids every earlier proposal still under way, and that is how a
+ * leader gets certainty after an attempt without an answer. Pure; the cost does not depend on how many partitions there
+ * are. Of a request for more than a {@link BoundedEntry} the first proposals are decided and the others refused as
+ * BUSY.
  */
 final class PartitionControl {
   private final int maxEntryRecords;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the active controller does by itself. Every task follows from the image and the sessions, and is due until its records are in the
- * log. Large ones take several entries, with a pause after each, so that the thread gets back to the quorum's heartbeats. One thread.
+ * What the active controller does by itself. Every task follows from the image and the sessions, and is due until its
+ * records are in the log. Large ones take several entries, with a pause after each, so that the thread gets back to the
+ * quorum's heartbeats. One thread.
  */
 final class PeriodicTasks {
   /** An entry of so many records is followed by a pause. */

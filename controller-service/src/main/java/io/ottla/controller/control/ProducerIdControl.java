@@ -9,8 +9,8 @@ import io.ottla.common.wire.AllocateProducerIdsResponse;
 import java.util.List;
 
 /**
- * Gives out blocks of producer ids. The next free id is part of the metadata, and the block is told only once the entry that moves it on is
- * committed: whatever fails in between, ids may stay unused, and none is given twice. Stateless.
+ * Gives out blocks of producer ids. The next free id is part of the metadata, and the block is told only once the entry
+ * that moves it on is committed: whatever fails in between, ids may stay unused, and none is given twice. Stateless.
  */
 final class ProducerIdControl {
   /** Ids in a block. */

@@ -12,12 +12,11 @@ import java.util.UUID;
 import java.util.function.IntFunction;
 
 /**
- * What changing the replicas of a partition does to its state. While it runs, the replicas are those of the target in its order and then
- * those to be removed; the original ones are those not being added. Pure.
+ * What changing the replicas of a partition does to its state. While it runs, the replicas are those of the target in
+ * its order and then those to be removed; the original ones are those not being added. Pure.
  *
- * <p>
- * A replica may only go when those that stay are known to hold everything committed: an ISR member does, and below min ISR an ELR member
- * does. Removing one begins a new leadership, so that nothing it still says about itself counts.
+ * <p> A replica may only go when those that stay are known to hold everything committed: an ISR member does, and below
+ * min ISR an ELR member does. Removing one begins a new leadership, so that nothing it still says about itself counts.
  */
 final class Reassignment {
   private final PartitionState state;
@@ -29,8 +28,8 @@ final class Reassignment {
   }
 
   /**
-   * The state once the running reassignment is complete: the ISR contains all that is added, and enough of those that stay. Empty while it
-   * may not be completed.
+   * The state once the running reassignment is complete: the ISR contains all that is added, and enough of those that
+   * stay. Empty while it may not be completed.
    */
   Optional<ElectionResult> completed() {
     List<Integer> target = state.target();
@@ -44,8 +43,8 @@ final class Reassignment {
   }
 
   /**
-   * Begins a reassignment, replacing the one that is under way, which counts from the original replicas. Complete at once when there is
-   * nothing to wait for.
+   * Begins a reassignment, replacing the one that is under way, which counts from the original replicas. Complete at
+   * once when there is nothing to wait for.
    *
    * @param target new replicas, the preferred leader first
    * @param directories where a broker keeps a new replica

@@ -9,8 +9,9 @@ import io.ottla.common.metadata.TopicImage;
 import java.util.List;
 
 /**
- * What the active controller does about replicas that move: completes reassignments, and moves replicas away from brokers that are being
- * decommissioned. Both are looked for only after activation, and after entries that could have made one due. One thread.
+ * What the active controller does about replicas that move: completes reassignments, and moves replicas away from
+ * brokers that are being decommissioned. Both are looked for only after activation, and after entries that could have
+ * made one due. One thread.
  */
 final class ReassignmentTasks {
   private final int maxEntryRecords;

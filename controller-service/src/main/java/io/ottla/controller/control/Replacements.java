@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Chooses brokers in place of those that leave for good, each at its predecessor's place in the assignment, so that preferred leaderships
- * follow the same goals: another rack than the other replicas, then fewest replicas of the topic, then fewest of all. Counts what it has
- * given out. Used for one entry and thrown away; one thread.
+ * Chooses brokers in place of those that leave for good, each at its predecessor's place in the assignment, so that
+ * preferred leaderships follow the same goals: another rack than the other replicas, then fewest replicas of the topic,
+ * then fewest of all. Counts what it has given out. Used for one entry and thrown away; one thread.
  */
 final class Replacements {
   private final MetadataImage image;

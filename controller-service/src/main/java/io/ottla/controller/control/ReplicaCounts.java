@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts the replicas of each broker during one request, and rejects new replicas beyond a broker's {@link ReplicaLimit}. */
+/**
+ * Counts the replicas of each broker during one request, and rejects new replicas beyond a broker's
+ * {@link ReplicaLimit}.
+ */
 final class ReplicaCounts {
   private final MetadataImage image;
   private final Map<Integer, Integer> hosted = new HashMap<>();

@@ -16,10 +16,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places the replicas of a new topic: leaders striped over a rack-interleaved order of brokers; the first follower in another rack, on the
- * broker that follows this leader least often, so that a lost leader's partitions spread over all others; further followers in unused racks
- * on the least loaded broker. Load within the topic counts first, load of the whole broker second, chance last. Used for one topic and
- * thrown away; one thread.
+ * Places the replicas of a new topic: leaders striped over a rack-interleaved order of brokers; the first follower in
+ * another rack, on the broker that follows this leader least often, so that a lost leader's partitions spread over all
+ * others; further followers in unused racks on the least loaded broker. Load within the topic counts first, load of the
+ * whole broker second, chance last. Used for one topic and thrown away; one thread.
  */
 final class ReplicaPlacer {
   private static final int FOLLOWER_SLACK = 1;
@@ -33,7 +33,10 @@ final class ReplicaPlacer {
     this.random = random;
   }
 
-  /** Whether a broker may get replicas: it does not leave for good. One that is away for a while fills them when it is back. */
+  /**
+   * Whether a broker may get replicas: it does not leave for good. One that is away for a while fills them when it is
+   * back.
+   */
   static boolean mayTakeReplicas(MetadataImage image, BrokerRegistration broker) {
     return !image.isDecommissioning(broker.brokerId());
   }

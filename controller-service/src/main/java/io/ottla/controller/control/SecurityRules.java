@@ -76,8 +76,8 @@ final class SecurityRules {
   }
 
   /**
-   * Whether somebody may change the cluster: a user who can log in, or a group. Who belongs to a group is known elsewhere, and so are users
-   * who log in elsewhere.
+   * Whether somebody may change the cluster: a user who can log in, or a group. Who belongs to a group is known
+   * elsewhere, and so are users who log in elsewhere.
    */
   static boolean hasAdministrator(SecurityImage security) {
     List<Acl> changes = security.acls().stream().filter(acl -> acl.type() == ResourceType.CLUSTER

@@ -4,7 +4,10 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.SecurityImage;
 
-/** Limits the text in users, API keys, ACLs and quotas together. Every node keeps all of it in memory and in its snapshots. */
+/**
+ * Limits the text in users, API keys, ACLs and quotas together. Every node keeps all of it in memory and in its
+ * snapshots.
+ */
 final class SecuritySize {
   /** Enough for 10,000 entries of each kind with names of ordinary length. */
   static final long MAX_CHARACTERS = 4_000_000;

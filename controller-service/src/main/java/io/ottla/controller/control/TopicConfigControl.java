@@ -98,8 +98,8 @@ final class TopicConfigControl {
   }
 
   /**
-   * ELR membership rests on the old min ISR, so the ELR is cleared. Where the ISR is empty nothing commits meanwhile, and the ELR is needed
-   * to find a leader.
+   * ELR membership rests on the old min ISR, so the ELR is cleared. Where the ISR is empty nothing commits meanwhile,
+   * and the ELR is needed to find a leader.
    */
   private static void clearElrs(TopicImage topic, List<MetadataRecord> records) {
     for (int number = 0; number < topic.partitions().size(); number++) {

@@ -38,7 +38,10 @@ final class TopicControl {
   private static final String DEFAULT_PARTITIONS = "1";
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String DEFAULT_OFFSETS_PARTITIONS = "50";
-  /** Compacted, in segments that a new coordinator reads quickly, with room for any record of a group whatever the cluster's default is. */
+  /**
+   * Compacted, in segments that a new coordinator reads quickly, with room for any record of a group whatever the
+   * cluster's default is.
+   */
   private static final Map<String, String> OFFSETS_CONFIGS = Map.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.COMPACT,
       TopicConfigs.SEGMENT_BYTES, "104857600", TopicConfigs.MAX_MESSAGE_BYTES, "1048588");
 
@@ -78,7 +81,9 @@ final class TopicControl {
         topic.partition(0).map(first -> first.replicas().size()).orElse(0), image.index()), image.index());
   }
 
-  /** The first to ask for the topic of consumer groups makes it. Where users have taken the usual name it gets another. */
+  /**
+   * The first to ask for the topic of consumer groups makes it. Where users have taken the usual name it gets another.
+   */
   Decision<CreateTopicResponse> createOffsetsTopic(MetadataImage image) {
     Optional<TopicImage> there = image.offsetsTopic();
     if (there.isPresent()) {
@@ -117,7 +122,10 @@ final class TopicControl {
             assignments.size(), replicationFactor, image.index() + 1), image.index());
   }
 
-  /** Existing partitions stay as they are; new ones get the replication factor of the first, on the brokers with the least load. */
+  /**
+   * Existing partitions stay as they are; new ones get the replication factor of the first, on the brokers with the
+   * least load.
+   */
   Decision<CreatePartitionsResponse> createPartitions(MetadataImage image, CreatePartitionsRequest request) {
     int partitions = request.partitions();
     TopicImage found = requireOwn(image, request.topic());

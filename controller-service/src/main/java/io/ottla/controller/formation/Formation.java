@@ -23,21 +23,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One controller's part in forming the quorum. The configured voter with the lowest id coordinates: when it sees every configured voter
- * unformatted and configured the same, it proposes cluster id and directory ids, has all of them agree durably, and decides by formatting
- * its own directory. The others format theirs when told, or when they see a formed peer whose voters include their own directory: its id
- * can only be there because they have agreed durably. Any other directory beside formed peers is formatted as an observer's, under an id of
- * its own that has no vote: only an operator can make it a voter.
+ * One controller's part in forming the quorum. The configured voter with the lowest id coordinates: when it sees every
+ * configured voter unformatted and configured the same, it proposes cluster id and directory ids, has all of them agree
+ * durably, and decides by formatting its own directory. The others format theirs when told, or when they see a formed
+ * peer whose voters include their own directory: its id can only be there because they have agreed durably. Any other
+ * directory beside formed peers is formatted as an observer's, under an id of its own that has no vote: only an
+ * operator can make it a voter.
  *
- * <p>Initial voters whose disks were all emptied look like a first start, and a single one has no other to ask: it would form a second
- * cluster beside the one that has grown meanwhile. So nothing is proposed or agreed to before every contact that the settings name beside
- * them has answered, and a contact that is formed counts as any formed peer does. Silence is no answer: it may be a member that is down.
+ * <p>Initial voters whose disks were all emptied look like a first start, and a single one has no other to ask: it
+ * would form a second cluster beside the one that has grown meanwhile. So nothing is proposed or agreed to before every
+ * contact that the settings name beside them has answered, and a contact that is formed counts as any formed peer does.
+ * Silence is no answer: it may be a member that is down.
  *
- * <p>{@link #round} makes blocking calls and is for one thread; the other methods are for any thread, and the disk is only touched under
- * this object's lock.
+ * <p>{@link #round} makes blocking calls and is for one thread; the other methods are for any thread, and the disk is
+ * only touched under this object's lock.
  *
- * <p>The first exception of the store is passed on, and is the last thing that is tried: what the disk holds is unknown then, so every
- * later call that would agree, decide or write throws {@link IllegalStateException}, and the node has to end.
+ * <p>The first exception of the store is passed on, and is the last thing that is tried: what the disk holds is unknown
+ * then, so every later call that would agree, decide or write throws {@link IllegalStateException}, and the node has to
+ * end.
  */
 public final class Formation {
   private final int nodeId;
@@ -51,14 +54,18 @@ public final class Formation {
   private @Nullable RaftIdentity formed;
   private long version;
   private @Nullable Throwable failure;
-  /** Why a contact may belong to a cluster, or form another one, for all that the latest round knew; null when none does. */
+  /**
+   * Why a contact may belong to a cluster, or form another one, for all that the latest round knew; null when none
+   * does.
+   */
   private @Nullable String doubt;
 
   /**
    * @param configuredClusterId the setting {@code cluster.id}, or null to have one made up
-   * @param initialVoters the setting of that name, this controller among them; empty for one that joins a cluster, never forms one
-   * @param contacts where controllers answer that may belong to a cluster already, each at an address of its own; only the addresses
-   *     matter. Those of initial voters say nothing more
+   * @param initialVoters the setting of that name, this controller among them; empty for one that joins a cluster,
+   *     never forms one
+   * @param contacts where controllers answer that may belong to a cluster already, each at an address of its own; only
+   *     the addresses matter. Those of initial voters say nothing more
    */
   public Formation(int nodeId, @Nullable String configuredClusterId, List<QuorumMember> initialVoters,
       List<QuorumMember> contacts, FormationStore store, RandomSource random) {
@@ -102,7 +109,8 @@ public final class Formation {
   /**
    * A proposal arrives. Agreeing twice to the same one is fine; an older one than agreed to already is refused.
    *
-   * @throws RuntimeException when the agreement cannot be made durable now, or a write failed earlier; the node has to end
+   * @throws RuntimeException when the agreement cannot be made durable now, or a write failed earlier; the node has to
+   *     end
    */
   public synchronized PrepareAnswer onPrepare(Proposal proposal) {
     requireNoFailure();
@@ -215,7 +223,8 @@ public final class Formation {
         }
       }
     }
-    // Formatting this controller's own directory is the decision: before it there are no voters, after it the others can learn of them.
+    // Formatting this controller's own directory is the decision: before it there are no voters, after it the others
+    // can learn of them.
     if (!onCommit(proposal)) {
       return new FormationStatus.Waiting("the proposal was overtaken");
     }
@@ -309,7 +318,10 @@ public final class Formation {
     return clusterIds.size() > 1 ? "the controllers are configured with different cluster ids: " + clusterIds : null;
   }
 
-  /** Why a cluster may exist, or come to exist, of which the initial voters know nothing; null when every contact answered otherwise. */
+  /**
+   * Why a cluster may exist, or come to exist, of which the initial voters know nothing; null when every contact
+   * answered otherwise.
+   */
   private @Nullable String doubt(Map<QuorumMember, PeerIdentity> heard) {
     List<String> silent = new ArrayList<>();
     for (QuorumMember contact : contacts) {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What formation makes durable in a controller's directory. Every write is durable on return and atomic under crashes. After an exception
- * of a write it is unknown what is durable: no other may follow in this process.
+ * What formation makes durable in a controller's directory. Every write is durable on return and atomic under crashes.
+ * After an exception of a write it is unknown what is durable: no other may follow in this process.
  */
 public interface FormationStore {
   /** What was agreed to, if anything. */
@@ -18,7 +18,10 @@ public interface FormationStore {
   /** Agrees to a proposal under this directory id. */
   void storePrepared(Prepared prepared);
 
-  /** Formats the directory: an empty log, term 0, and last the identity, which makes it a voter if it names itself among them. */
+  /**
+   * Formats the directory: an empty log, term 0, and last the identity, which makes it a voter if it names itself among
+   * them.
+   */
   void storeFormed(RaftIdentity identity);
 
   /**

@@ -59,7 +59,9 @@ public final class FormationWire {
       return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters()), MetadataLevel.SUPPORTED);
     }
 
-    /** Whether the coordinator has compared levels: one from before there were any would form a quorum of two versions. */
+    /**
+     * Whether the coordinator has compared levels: one from before there were any would form a quorum of two versions.
+     */
     public boolean hasLevelsOf(FeatureRange own) {
       return own.equals(metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels);
     }

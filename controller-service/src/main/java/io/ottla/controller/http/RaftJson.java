@@ -22,7 +22,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of the quorum as JSON. Reading checks every field, so that a broken or lying peer yields an {@link IOException} and no message.
+ * Messages of the quorum as JSON. Reading checks every field, so that a broken or lying peer yields an
+ * {@link IOException} and no message.
  */
 public final class RaftJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy()
@@ -33,8 +34,8 @@ public final class RaftJson {
   }
 
   /**
-   * Writes and reads a message of each kind that an election needs: the first of a process takes many times as long as the others, and a
-   * failover would wait for it.
+   * Writes and reads a message of each kind that an election needs: the first of a process takes many times as long as
+   * the others, and a failover would wait for it.
    */
   public static void warmUp() {
     ReplicaKey self = new ReplicaKey(1, new UUID(0, 1));
@@ -62,7 +63,7 @@ public final class RaftJson {
     return switch (request) {
       case RaftMessage.SnapshotRequest chunk -> frame(chunk);
       case RaftMessage.PreVoteRequest _,RaftMessage.VoteRequest _,RaftMessage.AppendRequest _,RaftMessage.TimeoutNowRequest _,RaftMessage.ObserveRequest _ ->
-        bytes(wire(request));
+          bytes(wire(request));
     };
   }
 
@@ -76,13 +77,13 @@ public final class RaftJson {
     var to = new RequestBuilder(request.envelope());
     return switch (request) {
       case RaftMessage.PreVoteRequest(_, long proposedTerm, long lastIndex, long lastTerm) ->
-        to.last(proposedTerm, lastIndex, lastTerm, null);
+          to.last(proposedTerm, lastIndex, lastTerm, null);
       case RaftMessage.VoteRequest(_, long lastIndex, long lastTerm, boolean transfer) ->
-        to.last(null, lastIndex, lastTerm, transfer);
+          to.last(null, lastIndex, lastTerm, transfer);
       case RaftMessage.AppendRequest(_, long prevIndex, long prevTerm, var entries, long leaderCommit) ->
-        to.append(prevIndex, prevTerm, entries.stream().map(RaftJson::wire).toList(), leaderCommit);
+          to.append(prevIndex, prevTerm, entries.stream().map(RaftJson::wire).toList(), leaderCommit);
       case RaftMessage.SnapshotRequest(_, var id, long position, _, long totalBytes) ->
-        to.plain(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), position, totalBytes), null, null);
+          to.plain(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), position, totalBytes), null, null);
       case RaftMessage.TimeoutNowRequest _ -> to.plain(null, null, null);
       case RaftMessage.ObserveRequest(_, String host, int port) -> to.plain(null, host, port);
     };
@@ -95,9 +96,9 @@ public final class RaftJson {
       case RaftMessage.PreVoteReply(_, boolean granted) -> to.vote(granted, null);
       case RaftMessage.VoteReply(_, VoteResult result) -> to.vote(null, result.name());
       case RaftMessage.AppendReply(_, boolean success, long match, long conflictTerm, long conflictIndex) ->
-        to.append(success, match, conflictTerm, conflictIndex);
+          to.append(success, match, conflictTerm, conflictIndex);
       case RaftMessage.SnapshotReply(_, var id, long nextPosition, boolean installed) ->
-        to.other(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), nextPosition, 0), installed, null, null);
+          to.other(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), nextPosition, 0), installed, null, null);
       case RaftMessage.TimeoutNowReply(_, boolean campaigning) -> to.other(null, null, campaigning, null);
       case RaftMessage.ObserveReply(_, boolean accepted) -> to.other(null, null, accepted, null);
       case RaftMessage.MisaddressedReply(_, String reason) -> to.other(null, null, null, reason);

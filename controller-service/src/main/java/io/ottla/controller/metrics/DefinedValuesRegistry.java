@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves out the gauges that have no value at the moment, as on controllers that do not lead: a series of "not a number" would make every
- * sum over the controllers one too.
+ * Leaves out the gauges that have no value at the moment, as on controllers that do not lead: a series of "not a
+ * number" would make every sum over the controllers one too.
  */
 public final class DefinedValuesRegistry extends PrometheusRegistry {
   @Override

@@ -25,7 +25,10 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Gauges of the quorum's state and timers of what is slow. Figures only the active controller knows are absent elsewhere. */
+/**
+ * Gauges of the quorum's state and timers of what is slow. Figures only the active controller knows are absent
+ * elsewhere.
+ */
 public final class QuorumMetrics implements RuntimeObserver {
   private static final Duration[] BUCKETS = {Duration.ofMillis(1), Duration.ofMillis(2), Duration.ofMillis(5),
       Duration.ofMillis(10), Duration.ofMillis(25), Duration.ofMillis(50), Duration.ofMillis(100),
@@ -107,7 +110,10 @@ public final class QuorumMetrics implements RuntimeObserver {
     }
   }
 
-  /** Registers this node's version, how many callers the internal listener refused, and how long its certificate is good. */
+  /**
+   * Registers this node's version, how many callers the internal listener refused, and how long its certificate is
+   * good.
+   */
   public void bind(InternalServer server) {
     server.bindTo(registry);
   }
@@ -128,7 +134,10 @@ public final class QuorumMetrics implements RuntimeObserver {
     observers.forEach(observer -> peer(observer.key()));
   }
 
-  /** Registered once for each disk ever seen; while this controller does not lead, or has no such peer, there is no value. */
+  /**
+   * Registered once for each disk ever seen; while this controller does not lead, or has no such peer, there is no
+   * value.
+   */
   private void peer(ReplicaKey key) {
     if (!seenPeers.add(key)) {
       return;

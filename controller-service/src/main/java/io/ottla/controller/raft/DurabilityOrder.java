@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The order in which a driver does what the core asks for: the one place that knows what must be durable before what. The real driver and
- * the simulator's both execute these lists, one element after the other.
+ * The order in which a driver does what the core asks for: the one place that knows what must be durable before what.
+ * The real driver and the simulator's both execute these lists, one element after the other.
  *
  * <table>
  * <caption>Durability before effect (semantics of Raft's persistent state, paper figure 2)</caption>
@@ -13,7 +13,8 @@ import java.util.List;
  * <tr><td>a message of a new term, a vote request, a granted vote</td><td>term and vote</td></tr>
  * <tr><td>entries after a conflict</td><td>the truncation</td></tr>
  * <tr><td>{@code Persisted}, and so an append's reply or the leader counting itself</td><td>the entries</td></tr>
- * <tr><td>{@code SnapshotReceived}, and so the snapshot's last reply and the reset of the log</td><td>the snapshot</td></tr>
+ * <tr><td>{@code SnapshotReceived}, and so the snapshot's last reply and the reset of the log</td><td>the
+ * snapshot</td></tr>
  * </table>
  */
 public final class DurabilityOrder {
@@ -44,8 +45,8 @@ public final class DurabilityOrder {
   }
 
   /**
-   * What the storage thread does with all tasks it found waiting: every truncation is forced before the next append, all appends share the
-   * last force, and only then is the newest write reported.
+   * What the storage thread does with all tasks it found waiting: every truncation is forced before the next append,
+   * all appends share the last force, and only then is the newest write reported.
    *
    * @param tasks at least one, in the order the core made them
    */
@@ -71,7 +72,7 @@ public final class DurabilityOrder {
         }
         case StorageTask.ChangeSnapshots(SnapshotWrite write) -> steps.add(switch (write) {
           case SnapshotWrite.Receive(var id, long position, byte[] bytes) ->
-            new StorageStep.ReceiveSnapshot(id, position, bytes);
+              new StorageStep.ReceiveSnapshot(id, position, bytes);
           case SnapshotWrite.Complete(var id, long total) -> new StorageStep.CompleteSnapshot(id, total);
           case SnapshotWrite.Prune(var upTo, var inUse) -> new StorageStep.PruneSnapshots(upTo, inUse);
         });

@@ -99,9 +99,9 @@ public final class Election {
   }
 
   /**
-   * The leader's process has ended: the leader is no longer protected, and the voters campaign one after the other, in order of identity,
-   * so that they do not split the votes. A voter that learns of it late may have refused the first candidate for the dead leader's sake;
-   * that candidate cannot win its round, so the voter campaigns at once.
+   * The leader's process has ended: the leader is no longer protected, and the voters campaign one after the other, in
+   * order of identity, so that they do not split the votes. A voter that learns of it late may have refused the first
+   * candidate for the dead leader's sake; that candidate cannot win its round, so the voter campaigns at once.
    */
   void leaderGone(FollowerState follower, ReplicaKey leader) {
     int rank = 0;
@@ -127,10 +127,10 @@ public final class Election {
   }
 
   /**
-   * This node's log is ahead of the candidate's, so the candidate cannot win. If the leader's process has ended, this voter campaigns now
-   * instead of waiting for its place in the order. A node that its own log has removed from the voters is asked by a candidate that does
-   * not know of the removal yet and needs this vote: if no leader is heard, the node campaigns itself, without counting its own vote
-   * (dissertation §4.2.2).
+   * This node's log is ahead of the candidate's, so the candidate cannot win. If the leader's process has ended, this
+   * voter campaigns now instead of waiting for its place in the order. A node that its own log has removed from the
+   * voters is asked by a candidate that does not know of the removal yet and needs this vote: if no leader is heard,
+   * the node campaigns itself, without counting its own vote (dissertation §4.2.2).
    */
   public void campaignInsteadOf(ReplicaKey candidate) {
     if (quorum.role() instanceof FollowerState follower) {
@@ -143,8 +143,8 @@ public final class Election {
   }
 
   /**
-   * Two pre-candidates at the same time would split the votes: the one with the higher id pauses. A follower that was about to campaign
-   * waits while the other candidate counts its answers.
+   * Two pre-candidates at the same time would split the votes: the one with the higher id pauses. A follower that was
+   * about to campaign waits while the other candidate counts its answers.
    */
   public void deferTo(ReplicaKey other) {
     if (quorum.role() instanceof FollowerState follower) {
@@ -197,7 +197,7 @@ public final class Election {
       case FollowerState follower -> follower.restartDeadline(now + quorum.electionTimeout());
       case PreCandidateState preCandidate -> preCandidate.pauseUntil(now + quorum.retryPause());
       case CandidateState candidate ->
-        candidate.restart(now + quorum.config().voteRoundMs(), now + quorum.electionTimeout());
+          candidate.restart(now + quorum.config().voteRoundMs(), now + quorum.electionTimeout());
       case LeaderState leader -> leader.stalled(now, quorum.nextRequestId(), quorum.voters());
     }
   }

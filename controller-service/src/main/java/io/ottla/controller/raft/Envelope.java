@@ -1,8 +1,8 @@
 package io.ottla.controller.raft;
 
 /**
- * What every message carries. A receiver that finds another cluster's id, or is not exactly the node and disk named in {@code to}, changes
- * no state.
+ * What every message carries. A receiver that finds another cluster's id, or is not exactly the node and disk named in
+ * {@code to}, changes no state.
  *
  * @param clusterId id of the cluster the sender belongs to
  * @param from sender

@@ -56,7 +56,10 @@ public final class FollowerState implements RoleState {
     return nowMs >= electionDeadlineMs;
   }
 
-  /** The leader's process has ended: the leader is not protected any more, and this follower campaigns no later than this. */
+  /**
+   * The leader's process has ended: the leader is not protected any more, and this follower campaigns no later than
+   * this.
+   */
   void leaderGone(long deadlineMs) {
     lastContactMs = NEVER;
     electionDeadlineMs = Math.min(electionDeadlineMs, deadlineMs);

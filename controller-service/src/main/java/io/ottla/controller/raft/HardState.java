@@ -3,8 +3,8 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a voter has promised and must never forget: the newest term it has seen and its vote in that term. Durable before anything that
- * depends on it leaves the node.
+ * What a voter has promised and must never forget: the newest term it has seen and its vote in that term. Durable
+ * before anything that depends on it leaves the node.
  *
  * @param term newest term seen, 0 before the first
  * @param votedFor the candidate that has this voter's vote in {@code term}, or null while the vote is free

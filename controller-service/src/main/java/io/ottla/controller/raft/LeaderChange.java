@@ -4,7 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Iterator;
 
-/** Payload of the entry that opens a term: the leader, the voters, and those that elected it. JSON for people; nothing reads it back. */
+/**
+ * Payload of the entry that opens a term: the leader, the voters, and those that elected it. JSON for people; nothing
+ * reads it back.
+ */
 final class LeaderChange {
   private LeaderChange() {
   }

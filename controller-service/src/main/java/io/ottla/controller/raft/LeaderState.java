@@ -115,7 +115,10 @@ public final class LeaderState implements RoleState {
     return observers;
   }
 
-  /** Makes the peers equal to the voters in force and the observers; what is known of a peer stays known whatever it becomes. */
+  /**
+   * Makes the peers equal to the voters in force and the observers; what is known of a peer stays known whatever it
+   * becomes.
+   */
   void syncPeers(VoterSet voters, long nextIndex, long nowMs) {
     progress.keySet().removeIf(key -> !voters.contains(key) && !observers.containsKey(key));
     for (ReplicaKey voter : voters.peersOf(self)) {
@@ -146,7 +149,10 @@ public final class LeaderState implements RoleState {
     return confirmations;
   }
 
-  /** Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of them. */
+  /**
+   * Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of
+   * them.
+   */
   int contactsSince(long sentMs, VoterSet voters) {
     int contacts = voters.contains(self) ? 1 : 0;
     for (PeerProgress peer : peers) {
@@ -158,8 +164,8 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of them. Unlike for
-   * check-quorum, a new term or a stall does not count as contact.
+   * Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of
+   * them. Unlike for check-quorum, a new term or a stall does not count as contact.
    */
   int answersSince(long sentMs, VoterSet voters) {
     int answers = voters.contains(self) ? 1 : 0;
@@ -197,9 +203,9 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * The process stood still: until a majority has answered this request or a later one, leadership is in doubt. A stall restarts the
-   * check-quorum window, but only a few times while no majority answers: a leader whose every tick is late must notice that it has lost its
-   * quorum.
+   * The process stood still: until a majority has answered this request or a later one, leadership is in doubt. A stall
+   * restarts the check-quorum window, but only a few times while no majority answers: a leader whose every tick is late
+   * must notice that it has lost its quorum.
    */
   void stalled(long nowMs, long nextRequestId, VoterSet voters) {
     stallFloorRequestId = nextRequestId;

@@ -3,8 +3,8 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership (dissertation §3.10): stop accepting proposals, wait until the target has the whole log, tell it to campaign at
- * once. If it has not won within an election timeout, this leader goes on as if nothing had happened.
+ * Transfers leadership (dissertation §3.10): stop accepting proposals, wait until the target has the whole log, tell it
+ * to campaign at once. If it has not won within an election timeout, this leader goes on as if nothing had happened.
  */
 final class LeadershipTransfer {
   private final QuorumState quorum;
@@ -47,7 +47,10 @@ final class LeadershipTransfer {
         : one.connectedSinceMs() < other.connectedSinceMs();
   }
 
-  /** Asks the target to campaign once it has the whole log; asks again while it does not win, since the request may get lost. */
+  /**
+   * Asks the target to campaign once it has the whole log; asks again while it does not win, since the request may get
+   * lost.
+   */
   void advance(LeaderState leader) {
     LeaderState.PendingTransfer running = leader.pendingTransfer();
     if (running == null || !running.requestIsDue(quorum.nowMs())) {

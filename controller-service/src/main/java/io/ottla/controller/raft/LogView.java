@@ -8,9 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as the core sees it: what is on disk plus what has been handed to the storage thread and is not done yet. Entries up to {@link
- * #durableIndex} come from the {@link RaftLog}, which no pending write touches there; above it from memory. The first index moves here
- * before the storage thread drops anything, so that nothing dropped is ever asked for.
+ * The log as the core sees it: what is on disk plus what has been handed to the storage thread and is not done yet.
+ * Entries up to {@link #durableIndex} come from the {@link RaftLog}, which no pending write touches there; above it
+ * from memory. The first index moves here before the storage thread drops anything, so that nothing dropped is ever
+ * asked for.
  *
  * <p>Invariant: {@code firstIndex - 1 <= durableIndex <= lastIndex}.
  */
@@ -154,7 +155,10 @@ public final class LogView {
     durableIndex = snapshot.lastIndex();
   }
 
-  /** Everything up to this index is in a durable snapshot and no longer needed; a value before the first index changes nothing. */
+  /**
+   * Everything up to this index is in a durable snapshot and no longer needed; a value before the first index changes
+   * nothing.
+   */
   void dropTo(long index) {
     if (index < firstIndex) {
       return;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param writeId counts writes of this process from 1
  * @param resetTo discard the whole log first, and go on behind this durable snapshot; null for none
- * @param truncateFrom first index to remove before appending, or 0 for none; the removal is forced before anything is appended
+ * @param truncateFrom first index to remove before appending, or 0 for none; the removal is forced before anything is
+ *     appended
  * @param entries entries to append afterwards, contiguous with what remains
  * @param dropTo last index that need not be kept, since a durable snapshot includes it, or 0 for none
  */

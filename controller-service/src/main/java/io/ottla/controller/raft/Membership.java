@@ -57,9 +57,9 @@ public final class Membership {
         yield !caughtUp ? Refusal.NOT_CAUGHT_UP : losing(leader, voters.with(voter));
       }
       case VoterChange.Remove(ReplicaKey key) ->
-        !voters.contains(key) || voters.size() == 1
-            ? Refusal.NOT_REMOVABLE
-            : losing(leader, voters.without(key));
+          !voters.contains(key) || voters.size() == 1
+              ? Refusal.NOT_REMOVABLE
+              : losing(leader, voters.without(key));
     };
   }
 
@@ -80,9 +80,9 @@ public final class Membership {
   }
 
   /**
-   * An observer asks all voters it knows for the log, until a leader sends it, and then to keep it sending. So does a voter that has had no
-   * leader for long: there may be one whose voter set does not name it, since a change that added it was undone or one that removed it
-   * never arrived.
+   * An observer asks all voters it knows for the log, until a leader sends it, and then to keep it sending. So does a
+   * voter that has had no leader for long: there may be one whose voter set does not name it, since a change that added
+   * it was undone or one that removed it never arrived.
    */
   void tick() {
     if (quorum.leader() != null) {
@@ -116,8 +116,8 @@ public final class Membership {
   }
 
   /**
-   * Passes the request on to the leader, in its sender's name: an observer that was away for long may know none of today's voters. A
-   * request cannot go in circles, since terms do not fall from hop to hop and a term has one leader.
+   * Passes the request on to the leader, in its sender's name: an observer that was away for long may know none of
+   * today's voters. A request cannot go in circles, since terms do not fall from hop to hop and a term has one leader.
    */
   private void relay(RaftMessage.ObserveRequest request) {
     Envelope asked = request.envelope();

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *                                                                      one chunk in flight
  * </pre>
  *
- * Invariant: {@code matchIndex < nextIndex}; {@code matchIndex} never falls within a term, unless the follower's disk lost what it had
- * confirmed.
+ * Invariant: {@code matchIndex < nextIndex}; {@code matchIndex} never falls within a term, unless the follower's disk
+ * lost what it had confirmed.
  */
 final class PeerProgress {
   private final ReplicaKey key;
@@ -46,7 +46,10 @@ final class PeerProgress {
     this.connectedSinceMs = nowMs;
   }
 
-  /** Since when no connection to it has failed: a process that has just started is slower than one that has run for long. */
+  /**
+   * Since when no connection to it has failed: a process that has just started is slower than one that has run for
+   * long.
+   */
   long connectedSinceMs() {
     return connectedSinceMs;
   }
@@ -153,8 +156,8 @@ final class PeerProgress {
   }
 
   /**
-   * Takes a request out of flight because it was answered; null if it is not known any more. Any answer, however late, shows that the
-   * follower can be sent entries.
+   * Takes a request out of flight because it was answered; null if it is not known any more. Any answer, however late,
+   * shows that the follower can be sent entries.
    */
   @Nullable
   InFlight answered(long requestId) {
@@ -169,8 +172,9 @@ final class PeerProgress {
   }
 
   /**
-   * Takes a request out of flight because its answer will not come, and falls back to probing if it carried entries. Until the follower
-   * answers something, such as the next heartbeat, entries and snapshots would be read and sent in vain.
+   * Takes a request out of flight because its answer will not come, and falls back to probing if it carried entries.
+   * Until the follower answers something, such as the next heartbeat, entries and snapshots would be read and sent in
+   * vain.
    */
   void lost(long requestId) {
     if (transfer != null && transfer.lost(requestId)) {
@@ -202,7 +206,9 @@ final class PeerProgress {
     }
   }
 
-  /** A lost probe says nothing about where the logs part; lost entries have to be sent again from the matching point. */
+  /**
+   * A lost probe says nothing about where the logs part; lost entries have to be sent again from the matching point.
+   */
   private long lostFrom() {
     return replicating ? matchIndex + 1 : nextIndex;
   }
@@ -225,8 +231,8 @@ final class PeerProgress {
   }
 
   /**
-   * Whether a refusal shows that the follower no longer has what it confirmed: it refuses an entry at or below the matching point in a
-   * request that was sent after the match was known, so nothing can have been overtaken.
+   * Whether a refusal shows that the follower no longer has what it confirmed: it refuses an entry at or below the
+   * matching point in a request that was sent after the match was known, so nothing can have been overtaken.
    */
   boolean hasLostConfirmedEntries(long requestId, long prevIndex) {
     return prevIndex <= matchIndex && requestId >= matchedBeforeRequestId;
@@ -298,8 +304,8 @@ final class PeerProgress {
     }
 
     /**
-     * Whether the follower, by asking for the snapshot from its start, says that the one it got is damaged. When the last chunk was sent
-     * twice the follower may have restarted in between and lost the others: that is assumed once.
+     * Whether the follower, by asking for the snapshot from its start, says that the one it got is damaged. When the
+     * last chunk was sent twice the follower may have restarted in between and lost the others: that is assumed once.
      */
     boolean isRefusedBy(long nextPosition) {
       boolean refused = nextPosition == 0 && sentAll && (!sentAllAgain || begunAnew);

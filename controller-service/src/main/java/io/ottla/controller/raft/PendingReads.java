@@ -5,7 +5,10 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads that wait for proof that this node still led after they arrived; one round of heartbeats serves all that came before it. */
+/**
+ * Reads that wait for proof that this node still led after they arrived; one round of heartbeats serves all that came
+ * before it.
+ */
 final class PendingReads {
   private final Deque<Pending> queue = new ArrayDeque<>();
 
@@ -18,7 +21,10 @@ final class PendingReads {
     queue.add(new Pending(readId, readIndex, firstRequestId));
   }
 
-  /** The read that has waited longest, as the first request that can confirm it; {@link Long#MAX_VALUE} if there is none. */
+  /**
+   * The read that has waited longest, as the first request that can confirm it; {@link Long#MAX_VALUE} if there is
+   * none.
+   */
   long oldestFirstRequestId() {
     Pending oldest = queue.peek();
     return oldest == null ? Long.MAX_VALUE : oldest.firstRequestId;

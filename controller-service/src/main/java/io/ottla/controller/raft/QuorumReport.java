@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a voter knows about the quorum at one moment: for status pages, metrics and tests. Immutable, made on the Raft thread.
+ * What a voter knows about the quorum at one moment: for status pages, metrics and tests. Immutable, made on the Raft
+ * thread.
  *
  * @param self this voter
  * @param role its role
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param leader the term's leader if known
  * @param votedFor its vote in this term
  * @param active whether it leads and its term's first entry is committed
- * @param confirmed whether it is active and a majority has answered since the last stall; while false no session timer may fire
+ * @param confirmed whether it is active and a majority has answered since the last stall; while false no session timer
+ *     may fire
  * @param termStartIndex index of the first entry of the term it leads, 0 on others
  * @param commitIndex its commit index
  * @param firstIndex first index in its log
@@ -39,7 +41,10 @@ public record QuorumReport(ReplicaKey self, Role role, long term, @Nullable Repl
     peers = List.copyOf(peers);
   }
 
-  /** Whether the voters in force are those of an entry that is not known to be committed: it may be truncated, and they with it. */
+  /**
+   * Whether the voters in force are those of an entry that is not known to be committed: it may be truncated, and they
+   * with it.
+   */
   public boolean votersPending() {
     return votersIndex > commitIndex;
   }

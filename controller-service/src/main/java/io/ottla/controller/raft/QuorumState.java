@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *                   vote request while it hears a leader)
  * </pre>
  *
- * A follower that the voter set in force does not name is an observer: the same state, since a truncation may undo that, but it does not
- * campaign by itself once its removal is committed; see {@link Election#campaignInsteadOf}. Invariants, asserted here: terms and commit
- * index never fall; a leader's log is never truncated; what is committed is never truncated. Used by the core and its handlers on the Raft
- * thread only.
+ * A follower that the voter set in force does not name is an observer: the same state, since a truncation may undo
+ * that, but it does not campaign by itself once its removal is committed; see {@link Election#campaignInsteadOf}.
+ * Invariants, asserted here: terms and commit index never fall; a leader's log is never truncated; what is committed is
+ * never truncated. Used by the core and its handlers on the Raft thread only.
  */
 public final class QuorumState {
   private final RaftIdentity identity;
@@ -129,8 +129,8 @@ public final class QuorumState {
   }
 
   /**
-   * Whether this node may campaign: as a voter, or, without counting itself, while its own removal is not known to be committed. The others
-   * may be unable to elect a leader until they have that entry (dissertation §4.2.2).
+   * Whether this node may campaign: as a voter, or, without counting itself, while its own removal is not known to be
+   * committed. The others may be unable to elect a leader until they have that entry (dissertation §4.2.2).
    */
   boolean mayCampaign() {
     return isVoter() || voterHistory.namesSince(commitIndex, self());
@@ -325,8 +325,8 @@ public final class QuorumState {
   }
 
   /**
-   * Further nodes that an observer without a leader asks for the log: the voters its disk was formatted with, since those its log names may
-   * all be gone today.
+   * Further nodes that an observer without a leader asks for the log: the voters its disk was formatted with, since
+   * those its log names may all be gone today.
    */
   List<Voter> formerVoters() {
     if (!leaderUnknown || isVoter()) {
@@ -369,8 +369,8 @@ public final class QuorumState {
   }
 
   /**
-   * A received snapshot is durable: it takes the log's place, or the part of the log that it includes is known to be committed. Nothing
-   * happens when that was known already.
+   * A received snapshot is durable: it takes the log's place, or the part of the log that it includes is known to be
+   * committed. Nothing happens when that was known already.
    */
   public void install(Snapshot snapshot) {
     SnapshotId id = snapshot.id();
@@ -389,7 +389,8 @@ public final class QuorumState {
     voterHistory.reset(id.lastIndex(), snapshot.voters());
     notices.add(new RaftNotice.SnapshotInstalled(snapshot));
     if (role instanceof PreCandidateState || role instanceof CandidateState) {
-      stepDown(nowMs + electionTimeout()); // it asked with another log, perhaps another voter set: what was counted is void
+      // it asked with another log, perhaps another voter set: what was counted is void
+      stepDown(nowMs + electionTimeout());
     }
     votersChanged();
   }

@@ -20,7 +20,8 @@ package io.ottla.controller.raft;
  * @param maxUncommittedBytes bytes waiting for commit before proposals are refused with BUSY
  * @param snapshotChunkBytes bytes of a snapshot in one message
  * @param snapshotChunkTimeoutMs such a message without answer for this long is sent again
- * @param logTailEntries entries kept in the log although a snapshot includes them, so that slow followers need no snapshot
+ * @param logTailEntries entries kept in the log although a snapshot includes them, so that slow followers need no
+ *     snapshot
  */
 public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int electionMaxMs, int voteRoundMs,
     int retryMinMs, int retryMaxMs, int checkQuorumMs, int appendTimeoutMs, int maxInFlight, int maxInFlightBytes,
@@ -57,7 +58,10 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
     }
   }
 
-  /** How long an append of so many bytes may take: a large one on a slow machine is not lost, and sending it again would make it slower. */
+  /**
+   * How long an append of so many bytes may take: a large one on a slow machine is not lost, and sending it again would
+   * make it slower.
+   */
   long appendTimeoutMs(long bytes) {
     return appendTimeoutMs + appendTimeoutMs * (bytes / TIMEOUT_UNIT_BYTES);
   }
@@ -72,7 +76,10 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
     return electionMinMs;
   }
 
-  /** Distance between the campaigns of voters that learn at once that their leader is gone: the first should be done before the next. */
+  /**
+   * Distance between the campaigns of voters that learn at once that their leader is gone: the first should be done
+   * before the next.
+   */
   int campaignStaggerMs() {
     return voteRoundMs / 3;
   }

@@ -14,8 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine of one voter or observer: {@code step(input, now) -> output}. Same inputs, same log, same random numbers: same
- * outputs. See {@link RaftOutput} for what its driver owes it and {@link QuorumState} for the roles. One thread.
+ * The Raft state machine of one voter or observer: {@code step(input, now) -> output}. Same inputs, same log, same
+ * random numbers: same outputs. See {@link RaftOutput} for what its driver owes it and {@link QuorumState} for the
+ * roles. One thread.
  */
 public final class RaftCore {
   private final QuorumState quorum;
@@ -91,7 +92,8 @@ public final class RaftCore {
     boolean stalled = quorum.nowMs() - lastTickMs > quorum.config().electionMinMs() / 2;
     lastTickMs = quorum.nowMs();
     if (stalled && (!stalledBefore || quorum.role() instanceof LeaderState)) {
-      // The process stood still, so what it did not hear proves nothing. But when every tick is late, a voter must still campaign.
+      // The process stood still, so what it did not hear proves nothing. But when every tick is late, a voter must
+      // still campaign.
       election.restartTimers();
     }
     stalledBefore = stalled;
@@ -109,8 +111,8 @@ public final class RaftCore {
   }
 
   /**
-   * When the next tick is due: a follower that hears its leader has nothing to do before its election timeout. To be asked again after every
-   * step.
+   * When the next tick is due: a follower that hears its leader has nothing to do before its election timeout. To be
+   * asked again after every step.
    */
   public long nextTickMs(long nowMs) {
     RaftConfig config = quorum.config();
@@ -230,12 +232,18 @@ public final class RaftCore {
     return committed <= 0 ? List.of() : quorum.log().read(fromIndex, (int) Math.min(maxEntries, committed), maxBytes);
   }
 
-  /** The voter set in force at an index from the commit index on or at it, for a snapshot taken there; call on the Raft thread. */
+  /**
+   * The voter set in force at an index from the commit index on or at it, for a snapshot taken there; call on the Raft
+   * thread.
+   */
   public VoterSet votersAt(long index) {
     return quorum.votersAt(index);
   }
 
-  /** The peers this node may send messages to, before any {@link RaftNotice.PeersChanged} says otherwise; call on the Raft thread. */
+  /**
+   * The peers this node may send messages to, before any {@link RaftNotice.PeersChanged} says otherwise; call on the
+   * Raft thread.
+   */
   public VoterSet voters() {
     return quorum.voters();
   }

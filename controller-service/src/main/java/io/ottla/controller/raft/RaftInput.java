@@ -12,7 +12,8 @@ public sealed interface RaftInput {
   record MessageReceived(RaftMessage message) implements RaftInput {}
 
   /**
-   * A request certainly got no reply and never will (refused connection, timeout). Optional: the core times requests out by itself.
+   * A request certainly got no reply and never will (refused connection, timeout). Optional: the core times requests
+   * out by itself.
    *
    * @param to the peer it was meant for
    * @param requestId the request
@@ -20,12 +21,13 @@ public sealed interface RaftInput {
   record TransportFailed(ReplicaKey to, long requestId) implements RaftInput {}
 
   /**
-   * Append these payloads as consecutive DATA entries, all or none. Answered by {@link RaftNotice.ProposalRefused}, or by {@link
-   * RaftNotice.ProposalAppended} followed by exactly one of {@link RaftNotice.ProposalCommitted} and {@link
-   * RaftNotice.ProposalIndeterminate}.
+   * Append these payloads as consecutive DATA entries, all or none. Answered by {@link RaftNotice.ProposalRefused}, or
+   * by {@link RaftNotice.ProposalAppended} followed by exactly one of {@link RaftNotice.ProposalCommitted} and
+   * {@link RaftNotice.ProposalIndeterminate}.
    *
    * @param proposalId chosen by the caller, unique within this process
-   * @param term the term in which the decision was made; in any other term it is refused, since the decision may be outdated
+   * @param term the term in which the decision was made; in any other term it is refused, since the decision may be
+   *     outdated
    * @param payloads at least one; each at most {@link RaftConfig#maxEntryBytes()}
    */
   record Propose(long proposalId, long term, List<byte[]> payloads) implements RaftInput {
@@ -53,8 +55,8 @@ public sealed interface RaftInput {
   record ReadIndex(long readId) implements RaftInput {}
 
   /**
-   * Change the voters by one. Answered like a proposal; refused unless the leader is active, no other change is pending, and a majority of
-   * the changed set answers.
+   * Change the voters by one. Answered like a proposal; refused unless the leader is active, no other change is
+   * pending, and a majority of the changed set answers.
    *
    * @param changeId a proposal id
    */
@@ -68,8 +70,8 @@ public sealed interface RaftInput {
   record TransferLeadership(@Nullable ReplicaKey target) implements RaftInput {}
 
   /**
-   * A hint that a peer's process has ended: its connection broke and its port refuses new ones. A follower of that peer campaigns soon
-   * instead of waiting for its election timeout; every rule of elections still applies.
+   * A hint that a peer's process has ended: its connection broke and its port refuses new ones. A follower of that peer
+   * campaigns soon instead of waiting for its election timeout; every rule of elections still applies.
    */
   record PeerGone(ReplicaKey peer) implements RaftInput {}
 

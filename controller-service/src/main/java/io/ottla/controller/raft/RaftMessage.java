@@ -3,8 +3,8 @@ package io.ottla.controller.raft;
 import java.util.List;
 
 /**
- * The messages of the quorum. Each request gets at most one reply; a lost reply is a lost message and nothing else. Any of them may be
- * lost, repeated, delayed or overtaken.
+ * The messages of the quorum. Each request gets at most one reply; a lost reply is a lost message and nothing else. Any
+ * of them may be lost, repeated, delayed or overtaken.
  */
 public sealed interface RaftMessage {
   /** Addresses, term and request id. */
@@ -89,7 +89,8 @@ public sealed interface RaftMessage {
    * Answer to an append.
    *
    * @param success whether {@code prevIndex} matched
-   * @param matchIndex on success: up to here the receiver's log is verified equal to the leader's AND durable; otherwise 0
+   * @param matchIndex on success: up to here the receiver's log is verified equal to the leader's AND durable;
+   *     otherwise 0
    * @param conflictTerm on a refusal: term found at {@code prevIndex}, or 0 when the log ends before it
    * @param conflictIndex on a refusal: first index of {@code conflictTerm}, or the receiver's last index + 1
    */

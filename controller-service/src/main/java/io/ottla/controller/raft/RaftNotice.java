@@ -3,7 +3,10 @@ package io.ottla.controller.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the runtime has to know of a step, besides disk and network. Order within one output is the order in which things happened. */
+/**
+ * What the runtime has to know of a step, besides disk and network. Order within one output is the order in which
+ * things happened.
+ */
 public sealed interface RaftNotice {
   /**
    * The role, the term or the known leader changed.
@@ -15,7 +18,8 @@ public sealed interface RaftNotice {
   record RoleChanged(Role role, long term, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
-   * This node leads {@code term} and its first entry is committed: after applying up to {@code index} the controller may act.
+   * This node leads {@code term} and its first entry is committed: after applying up to {@code index} the controller
+   * may act.
    *
    * @param term the term it leads
    * @param index index of the term's first entry
@@ -30,8 +34,8 @@ public sealed interface RaftNotice {
   record CommitAdvanced(long commitIndex) implements RaftNotice {}
 
   /**
-   * A follower no longer has entries it had confirmed: its disk lost forced writes. It gets them again, and the operator has to look at
-   * that disk.
+   * A follower no longer has entries it had confirmed: its disk lost forced writes. It gets them again, and the
+   * operator has to look at that disk.
    *
    * @param peer the follower
    * @param confirmed index up to which it had confirmed
@@ -40,7 +44,8 @@ public sealed interface RaftNotice {
   record ConfirmedEntriesLost(ReplicaKey peer, long confirmed, long missing) implements RaftNotice {}
 
   /**
-   * A follower refused a whole snapshot: most likely it is damaged here, where it is not read again before the next start.
+   * A follower refused a whole snapshot: most likely it is damaged here, where it is not read again before the next
+   * start.
    *
    * @param peer the follower
    * @param id the snapshot
@@ -98,11 +103,12 @@ public sealed interface RaftNotice {
   record ReadRefused(long readId, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
-   * The peers this node may send messages to, with their addresses: the voters in force and, on a leader, the observers.
+   * The peers this node may send messages to, with their addresses: the voters in force and, on a leader, the
+   * observers.
    *
    * @param voters the voter set in force
-   * @param observers on a leader, those it sends the log to, in order of identity; on an observer without a leader, former voters that may
-   *     know today's
+   * @param observers on a leader, those it sends the log to, in order of identity; on an observer without a leader,
+   *     former voters that may know today's
    */
   record PeersChanged(VoterSet voters, List<Voter> observers) implements RaftNotice {
     /** Copies the list. */

@@ -1,8 +1,9 @@
 package io.ottla.controller.raft;
 
 /**
- * The decisions on which safety rests, each one a pure function with the rule and the section of the Raft paper it comes from. Kept
- * together so that they can be read side by side, and so that tests can plant a bug in exactly one of them; only this package can subclass.
+ * The decisions on which safety rests, each one a pure function with the rule and the section of the Raft paper it
+ * comes from. Kept together so that they can be read side by side, and so that tests can plant a bug in exactly one of
+ * them; only this package can subclass.
  */
 public class RaftRules {
   /** The rules as they are. */
@@ -12,7 +13,8 @@ public class RaftRules {
   }
 
   /**
-   * Whether a candidate's log is at least as up to date as the voter's: later last term, or same term and not shorter (Raft paper §5.4.1).
+   * Whether a candidate's log is at least as up to date as the voter's: later last term, or same term and not shorter
+   * (Raft paper §5.4.1).
    */
   public boolean upToDate(long candidateTerm, long candidateIndex, long ownTerm, long ownIndex) {
     return candidateTerm > ownTerm || (candidateTerm == ownTerm && candidateIndex >= ownIndex);
@@ -38,12 +40,17 @@ public class RaftRules {
     return true;
   }
 
-  /** Whether a new leader opens its term with an entry of its own, and is not active before that is committed (Raft paper §5.4.2, §8). */
+  /**
+   * Whether a new leader opens its term with an entry of its own, and is not active before that is committed (Raft
+   * paper §5.4.2, §8).
+   */
   public boolean opensTermWithEntry() {
     return true;
   }
 
-  /** Whether an entry of this term may be committed by counting replicas; older ones commit with it (Raft paper §5.4.2). */
+  /**
+   * Whether an entry of this term may be committed by counting replicas; older ones commit with it (Raft paper §5.4.2).
+   */
   public boolean commitsByCounting(long entryTerm, long currentTerm) {
     return entryTerm == currentTerm;
   }
@@ -53,7 +60,10 @@ public class RaftRules {
     return durableIndex;
   }
 
-  /** First index at which the receiver's log differs from the request, or the index after the request's last entry (Raft paper §5.3). */
+  /**
+   * First index at which the receiver's log differs from the request, or the index after the request's last entry (Raft
+   * paper §5.3).
+   */
   public long firstDifference(RaftMessage.AppendRequest request, LogView log) {
     long index = request.prevIndex() + 1;
     for (LogEntry entry : request.entries()) {
@@ -100,7 +110,9 @@ public class RaftRules {
     return replicating && lag <= maxLag;
   }
 
-  /** How many voters must hold an entry to commit it; a leader that is being removed does not count itself among them. */
+  /**
+   * How many voters must hold an entry to commit it; a leader that is being removed does not count itself among them.
+   */
   public int commitMajority(VoterSet voters, boolean leaderVotes) {
     return voters.majority();
   }
@@ -115,7 +127,10 @@ public class RaftRules {
     return requestTerm == ownTerm && isVoter;
   }
 
-  /** Whether an installed snapshot leaves the log alone: it leads up to the snapshot's last entry and beyond (Raft paper §7). */
+  /**
+   * Whether an installed snapshot leaves the log alone: it leads up to the snapshot's last entry and beyond (Raft paper
+   * §7).
+   */
   public boolean snapshotKeepsLog(SnapshotId snapshot, LogView log) {
     return snapshot.lastIndex() <= log.lastIndex() && log.matches(snapshot.lastIndex(), snapshot.lastTerm());
   }

@@ -5,8 +5,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One voter's disk: the node id that people know plus the random id written into its directory when it was formatted. A wiped disk comes
- * back under another directory id and so can never be mistaken for the voter that made promises on the old one.
+ * One voter's disk: the node id that people know plus the random id written into its directory when it was formatted. A
+ * wiped disk comes back under another directory id and so can never be mistaken for the voter that made promises on the
+ * old one.
  *
  * @param nodeId configured node id, not negative
  * @param directoryId id of the formatted directory

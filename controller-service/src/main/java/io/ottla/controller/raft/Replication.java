@@ -130,11 +130,13 @@ public final class Replication {
       peer.matched(reply.matchIndex(), request != null && request.bulk(), quorum.nextRequestId());
       advanceCommit(leader);
     } else if (request != null && peer.hasLostConfirmedEntries(reply.envelope().requestId(), request.prevIndex())) {
-      // Only a disk that lost forced writes gets here: what it still holds of the committed entries must not be overstated.
+      // Only a disk that lost forced writes gets here: what it still holds of the committed entries must not be
+      // overstated.
       quorum.notices().add(new RaftNotice.ConfirmedEntriesLost(peer.key(), peer.matchIndex(), reply.conflictIndex()));
       peer.confirmedEntriesLost(backUp(request.prevIndex(), reply));
     } else if (request != null && request.bulk()) {
-      // A refusal at or below the matching point was overtaken by a success: it says nothing about the log, but its entries are lost.
+      // A refusal at or below the matching point was overtaken by a success: it says nothing about the log, but its
+      // entries are lost.
       boolean overtaken = request.prevIndex() <= peer.matchIndex();
       peer.probeFrom(overtaken ? peer.matchIndex() + 1 : backUp(request.prevIndex(), reply));
     }
@@ -158,7 +160,9 @@ public final class Replication {
     answerReads(leader);
   }
 
-  /** Where to look next: behind our own last entry of the conflicting term, else where the follower's run of it starts. */
+  /**
+   * Where to look next: behind our own last entry of the conflicting term, else where the follower's run of it starts.
+   */
   private long backUp(long prevIndex, RaftMessage.AppendReply reply) {
     long hinted = Math.min(reply.conflictIndex(), prevIndex);
     if (reply.conflictTerm() == 0) {
@@ -227,9 +231,13 @@ public final class Replication {
     leader.broadcastDone(quorum.nextRequestId() - 1, quorum.nowMs() + quorum.config().heartbeatMs());
   }
 
-  /** An empty append at the known matching point: it can neither be refused nor move anything but time and the commit index. */
+  /**
+   * An empty append at the known matching point: it can neither be refused nor move anything but time and the commit
+   * index.
+   */
   private void heartbeat(PeerProgress peer) {
-    // What precedes the log matches nowhere but at its very beginning, which is why followers take that for a match everywhere.
+    // What precedes the log matches nowhere but at its very beginning, which is why followers take that for a match
+    // everywhere.
     send(peer, peer.matchIndex() < quorum.log().firstIndex() - 1 ? 0 : peer.matchIndex(), List.of());
   }
 

@@ -3,8 +3,8 @@ package io.ottla.controller.raft;
 import java.util.Comparator;
 
 /**
- * Which snapshot: the state after applying everything up to an entry. What is committed at an index is the same everywhere, so two
- * snapshots of one id hold the same state.
+ * Which snapshot: the state after applying everything up to an entry. What is committed at an index is the same
+ * everywhere, so two snapshots of one id hold the same state.
  *
  * @param lastIndex index of the last entry it includes
  * @param lastTerm term of that entry

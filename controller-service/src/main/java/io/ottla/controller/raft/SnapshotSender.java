@@ -3,7 +3,10 @@ package io.ottla.controller.raft;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** A leader's side of snapshots: sends one, chunk by chunk, to followers that lack entries the log no longer has (paper §7). */
+/**
+ * A leader's side of snapshots: sends one, chunk by chunk, to followers that lack entries the log no longer has (paper
+ * §7).
+ */
 final class SnapshotSender {
   private final QuorumState quorum;
 

@@ -10,7 +10,10 @@ import java.util.UUID;
  * @param port port of the internal listener
  */
 public record Voter(ReplicaKey key, String host, int port) {
-  /** Refuses what is no port, and hosts that could not be written down: no host name or address contains such characters. */
+  /**
+   * Refuses what is no port, and hosts that could not be written down: no host name or address contains such
+   * characters.
+   */
   public Voter {
     if (host.isEmpty()
         || host.chars().anyMatch(c -> c <= ' ' || c == '"' || c == '\\' || c == '/' || c == '@' || c == ',')) {

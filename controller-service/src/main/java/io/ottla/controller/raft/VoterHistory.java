@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voter sets along the log: the one the log begins with, and one for each entry that changes it. The newest is in force as soon as it
- * is appended and stops being so when its entry is truncated.
+ * The voter sets along the log: the one the log begins with, and one for each entry that changes it. The newest is in
+ * force as soon as it is appended and stops being so when its entry is truncated.
  */
 final class VoterHistory {
   private final List<Change> changes = new ArrayList<>();

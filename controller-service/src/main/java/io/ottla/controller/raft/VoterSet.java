@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The voters in force, ordered by identity so that every walk over them is deterministic. One node id may appear twice with different
- * disks: that is how a disk is replaced, new one in, then old one out.
+ * The voters in force, ordered by identity so that every walk over them is deterministic. One node id may appear twice
+ * with different disks: that is how a disk is replaced, new one in, then old one out.
  *
  * @param voters at least one, distinct identities
  */

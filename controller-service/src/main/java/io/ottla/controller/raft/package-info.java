@@ -1,4 +1,6 @@
-/** The Raft core: a pure state machine, {@code step(input, now) -> output}; no thread, clock, disk or network inside. */
+/**
+ * The Raft core: a pure state machine, {@code step(input, now) -> output}; no thread, clock, disk or network inside.
+ */
 @NullMarked
 package io.ottla.controller.raft;
 

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * While this controller is active, watches the processes of all unfenced brokers and reports those that have ended, so that their
- * leaderships move at once and not after the session timeout.
+ * While this controller is active, watches the processes of all unfenced brokers and reports those that have ended, so
+ * that their leaderships move at once and not after the session timeout.
  */
 public final class BrokerWatch implements AutoCloseable {
   /** A broker this controller was never connected to must refuse for two heartbeats before it counts as gone. */
@@ -22,7 +22,9 @@ public final class BrokerWatch implements AutoCloseable {
 
   /** One registration of a broker: a new process has a new epoch and is watched anew. */
   record Registration(int brokerId, long brokerEpoch) {
-    /** Names the watching thread. The generated method is linked at its first call, on the Raft thread of a new leader. */
+    /**
+     * Names the watching thread. The generated method is linked at its first call, on the Raft thread of a new leader.
+     */
     @Override
     public String toString() {
       return "Registration[brokerId=" + brokerId + ", brokerEpoch=" + brokerEpoch + "]";

@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running controller. All methods may be called from any thread and return at once; futures complete exceptionally with an {@link
- * OttlaException} only: NOT_CONTROLLER and BUSY have had no effect, INDETERMINATE may have.
+ * A running controller. All methods may be called from any thread and return at once; futures complete exceptionally
+ * with an {@link OttlaException} only: NOT_CONTROLLER and BUSY have had no effect, INDETERMINATE may have.
  */
 public final class Controller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
@@ -168,7 +168,10 @@ public final class Controller implements AutoCloseable {
     return snapshotStore;
   }
 
-  /** The committed metadata at some moment after this call, proven to be current by a majority. NOT_CONTROLLER on others. */
+  /**
+   * The committed metadata at some moment after this call, proven to be current by a majority. NOT_CONTROLLER on
+   * others.
+   */
   public CompletableFuture<MetadataImage> read() {
     CompletableFuture<MetadataImage> answer = new CompletableFuture<>();
     return submit(answer, raft -> loop.read(raft, answer));
@@ -222,7 +225,8 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * A hint that a broker's process has ended; see {@link ClusterControl#brokerGone}. It may be lost, since the watcher repeats it.
+   * A hint that a broker's process has ended; see {@link ClusterControl#brokerGone}. It may be lost, since the watcher
+   * repeats it.
    *
    * @param observedMs monotonic time of the observation
    */
@@ -230,7 +234,10 @@ public final class Controller implements AutoCloseable {
     driver.submit(new Mailbox.Command(raft -> loop.brokerGone(raft, brokerId, brokerEpoch, observedMs), () -> {}));
   }
 
-  /** Passes each new status, about one a tick, to a consumer that must be quick; on the Raft thread. To be called before the start. */
+  /**
+   * Passes each new status, about one a tick, to a consumer that must be quick; on the Raft thread. To be called before
+   * the start.
+   */
   public void onStatus(Consumer<ControllerStatus> follower) {
     loop.onStatus(follower);
   }

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata side of a controller, on the Raft thread: applies what is committed and, while active, turns commands and periodic tasks
- * into entries and answers when they are committed and applied. Being on one thread with the core, a decision and its append are one step:
- * nothing can come between them.
+ * The metadata side of a controller, on the Raft thread: applies what is committed and, while active, turns commands
+ * and periodic tasks into entries and answers when they are committed and applied. Being on one thread with the core, a
+ * decision and its append are one step: nothing can come between them.
  */
 final class ControllerLoop implements RaftListener {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerLoop.class);
@@ -113,8 +113,8 @@ final class ControllerLoop implements RaftListener {
   }
 
   /**
-   * A hint that a broker's process has ended; on the Raft thread. Heartbeats that have arrived are noted first, although their requests
-   * still wait.
+   * A hint that a broker's process has ended; on the Raft thread. Heartbeats that have arrived are noted first,
+   * although their requests still wait.
    */
   void brokerGone(RaftAccess raft, int brokerId, long brokerEpoch, long observedMs) {
     if (activeTerm == 0) {
@@ -158,14 +158,14 @@ final class ControllerLoop implements RaftListener {
     }
     switch (append(raft, decision.records())) {
       case RaftAccess.Proposed.Appended appended ->
-        pending.awaitCommit(appended.proposalId(), decision.result(), answer);
+          pending.awaitCommit(appended.proposalId(), decision.result(), answer);
       case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) when reason == RaftNotice.Refusal.TRANSFERRING ->
-        waiting.add(command, raft.nowMs()); // the successor is known in a moment, or this one goes on
+          waiting.add(command, raft.nowMs()); // the successor is known in a moment, or this one goes on
       case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) -> answer.completeExceptionally(switch (reason) {
         case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are under way; try again");
         case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one entry");
         case NOT_LEADER, TRANSFERRING, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP, WOULD_LOSE_QUORUM ->
-          notController();
+            notController();
       });
     }
     runPeriodicTasks(raft);
@@ -197,7 +197,7 @@ final class ControllerLoop implements RaftListener {
         pending.awaitCommit(appended.proposalId(), new Decision.Accepted<>(appended.index()), answer);
       }
       case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) ->
-        answer.completeExceptionally(VoterChanges.refused(change, reason));
+          answer.completeExceptionally(VoterChanges.refused(change, reason));
     }
   }
 
@@ -269,7 +269,8 @@ final class ControllerLoop implements RaftListener {
       }
       case RaftNotice.SnapshotRefused refused -> snapshots.refused(raft, refused);
       case RaftNotice.ConfirmedEntriesLost lost -> LOG.error(
-          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} its disk lost writes it had forced; it is sent them again, replace the disk (docs/recovery.md)",
+          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} its disk lost writes it had forced; it "
+              + "is sent them again, replace the disk (docs/recovery.md)",
           lost.peer(), lost.confirmed(), lost.missing());
       case RaftNotice.ProposalAppended _,RaftNotice.ProposalRefused _ -> {
         // Proposals are answered where they are made.

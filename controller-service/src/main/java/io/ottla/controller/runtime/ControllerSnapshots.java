@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a snapshot of the metadata is written, and takes over those that the leader sent. The files are the snapshot thread's work; all
- * methods here are for the Raft thread.
+ * Decides when a snapshot of the metadata is written, and takes over those that the leader sent. The files are the
+ * snapshot thread's work; all methods here are for the Raft thread.
  */
 final class ControllerSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerSnapshots.class);
@@ -100,7 +100,10 @@ final class ControllerSnapshots {
     }
   }
 
-  /** Writes another snapshot from memory, since the file may be damaged; not in a loop, since the fault may be the follower's. */
+  /**
+   * Writes another snapshot from memory, since the file may be damaged; not in a loop, since the fault may be the
+   * follower's.
+   */
   void refused(RaftAccess raft, RaftNotice.SnapshotRefused refused) {
     LOG.error("event=snapshot_refused peer={} id={} it may be damaged here; another one is written if there is news",
         refused.peer(), refused.id());

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps trying until this controller belongs to a cluster. What touches the disk runs on a platform thread of its own, since HTTP threads
- * are virtual and may be interrupted. The first failure of that thread or of {@link #run} is the last thing that either does.
+ * Keeps trying until this controller belongs to a cluster. What touches the disk runs on a platform thread of its own,
+ * since HTTP threads are virtual and may be interrupted. The first failure of that thread or of {@link #run} is the
+ * last thing that either does.
  */
 public final class FormationRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FormationRunner.class);
@@ -49,8 +50,8 @@ public final class FormationRunner implements AutoCloseable {
   }
 
   /**
-   * Blocks until this controller belongs to a cluster; empty when it was closed before, or the fatal handler has been told of a failure.
-   * Tells every change of what it waits for.
+   * Blocks until this controller belongs to a cluster; empty when it was closed before, or the fatal handler has been
+   * told of a failure. Tells every change of what it waits for.
    *
    * @throws RuntimeException when something fails here first, which the fatal handler is not told; the node has to end
    */
@@ -117,7 +118,8 @@ public final class FormationRunner implements AutoCloseable {
   /**
    * A proposal arrives; blocks until the answer is durable. Empty when closed.
    *
-   * @throws IllegalStateException when it cannot be made durable, or something failed earlier: nothing is agreed to any more
+   * @throws IllegalStateException when it cannot be made durable, or something failed earlier: nothing is agreed to any
+   *     more
    */
   public Optional<PrepareAnswer> onPrepare(Proposal proposal) throws InterruptedException {
     return onDisk(() -> formation.onPrepare(proposal));

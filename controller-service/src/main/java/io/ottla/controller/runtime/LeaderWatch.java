@@ -11,12 +11,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the process of the leader that this controller follows, and passes on when it is gone: the election then begins at once and not
- * after the election timeout. Follows the quorum by being shown each status.
+ * Watches the process of the leader that this controller follows, and passes on when it is gone: the election then
+ * begins at once and not after the election timeout. Follows the quorum by being shown each status.
  */
 public final class LeaderWatch implements AutoCloseable {
   /**
-   * A leader has just been heard of, so its refusal means something also when there was no time to connect; two heartbeats, all the same.
+   * A leader has just been heard of, so its refusal means something also when there was no time to connect; two
+   * heartbeats, all the same.
    */
   private static final long UNPROVEN_MS = 100;
 
@@ -34,7 +35,8 @@ public final class LeaderWatch implements AutoCloseable {
   }
 
   /**
-   * Adjusts the watched processes to a new status; on the Raft thread. Without a leader the last one stays watched: it may be the next one.
+   * Adjusts the watched processes to a new status; on the Raft thread. Without a leader the last one stays watched: it
+   * may be the next one.
    */
   public void follow(ControllerStatus status) {
     QuorumReport quorum = status.quorum();

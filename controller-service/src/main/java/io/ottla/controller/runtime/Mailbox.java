@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work for the Raft thread. Messages and storage reports go before commands, so that client load cannot starve elections; commands are
- * bounded, so that load is refused before anything is done for it.
+ * Work for the Raft thread. Messages and storage reports go before commands, so that client load cannot starve
+ * elections; commands are bounded, so that load is refused before anything is done for it.
  */
 final class Mailbox {
   private final int maxCommands;

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The committed and applied entries, for brokers that follow the metadata log by long poll. Kept in memory from some index on; earlier ones
- * are replaced by a snapshot. Any thread.
+ * The committed and applied entries, for brokers that follow the metadata log by long poll. Kept in memory from some
+ * index on; earlier ones are replaced by a snapshot. Any thread.
  *
  * <p>Invariant: the entries are those from {@code startIndex} on, without gaps.
  */
@@ -45,7 +45,8 @@ public final class MetadataPublisher {
   }
 
   /**
-   * Goes on behind an index, forgetting all entries: a snapshot up to there was loaded or installed. Waiting readers are answered.
+   * Goes on behind an index, forgetting all entries: a snapshot up to there was loaded or installed. Waiting readers
+   * are answered.
    *
    * @param index beyond the last entry published; the next one to be published is behind it
    */
@@ -63,7 +64,10 @@ public final class MetadataPublisher {
     }
   }
 
-  /** Drops all entries before an index, which a snapshot includes; the caller leaves some for brokers that are a little behind. */
+  /**
+   * Drops all entries before an index, which a snapshot includes; the caller leaves some for brokers that are a little
+   * behind.
+   */
   void dropBefore(long index) {
     lock.lock();
     try {

@@ -13,8 +13,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Callers that wait for their decision to be committed and applied. An appended decision whose leadership ended is INDETERMINATE; one that
- * appended nothing but was made from uncommitted metadata is refused. Raft thread only.
+ * Callers that wait for their decision to be committed and applied. An appended decision whose leadership ended is
+ * INDETERMINATE; one that appended nothing but was made from uncommitted metadata is refused. Raft thread only.
  */
 final class PendingWrites {
   private final RuntimeObserver observer;
@@ -31,7 +31,7 @@ final class PendingWrites {
       switch (result) {
         case Decision.Accepted<R>(R value) -> answer.complete(value);
         case Decision.Rejected<R>(ErrorCode code, String message) ->
-          answer.completeExceptionally(new OttlaException(code, message));
+            answer.completeExceptionally(new OttlaException(code, message));
       }
     }
 

@@ -30,8 +30,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the core its inputs and carries out what it asks for, in the order of {@link DurabilityOrder}. The Raft thread blocks only while
- * term and vote are forced; the log is written on the storage thread, so heartbeats go on during a slow force.
+ * Gives the core its inputs and carries out what it asks for, in the order of {@link DurabilityOrder}. The Raft thread
+ * blocks only while term and vote are forced; the log is written on the storage thread, so heartbeats go on during a
+ * slow force.
  */
 public final class RaftDriver implements AutoCloseable {
   private static final int MAX_COMMANDS = 4_096;
@@ -98,7 +99,9 @@ public final class RaftDriver implements AutoCloseable {
     nextTickMs = clock.millis(); // from the first tick on it is known how this controller stands
   }
 
-  /** A peer's request. Completes with the answer, or empty when there is none: the message counts as lost. Any thread. */
+  /**
+   * A peer's request. Completes with the answer, or empty when there is none: the message counts as lost. Any thread.
+   */
   public CompletableFuture<Optional<RaftMessage.Reply>> receive(RaftMessage.Request request) {
     CompletableFuture<Optional<RaftMessage.Reply>> answer = new CompletableFuture<>();
     if (stopping || failed.get()) {
@@ -128,7 +131,10 @@ public final class RaftDriver implements AutoCloseable {
     mailbox.post(work);
   }
 
-  /** Work beside the core, on its thread, or its refusal; false, and neither, when too much waits already or this node ends. Any thread. */
+  /**
+   * Work beside the core, on its thread, or its refusal; false, and neither, when too much waits already or this node
+   * ends. Any thread.
+   */
   boolean submit(Mailbox.Command command) {
     return !stopping && !failed.get() && mailbox.offer(command);
   }
@@ -153,8 +159,8 @@ public final class RaftDriver implements AutoCloseable {
   }
 
   /**
-   * One round of the Raft thread: the next work, the tick if it is due, and a bounded part of what the listener has to do. Simulations call
-   * it instead of starting the thread.
+   * One round of the Raft thread: the next work, the tick if it is due, and a bounded part of what the listener has to
+   * do. Simulations call it instead of starting the thread.
    *
    * @param maxWaitMs how long to wait for work at most; never beyond the next tick
    * @return whether the listener has more to do
@@ -264,14 +270,18 @@ public final class RaftDriver implements AutoCloseable {
 
   /** What this node knows of the leader, as far as its own shutdown is concerned. */
   private enum LeadershipState {
-    LEADING, NO_LEADER, FOLLOWING, FOLLOWING_COMMITS
+    LEADING,
+    NO_LEADER,
+    FOLLOWING,
+    FOLLOWING_COMMITS
   }
 
   /**
-   * Transfers leadership to another voter, so that the others need not wait for an election timeout when this node ends. Until the new
-   * leader commits, it may need this node's vote and log. Any thread.
+   * Transfers leadership to another voter, so that the others need not wait for an election timeout when this node
+   * ends. Until the new leader commits, it may need this node's vote and log. Any thread.
    *
-   * @return done when another voter leads and commits, and at once when this node does not lead or no other voter answers
+   * @return done when another voter leads and commits, and at once when this node does not lead or no other voter
+   *     answers
    */
   CompletableFuture<Void> transferLeadership() {
     if (stopping || failed.get() || leadershipState != LeadershipState.LEADING) {

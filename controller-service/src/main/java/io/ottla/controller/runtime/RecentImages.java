@@ -4,7 +4,10 @@ import io.ottla.common.metadata.MetadataImage;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
-/** The newest committed images by index: two controllers are compared at an index that both have. Written by one thread, read by any. */
+/**
+ * The newest committed images by index: two controllers are compared at an index that both have. Written by one thread,
+ * read by any.
+ */
 public final class RecentImages {
   private static final int KEPT = 1_024;
 

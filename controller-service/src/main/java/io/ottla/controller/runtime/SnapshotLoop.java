@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot thread: writes immutable images, and loads what other nodes sent, so that neither Raft nor the log waits for it. Never
- * interrupted; its first failure is the last thing it does.
+ * The snapshot thread: writes immutable images, and loads what other nodes sent, so that neither Raft nor the log waits
+ * for it. Never interrupted; its first failure is the last thing it does.
  */
 final class SnapshotLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The storage thread: takes all tasks that wait, carries them out with one force at the end, and reports the last one. Never interrupted;
- * its first failure is the last thing it does.
+ * The storage thread: takes all tasks that wait, carries them out with one force at the end, and reports the last one.
+ * Never interrupted; its first failure is the last thing it does.
  */
 final class StorageLoop implements Runnable {
   private static final long IDLE_MS = 200;

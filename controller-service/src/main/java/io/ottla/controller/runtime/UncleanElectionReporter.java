@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports unclean elections: each may have lost committed records, so it is logged and counted wherever it comes from. Only while the
- * controller is active, so that it is reported once and not again at a restart. Raft thread.
+ * Reports unclean elections: each may have lost committed records, so it is logged and counted wherever it comes from.
+ * Only while the controller is active, so that it is reported once and not again at a restart. Raft thread.
  */
 final class UncleanElectionReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UncleanElectionReporter.class);

@@ -6,8 +6,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Commands that arrive between two leaders. Nothing of them is appended yet, so they may wait a moment for the new leader: brokers that ask
- * one controller after the other would find it later, and would slow the election down. Few, and not for long. Raft thread only.
+ * Commands that arrive between two leaders. Nothing of them is appended yet, so they may wait a moment for the new
+ * leader: brokers that ask one controller after the other would find it later, and would slow the election down. Few,
+ * and not for long. Raft thread only.
  */
 final class WaitingCommands {
   /** More than brokers send in such a moment; further commands are refused. */

@@ -18,8 +18,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A controller's directory: identity, log, snapshots, term and vote, held by one process at a time. Its files are {@value
- * MetaProperties#NAME}, {@value FileQuorumStateStore#NAME}, the log's segments, {@value RecoveryPoint#NAME}, and the snapshots.
+ * A controller's directory: identity, log, snapshots, term and vote, held by one process at a time. Its files are
+ * {@value MetaProperties#NAME}, {@value FileQuorumStateStore#NAME}, the log's segments, {@value RecoveryPoint#NAME},
+ * and the snapshots.
  */
 public final class ControllerDirectory implements FormationStore, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
@@ -97,7 +98,8 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
 
   /** A formatted directory has everything; a part missing means that something was removed. */
   void check(@Nullable String configuredClusterId) {
-    // When only the process had ended, names may be read here that a power cut would still take back: a vote must not be one of them.
+    // When only the process had ended, names may be read here that a power cut would still take back: a vote must not
+    // be one of them.
     if (directory.exists(FileQuorumStateStore.NAME)) {
       directory.renew(FileQuorumStateStore.NAME).close();
     } else {
@@ -121,8 +123,8 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   }
 
   /**
-   * An agreement has done its part once the identity is there. Were it left and everything else removed, the directory id in it would make
-   * the empty directory the voter that it had been.
+   * An agreement has done its part once the identity is there. Were it left and everything else removed, the directory
+   * id in it would make the empty directory the voter that it had been.
    */
   private void removeAgreement() {
     if (directory.exists(MetaProperties.PREPARED_NAME)) {
@@ -194,8 +196,9 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   }
 
   /**
-   * The log of a formatted directory, recovered together with the snapshots the first time either is asked for. The newest snapshot ends at
-   * an entry in {@code [firstIndex() - 1, lastIndex()]} of the log; without a snapshot the log begins at 1.
+   * The log of a formatted directory, recovered together with the snapshots the first time either is asked for. The
+   * newest snapshot ends at an entry in {@code [firstIndex() - 1, lastIndex()]} of the log; without a snapshot the log
+   * begins at 1.
    *
    * @throws StorageCorruptionException when something this node acknowledged may be missing
    */

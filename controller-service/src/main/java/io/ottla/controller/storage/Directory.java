@@ -3,11 +3,13 @@ package io.ottla.controller.storage;
 import java.util.List;
 
 /**
- * One directory of files, as far as the controllers' storage needs one; the test double loses what was not forced. Failures throw {@link
- * java.io.UncheckedIOException}. Changes of names are durable after {@link #force} only.
+ * One directory of files, as far as the controllers' storage needs one; the test double loses what was not forced.
+ * Failures throw {@link java.io.UncheckedIOException}. Changes of names are durable after {@link #force} only.
  */
 interface Directory {
-  /** Ends the name of what is being written in place of a file, or to become one; a start removes what is left of it. */
+  /**
+   * Ends the name of what is being written in place of a file, or to become one; a start removes what is left of it.
+   */
   String TEMPORARY = ".tmp";
 
   /** For messages. */
@@ -51,8 +53,9 @@ interface Directory {
   }
 
   /**
-   * Puts a copy in a file's place, durable on return, and opens it. Whatever a start builds upon goes this way: after a force that failed
-   * the page cache still shows what never reached the disk, and counts it as clean, so that no later force writes it.
+   * Puts a copy in a file's place, durable on return, and opens it. Whatever a start builds upon goes this way: after a
+   * force that failed the page cache still shows what never reached the disk, and counts it as clean, so that no later
+   * force writes it.
    */
   default DiskFile renew(String name) {
     String temporary = name + TEMPORARY;

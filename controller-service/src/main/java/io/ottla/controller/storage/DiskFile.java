@@ -2,7 +2,10 @@ package io.ottla.controller.storage;
 
 import java.nio.ByteBuffer;
 
-/** An open file. Reading is safe from any thread, the rest is for one thread. Failures throw {@link java.io.UncheckedIOException}. */
+/**
+ * An open file. Reading is safe from any thread, the rest is for one thread. Failures throw
+ * {@link java.io.UncheckedIOException}.
+ */
 interface DiskFile extends AutoCloseable {
   long size();
 

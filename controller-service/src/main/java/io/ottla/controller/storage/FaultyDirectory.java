@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A directory with injected faults: forces are late or fail, the disk is full, and what was not forced is lost with the process. Names of
- * files change at once. Thread rules of {@link Directory} and {@link DiskFile}.
+ * A directory with injected faults: forces are late or fail, the disk is full, and what was not forced is lost with the
+ * process. Names of files change at once. Thread rules of {@link Directory} and {@link DiskFile}.
  */
 final class FaultyDirectory implements Directory {
   private final Directory disk;

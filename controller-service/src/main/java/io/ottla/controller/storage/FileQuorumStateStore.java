@@ -12,7 +12,9 @@ import java.util.SequencedMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Term and vote in the file {@value #NAME}, replaced as a whole: temporary file, force, rename, force of the directory. */
+/**
+ * Term and vote in the file {@value #NAME}, replaced as a whole: temporary file, force, rename, force of the directory.
+ */
 public final class FileQuorumStateStore implements QuorumStateStore {
   static final String NAME = "quorum-state";
 

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The metadata log in segment files. Writing belongs to the storage thread; readers never wait for a force. A failed write or force is
- * final: the page cache may have dropped what was to be forced, so trying again would acknowledge what is not there.
+ * The metadata log in segment files. Writing belongs to the storage thread; readers never wait for a force. A failed
+ * write or force is final: the page cache may have dropped what was to be forced, so trying again would acknowledge
+ * what is not there.
  */
 public final class FileRaftLog implements RaftLog, AutoCloseable {
 
@@ -37,7 +38,10 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     recoveryPoint.advance(durableIndex, index.lastSegment().baseIndex());
   }
 
-  /** Prepares an empty log durably in a directory that {@link #isUnwritten}; what an interrupted attempt left is completed. */
+  /**
+   * Prepares an empty log durably in a directory that {@link #isUnwritten}; what an interrupted attempt left is
+   * completed.
+   */
   static void create(Directory directory) {
     Segment.create(directory, Segment.name(FIRST_INDEX), new SegmentHeader(FIRST_INDEX, 0, 0)).file().close();
   }
@@ -175,7 +179,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   public void truncateFrom(long fromIndex) {
     long position = index.positionOf(fromIndex);
     begin();
-    // Announced first, and durable before the announcement is taken back: a crash in between leaves a cut to be finished.
+    // Announced first, and durable before the announcement is taken back: a crash in between leaves a cut to be
+    // finished.
     recoveryPoint.beginTruncation(fromIndex - 1, index.segmentOf(fromIndex).baseIndex());
     durableIndex = Math.min(durableIndex, fromIndex - 1);
     index.truncateFrom(fromIndex).forEach(this::delete);
@@ -192,7 +197,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
       throw new IllegalArgumentException("entries up to " + lastIndex + " are not durable, only up to " + durableIndex);
     }
     begin();
-    // Behind a snapshot there has to be this much of a log: a shorter one is not what an interrupted installation leaves.
+    // Behind a snapshot there has to be this much of a log: a shorter one is not what an interrupted installation
+    // leaves.
     recoveryPoint.advanceDurably(durableIndex, index.lastSegment().baseIndex());
     // Oldest first, each durably: a crash in between must not leave a gap.
     index.dropPrefix(lastIndex).forEach(this::delete);

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots as files beside the log. A file gets its name only when it is whole and forced, so that whatever has the name is whole or
- * damaged, never unfinished. Files are never held in memory as a whole; those in use are kept open.
+ * Snapshots as files beside the log. A file gets its name only when it is whole and forced, so that whatever has the
+ * name is whole or damaged, never unfinished. Files are never held in memory as a whole; those in use are kept open.
  */
 public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -169,7 +169,10 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
   }
 
-  /** Makes a forced file a snapshot: renamed, and the directory forced. The same snapshot has the same bytes on every node. */
+  /**
+   * Makes a forced file a snapshot: renamed, and the directory forced. The same snapshot has the same bytes on every
+   * node.
+   */
   private Snapshot publish(String temporary, SnapshotFile content, DiskFile file) {
     SnapshotId id = content.snapshot().id();
     onDisk(() -> {

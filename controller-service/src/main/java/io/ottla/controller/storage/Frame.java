@@ -7,9 +7,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry on disk, big-endian: length i32 (of the whole frame), crc i32 (CRC32C of length and all that follows the crc), index i64, term
- * i64, type i8, prevCrc i32 (crc of the frame before, so that a stale suffix is recognised), durableAtWrite i64 (what the writer knew to be
- * forced), payload.
+ * One entry on disk, big-endian: length i32 (of the whole frame), crc i32 (CRC32C of length and all that follows the
+ * crc), index i64, term i64, type i8, prevCrc i32 (crc of the frame before, so that a stale suffix is recognised),
+ * durableAtWrite i64 (what the writer knew to be forced), payload.
  */
 record Frame(LogEntry entry, int crc, int prevCrc, long durableAtWrite) {
   static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 1 + 4 + 8;

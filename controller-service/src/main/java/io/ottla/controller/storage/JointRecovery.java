@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the snapshots and the log of a formatted directory together, and term and vote beside them, so that they fit: the newest snapshot
- * ends at an entry that the log holds or that comes right before it. What an interrupted installation leaves is finished; what nothing but
- * damage leaves is refused, and stays as it was found.
+ * Opens the snapshots and the log of a formatted directory together, and term and vote beside them, so that they fit:
+ * the newest snapshot ends at an entry that the log holds or that comes right before it. What an interrupted
+ * installation leaves is finished; what nothing but damage leaves is refused, and stays as it was found.
  */
 final class JointRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JointRecovery.class);
@@ -66,14 +66,18 @@ final class JointRecovery {
     } else if (!scan.damaged().isEmpty()) {
       throw damaged(scan.damaged().getFirst(), "and the log contradicts the snapshot before it, " + newest);
     } else {
-      // The log ends before the snapshot, or went another way: only the installation of a snapshot that another node sent leaves that.
+      // The log ends before the snapshot, or went another way: only the installation of a snapshot that another node
+      // sent leaves that.
       LOG.info("event=interrupted_snapshot_installation_finished snapshot={} log_first_index={} log_last_index={}",
           newest, log.firstIndex(), log.lastIndex());
       log.reset(newest.lastIndex(), newest.lastTerm());
     }
   }
 
-  /** A damaged snapshot is not missed while the log holds its last entry, and all from an older snapshot or the beginning on. */
+  /**
+   * A damaged snapshot is not missed while the log holds its last entry, and all from an older snapshot or the
+   * beginning on.
+   */
   private void checkNothingLostWithDamaged() {
     for (SnapshotScan.Damaged one : scan.damaged()) {
       if (!holds(one.id())) {

@@ -7,8 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments, where each entry is in them, and its term, in memory; and the newest entries themselves, up to a limit in bytes. Every
- * method is synchronized and short: no I/O happens under this lock, and readers see every change of the log at once or not at all.
+ * The segments, where each entry is in them, and its term, in memory; and the newest entries themselves, up to a limit
+ * in bytes. Every method is synchronized and short: no I/O happens under this lock, and readers see every change of the
+ * log at once or not at all.
  */
 final class LogIndex {
   private final long cacheBytes;

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log at start. An invalid frame in the last segment is a torn tail and cut off, unless something proves that it had been forced;
- * anything else that is not right means that acknowledged entries may be gone, and the log does not open.
+ * Reads the log at start. An invalid frame in the last segment is a torn tail and cut off, unless something proves that
+ * it had been forced; anything else that is not right means that acknowledged entries may be gone, and the log does not
+ * open.
  */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -72,10 +73,13 @@ final class LogRecovery {
     }
   }
 
-  /** A crash interrupted the replacement of the log by a snapshot: a whole header means that the removal may have begun. */
+  /**
+   * A crash interrupted the replacement of the log by a snapshot: a whole header means that the removal may have begun.
+   */
   private void finishReset(String name) {
     SegmentHeader header;
-    // When only the process had ended, what is read may not have been on disk, nor its name; and everything else is about to go.
+    // When only the process had ended, what is read may not have been on disk, nor its name; and everything else is
+    // about to go.
     try (DiskFile file = directory.renew(name)) {
       header = SegmentHeader.decode(file.readAll());
     }
@@ -93,8 +97,8 @@ final class LogRecovery {
   }
 
   /**
-   * Removes all segments and then gives the new one its name. Until it has that name it says that the others are to go, so a crash may
-   * leave any of them.
+   * Removes all segments and then gives the new one its name. Until it has that name it says that the others are to go,
+   * so a crash may leave any of them.
    */
   static void replaceAll(Directory directory, RecoveryPoint recoveryPoint, SegmentHeader header) {
     // Above the snapshot nothing is promised any more; below it the snapshot is the promise.
@@ -213,7 +217,8 @@ final class LogRecovery {
   }
 
   /**
-   * Terms do not fall along a log: a frame of an older term than the last good one is from before a truncation, and speaks of that time.
+   * Terms do not fall along a log: a frame of an older term than the last good one is from before a truncation, and
+   * speaks of that time.
    */
   private boolean provesForced(Frame later, long torn) {
     return later.durableAtWrite() >= torn && later.entry().term() >= index.termAt(index.lastIndex());

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.UUID;
 
-/** Identity of a directory and its initial voters, as text; written once. An agreement during formation has the same form. */
+/**
+ * Identity of a directory and its initial voters, as text; written once. An agreement during formation has the same
+ * form.
+ */
 final class MetaProperties {
   /** Exists exactly when the directory is formatted. */
   static final String NAME = "meta.properties";

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A real directory. Used on platform threads that are never interrupted: an interrupt would close the channel for everyone. A call that
- * needs a file descriptor waits until there is one: the controller may lose leadership meanwhile, but need not end.
+ * A real directory. Used on platform threads that are never interrupted: an interrupt would close the channel for
+ * everyone. A call that needs a file descriptor waits until there is one: the controller may lose leadership meanwhile,
+ * but need not end.
  */
 final class NioDirectory implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(NioDirectory.class);
@@ -50,7 +51,8 @@ final class NioDirectory implements Directory {
         }
         if (!told) {
           LOG.warn(
-              "event=alarm kind=NO_RESOURCES path={} reason=\"{}\" remedy=\"raise the limit of open files (ulimit -n)\"",
+              "event=alarm kind=NO_RESOURCES path={} reason=\"{}\" remedy=\"raise the limit of open files (ulimit "
+                  + "-n)\"",
               place, e.getMessage());
         }
         told = true;

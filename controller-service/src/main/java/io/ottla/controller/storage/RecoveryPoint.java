@@ -4,14 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What recovery cannot learn from the log itself, in a small file that is overwritten in place, within one sector. Thirty-two bytes: index
- * i64, kept i64, segment i64, crc i32 of these, four bytes unused. A damaged file counts as empty.
+ * What recovery cannot learn from the log itself, in a small file that is overwritten in place, within one sector.
+ * Thirty-two bytes: index i64, kept i64, segment i64, crc i32 of these, four bytes unused. A damaged file counts as
+ * empty.
  *
  * <ul>
- * <li>"Up to this index everything was forced once", and "a segment with this base was created", written when it is so and never ahead of it:
- * tells a torn tail from the loss of what had been forced.</li>
- * <li>"The log is being cut back to this index": what comes after may be torn although it had been forced, since a file system writes zeros
- * behind a new end before the end is durable. The cut is finished whatever is found there.</li>
+ * <li>"Up to this index everything was forced once", and "a segment with this base was created", written when it is so
+ * and never ahead of it: tells a torn tail from the loss of what had been forced.</li>
+ * <li>"The log is being cut back to this index": what comes after may be torn although it had been forced, since a file
+ * system writes zeros behind a new end before the end is durable. The cut is finished whatever is found there.</li>
  * </ul>
  */
 final class RecoveryPoint implements AutoCloseable {
@@ -42,7 +43,8 @@ final class RecoveryPoint implements AutoCloseable {
   static RecoveryPoint open(Directory directory) {
     DiskFile file;
     if (directory.exists(NAME)) {
-      file = directory.renew(NAME); // when only the process had ended, the disk may still have an older content than the one read
+      // when only the process had ended, the disk may still have an older content than the one read
+      file = directory.renew(NAME);
     } else {
       file = directory.open(NAME);
       directory.force();
@@ -78,7 +80,10 @@ final class RecoveryPoint implements AutoCloseable {
     return content.kept() == Content.NO_TRUNCATION ? Long.MAX_VALUE : content.kept();
   }
 
-  /** Notes how far everything has been forced, and the newest segment. Not forced itself: an older content is true as well. */
+  /**
+   * Notes how far everything has been forced, and the newest segment. Not forced itself: an older content is true as
+   * well.
+   */
   void advance(long durableIndex, long segment) {
     if (durableIndex > content.index() || segment > content.segment()) {
       write(new Content(Math.max(durableIndex, content.index()), Content.NO_TRUNCATION,

@@ -1,11 +1,14 @@
 package io.ottla.controller.storage;
 
 /**
- * One file of the log: a {@link SegmentHeader}, and frames from {@code baseIndex} on. The header and the file's name are durable before the
- * first frame is written.
+ * One file of the log: a {@link SegmentHeader}, and frames from {@code baseIndex} on. The header and the file's name
+ * are durable before the first frame is written.
  */
 record Segment(long baseIndex, SharedFile shared) {
-  /** Ends the name of a segment that is to replace all others: it is a whole header, durable before the first of them is removed. */
+  /**
+   * Ends the name of a segment that is to replace all others: it is a whole header, durable before the first of them is
+   * removed.
+   */
   static final String REPLACEMENT = ".reset";
 
   static String name(long baseIndex) {

@@ -7,8 +7,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a segment, big-endian: magic, base index i64, term before it i64, crc of the frame before it i32, crc i32 of all
- * these. What came before a segment is known from the segment alone, so that the chain holds when its predecessors have been dropped.
+ * The first bytes of a segment, big-endian: magic, base index i64, term before it i64, crc of the frame before it i32,
+ * crc i32 of all these. What came before a segment is known from the segment alone, so that the chain holds when its
+ * predecessors have been dropped.
  *
  * @param baseIndex index of the first frame
  * @param termBefore term of the entry before, 0 before the first of all
@@ -18,7 +19,9 @@ record SegmentHeader(long baseIndex, long termBefore, int crcBefore) {
   static final int BYTES = 32;
   private static final byte[] MAGIC = "OTTLAML2".getBytes(StandardCharsets.US_ASCII);
 
-  /** The header of the first version: magic, base index, crc i32, four bytes unused. It does not know what came before. */
+  /**
+   * The header of the first version: magic, base index, crc i32, four bytes unused. It does not know what came before.
+   */
   private static final byte[] MAGIC_1 = "OTTLAML1".getBytes(StandardCharsets.US_ASCII);
   private static final int BYTES_1 = 24;
 

@@ -3,8 +3,8 @@ package io.ottla.controller.storage;
 import java.nio.ByteBuffer;
 
 /**
- * An open file that its owner may release while others read it: it is closed when the last of them is done. Any thread; no I/O happens
- * under the lock.
+ * An open file that its owner may release while others read it: it is closed when the last of them is done. Any thread;
+ * no I/O happens under the lock.
  */
 final class SharedFile {
   private final DiskFile file;

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Writes a snapshot's file from front to back: buffered, counting lines, and digesting what passes. Forced in between, so that the last
- * force is short and the log's forces do not queue behind all of a big snapshot.
+ * Writes a snapshot's file from front to back: buffered, counting lines, and digesting what passes. Forced in between,
+ * so that the last force is short and the log's forces do not queue behind all of a big snapshot.
  */
 final class SnapshotOutput extends OutputStream {
   /** So many bytes may be unforced. */

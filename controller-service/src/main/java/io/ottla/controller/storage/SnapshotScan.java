@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What snapshots a directory has at start: the newest whole one, and those after it that are damaged. Older ones are left alone; they are
- * read only when a newer one turns out to be damaged. What was never finished is removed.
+ * What snapshots a directory has at start: the newest whole one, and those after it that are damaged. Older ones are
+ * left alone; they are read only when a newer one turns out to be damaged. What was never finished is removed.
  */
 final class SnapshotScan {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScan.class);
@@ -105,7 +105,10 @@ final class SnapshotScan {
     return damaged;
   }
 
-  /** Puts the damaged files out of the way, durably, once it is clear that nothing is lost without them; they are kept for people. */
+  /**
+   * Puts the damaged files out of the way, durably, once it is clear that nothing is lost without them; they are kept
+   * for people.
+   */
   void setDamagedAside() {
     for (Damaged one : damaged) {
       String name = SnapshotName.of(one.id());

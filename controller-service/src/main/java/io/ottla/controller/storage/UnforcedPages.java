@@ -7,7 +7,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * What was written to a file and has not reached it: pages in memory over the bytes on disk, as an operating system keeps them. Any thread.
+ * What was written to a file and has not reached it: pages in memory over the bytes on disk, as an operating system
+ * keeps them. Any thread.
  */
 final class UnforcedPages {
   private static final int PAGE_BYTES = 4096;

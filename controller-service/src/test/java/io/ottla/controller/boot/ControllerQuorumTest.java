@@ -69,7 +69,10 @@ final class ControllerQuorumTest {
   private final Map<Integer, PeerClient> clients = new TreeMap<>();
 
   private int retainedEntries = 10_000;
-  /** Whether controller 1 is the only initial voter, and all know each other by {@code controller.quorum.bootstrap.servers}. */
+  /**
+   * Whether controller 1 is the only initial voter, and all know each other by
+   * {@code controller.quorum.bootstrap.servers}.
+   */
   private boolean growsFromOne;
 
   private record Running(InternalServer server, ControllerNode node) {}

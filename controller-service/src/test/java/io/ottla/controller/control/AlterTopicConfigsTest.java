@@ -71,7 +71,9 @@ class AlterTopicConfigsTest {
     assertThat(decision.records()).isEmpty();
   }
 
-  /** M23: the ELR was right for the old number only; it goes in the same entry, but stays where it is the only way back. */
+  /**
+   * M23: the ELR was right for the old number only; it goes in the same entry, but stays where it is the only way back.
+   */
   @Test
   void anotherMinIsrClearsElrsInTheSameEntryExceptWhereTheIsrIsEmpty() {
     cluster.kill(3);

@@ -193,7 +193,10 @@ class BrokerGoneTest {
     assertThat(gone(cluster, ONE, 10)).as("repeated").isFalse();
   }
 
-  /** The observation of a controller that stood still is as good as any, but its brokers get the benefit of the doubt (M16). */
+  /**
+   * The observation of a controller that stood still is as good as any, but its brokers get the benefit of the doubt
+   * (M16).
+   */
   @Test
   void afterAStallOnlyANewObservationCounts() {
     TestCluster cluster = TestCluster.withBrokers(2);

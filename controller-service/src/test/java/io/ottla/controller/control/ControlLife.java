@@ -28,10 +28,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Random lives of a cluster: brokers crash, are said to be gone, restart with more or less of their logs, leave in order, come back; leaders
- * write, shrink and expand ISRs, repeat old requests; topics come, grow, get other settings and go; partitions move and moves are given up; brokers are
- * decommissioned; controllers fail over with uncommitted entries lost. After every entry I15 to I19 are checked, and against a model of the
- * logs that no committed record is ever out of reach of an election (I24, I25). A seed decides all.
+ * Random lives of a cluster: brokers crash, are said to be gone, restart with more or less of their logs, leave in
+ * order, come back; leaders write, shrink and expand ISRs, repeat old requests; topics come, grow, get other settings
+ * and go; partitions move and moves are given up; brokers are decommissioned; controllers fail over with uncommitted
+ * entries lost. After every entry I15 to I19 are checked, and against a model of the logs that no committed record is
+ * ever out of reach of an election (I24, I25). A seed decides all.
  */
 final class ControlLife {
   private static final int STEPS = 250;
@@ -43,9 +44,14 @@ final class ControlLife {
     boolean leaving;
     long epoch = -1;
     long storedEpoch = -1;
-    /** Kept on disk until a registration is known to be accepted: the next start finds the log in order, but it is not complete. */
+    /**
+     * Kept on disk until a registration is known to be accepted: the next start finds the log in order, but it is not
+     * complete.
+     */
     boolean lossy;
-    /** Replicas whose log cannot be used, with the newest leader epoch under which they may have said something of it. */
+    /**
+     * Replicas whose log cannot be used, with the newest leader epoch under which they may have said something of it.
+     */
     final Map<TopicIdPartition, Integer> lost = new TreeMap<>();
     UUID directory;
     RegisterBrokerCommand registration;
@@ -57,8 +63,8 @@ final class ControlLife {
   }
 
   /**
-   * A proposal as sent once. It arrives late, repeatedly, or never, until it was refused as ineligible: that answer ends this attempt, though
-   * not other attempts at the same proposal that went unanswered (P24).
+   * A proposal as sent once. It arrives late, repeatedly, or never, until it was refused as ineligible: that answer
+   * ends this attempt, though not other attempts at the same proposal that went unanswered (P24).
    */
   private static final class Attempt {
     final AlterPartitionCommand command;
@@ -333,7 +339,9 @@ final class ControlLife {
     recent(creations).filter(command -> command.topicId() != null).ifPresent(this::create);
   }
 
-  /** With a chosen id, it may be sent again at any time (F24): it creates its topic once, whatever has happened since. */
+  /**
+   * With a chosen id, it may be sent again at any time (F24): it creates its topic once, whatever has happened since.
+   */
   private void create(CreateTopicRequest command) {
     creations.add(command);
     cluster.run(cluster.control.administer(command));
@@ -434,7 +442,9 @@ final class ControlLife {
     }
   }
 
-  /** One whose outcome is unknown is repeated or replaced, and counts until an answer or the metadata settles it (P24). */
+  /**
+   * One whose outcome is unknown is repeated or replaced, and counts until an answer or the metadata settles it (P24).
+   */
   private void propose(TopicIdPartition id, PartitionState state, List<Integer> isr) {
     List<Attempt> unresolved = unresolved(id, state);
     boolean pointless = isr.equals(state.isr()) && state.leaderRecoveryState() == LeaderRecoveryState.RECOVERED;

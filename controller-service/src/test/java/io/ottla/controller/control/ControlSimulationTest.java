@@ -34,7 +34,10 @@ class ControlSimulationTest {
     assertThat(losses).as("replicas that lost their log").isGreaterThan(SEEDS);
   }
 
-  /** With unclean recovery allowed, data may go, but only where an unclean election was counted; the metadata stays sound. */
+  /**
+   * With unclean recovery allowed, data may go, but only where an unclean election was counted; the metadata stays
+   * sound.
+   */
   @Test
   void everyLifeInOsModeKeepsTheMetadataInvariants() {
     long unclean = 0;

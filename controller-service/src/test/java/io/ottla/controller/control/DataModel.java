@@ -11,8 +11,8 @@ import java.util.function.BiPredicate;
 import java.util.function.IntPredicate;
 
 /**
- * What the metadata is about: records in logs. Remembers for every partition what was ever committed, that is held by the whole ISR while it
- * had at least min ISR members, and so knows whether an election lost any of it (I24, I25).
+ * What the metadata is about: records in logs. Remembers for every partition what was ever committed, that is held by
+ * the whole ISR while it had at least min ISR members, and so knows whether an election lost any of it (I24, I25).
  */
 final class DataModel {
   private final Map<Integer, Map<TopicIdPartition, List<Integer>>> logs = new HashMap<>();

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** F12, F22, F14: RF 3, min ISR 2; all brokers die in some order and come back in some order, with more or less of their logs. */
+/**
+ * F12, F22, F14: RF 3, min ISR 2; all brokers die in some order and come back in some order, with more or less of their
+ * logs.
+ */
 class ElrTest {
   private static final List<List<Integer>> ORDERS = List.of(List.of(1, 2, 3), List.of(1, 3, 2), List.of(2, 1, 3),
       List.of(2, 3, 1), List.of(3, 1, 2), List.of(3, 2, 1));

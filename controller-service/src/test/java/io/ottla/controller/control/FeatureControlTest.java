@@ -71,7 +71,8 @@ class FeatureControlTest {
     register(2, OLD);
 
     assertThat(reason(update(2, false, CONTROLLER))).isEqualTo(
-        "The broker 2 supports metadata.level 1 to 1, not 2. Start it with the newer version, once more if controllers were older then, or remove it from the cluster.");
+        "The broker 2 supports metadata.level 1 to 1, not 2. Start it with the newer version, once more if "
+            + "controllers were older then, or remove it from the cluster.");
     assertThat(update(null, true, CONTROLLER).value().orElseThrow())
         .extracting(UpdateFeaturesResponse::level, UpdateFeaturesResponse::newest).containsExactly(1, 1);
 

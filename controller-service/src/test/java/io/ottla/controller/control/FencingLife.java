@@ -16,7 +16,10 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** One life of a few brokers that are watched, with some kinds of faults allowed; see {@link FencingSimulationTest}. A seed decides all. */
+/**
+ * One life of a few brokers that are watched, with some kinds of faults allowed; see {@link FencingSimulationTest}. A
+ * seed decides all.
+ */
 final class FencingLife {
   private static final int BROKERS = 4;
   private static final long LIFE_MS = 30_000;
@@ -29,7 +32,8 @@ final class FencingLife {
     /** The process is killed, and started again a while later. */
     CRASH,
     /** The process stands still; the system goes on accepting for it. */
-    SHORT_PAUSE, LONG_PAUSE,
+    SHORT_PAUSE,
+    LONG_PAUSE,
     /** Nothing gets through to it or from it; attempts to connect are not answered. */
     CUT,
     /** Its watched connection breaks. */

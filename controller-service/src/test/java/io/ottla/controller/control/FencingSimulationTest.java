@@ -9,13 +9,14 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Brokers under the watch, with the production judge of refusals and the production control, in simulated time. What is promised, and checked at
- * every fencing ({@link FencingLife}):
+ * Brokers under the watch, with the production judge of refusals and the production control, in simulated time. What is
+ * promised, and checked at every fencing ({@link FencingLife}):
  * <ol>
  * <li>a broker is fenced only after a session of silence, or on a hint since whose observation nothing was heard of it;
- * <li>where addresses do not refuse for processes that live, no hint fences one: not when connections drop, a pause ends, or a middlebox resets;
- * <li>where they do, a broker whose heartbeats come in time (two within a fifth of the session) is fenced at most once per registration and
- * active controller, is back with its next heartbeat, and nobody else gets its id;
+ * <li>where addresses do not refuse for processes that live, no hint fences one: not when connections drop, a pause
+ * ends, or a middlebox resets;
+ * <li>where they do, a broker whose heartbeats come in time (two within a fifth of the session) is fenced at most once
+ * per registration and active controller, is back with its next heartbeat, and nobody else gets its id;
  * <li>a process that is really gone is fenced in the moment of the hint;
  * <li>I15 to I18, after every entry.
  * </ol>

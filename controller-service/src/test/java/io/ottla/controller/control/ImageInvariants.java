@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * I15 to I19 checked from outside, entry by entry, with a memory of everything that ever was. Knows nothing of how decisions are made.
+ * I15 to I19 checked from outside, entry by entry, with a memory of everything that ever was. Knows nothing of how
+ * decisions are made.
  */
 final class ImageInvariants {
   private final Set<UUID> topicsEverSeen = new HashSet<>();
@@ -78,7 +79,9 @@ final class ImageInvariants {
     require(!state.isr().isEmpty() || state.leader() == -1, "no leader without ISR", state);
   }
 
-  /** M32, M33: a move ends with everything in place, or where it began; and no replica goes without a new leadership. */
+  /**
+   * M32, M33: a move ends with everything in place, or where it began; and no replica goes without a new leadership.
+   */
   private static void checkMove(TopicIdPartition id, PartitionState before, PartitionState after, int minIsr) {
     boolean completed = before.reassigning() && !after.reassigning() && after.replicas().equals(before.target());
     require(!completed || (after.isr().containsAll(before.adding()) && after.isr().size() >= minIsr),

@@ -162,7 +162,10 @@ class ReplicaPlacerTest {
     });
   }
 
-  /** M28: a broker that was stopped gets nothing either, unless it is needed: then it fills its replicas when it is back. */
+  /**
+   * M28: a broker that was stopped gets nothing either, unless it is needed: then it fills its replicas when it is
+   * back.
+   */
   @Test
   void brokersInControlledShutdownFollowOnlyWhenNeeded() {
     MetadataImage image = cluster(new Shape(4, 0), Set.of());

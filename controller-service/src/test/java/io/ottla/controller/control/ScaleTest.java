@@ -33,7 +33,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What many partitions do to decisions that concern all of them: pieces within their limits, each a sound state (section 2.1, F25, I16, I23). */
+/**
+ * What many partitions do to decisions that concern all of them: pieces within their limits, each a sound state
+ * (section 2.1, F25, I16, I23).
+ */
 class ScaleTest {
   private static final int PIECE = BoundedEntry.MAX_RECORDS;
   private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();

@@ -29,8 +29,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One controller with its log as a list: every decision is appended and committed at once, unless a test holds commits back. Replays every
- * entry, through its stored bytes, into a second image, which must stay equal.
+ * One controller with its log as a list: every decision is appended and committed at once, unless a test holds commits
+ * back. Replays every entry, through its stored bytes, into a second image, which must stay equal.
  */
 final class TestCluster {
   static final String CLUSTER = "test-cluster";

@@ -183,7 +183,9 @@ class TopicControlTest {
     assertThat(cluster.image().topic("large").orElseThrow().partitions()).hasSize(9_000);
   }
 
-  /** Section 2.1, I19: the limit in records is met exactly, and what exceeds it is refused as a whole, with a way out. */
+  /**
+   * Section 2.1, I19: the limit in records is met exactly, and what exceeds it is refused as a whole, with a way out.
+   */
   @Test
   void theLargestTopicInRecordsFitsAndOneMoreIsRefused() {
     Decision<CreateTopicResponse> largest = create("t", MetadataRecord.MAX_PER_ENTRY - 1, 3, Map.of());

@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Formation under crashes before and after every disk write, lost requests and answers, delayed repeats, rounds of several controllers
- * running into each other, wiped disks, and controllers that join (Q1). Everything follows from the seed.
+ * Formation under crashes before and after every disk write, lost requests and answers, delayed repeats, rounds of
+ * several controllers running into each other, wiped disks, and controllers that join (Q1). Everything follows from the
+ * seed.
  */
 final class FormationSimulationTest {
   @Test
@@ -155,7 +156,9 @@ final class FormationSimulationTest {
       this(seed, size, 0, wipes);
     }
 
-    /** @param joiners controllers besides the initial voters; with some, all controllers know all addresses as contacts */
+    /**
+     * @param joiners controllers besides the initial voters; with some, all controllers know all addresses as contacts
+     */
     World(int seed, int size, int joiners, boolean wipes) {
       this.seed = seed;
       this.wipes = wipes;

@@ -18,7 +18,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Contacts beside the initial voters (Q1) and a disk that fails (Q42); {@link FormationSimulationTest} runs whole formations. */
+/**
+ * Contacts beside the initial voters (Q1) and a disk that fails (Q42); {@link FormationSimulationTest} runs whole
+ * formations.
+ */
 final class FormationTest {
   private static final QuorumMember ONE = new QuorumMember(1, "h1", 9090);
   private static final QuorumMember TWO = new QuorumMember(2, "h2", 9090);

@@ -21,7 +21,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 
-/** Voter 1 of some, with a hand on everything that reaches it. Its random numbers are all 0: the election timeout is 300 ms. */
+/**
+ * Voter 1 of some, with a hand on everything that reaches it. Its random numbers are all 0: the election timeout is 300
+ * ms.
+ */
 final class CoreFixture {
   static final String CLUSTER = "cluster";
   static final RaftConfig CONFIG = RaftConfig.DEFAULT;
@@ -114,7 +117,10 @@ final class CoreFixture {
     core = newCore();
   }
 
-  /** What storage owes the core at start (Q34): a log that neither leads up to the newest snapshot nor begins behind it is discarded. */
+  /**
+   * What storage owes the core at start (Q34): a log that neither leads up to the newest snapshot nor begins behind it
+   * is discarded.
+   */
   static void recover(RaftLog log, SnapshotStore snapshots) {
     SnapshotId newest = snapshots.newest().map(Snapshot::id).orElse(null);
     if (newest != null && (newest.lastIndex() < log.firstIndex() - 1 || newest.lastIndex() > log.lastIndex()
@@ -205,7 +211,7 @@ final class CoreFixture {
           step(new RaftInput.SnapshotChunkStored(snapshot, position + bytes.length));
         }
         case StorageStep.CompleteSnapshot(var snapshot, long total) ->
-          step(new RaftInput.SnapshotReceived(snapshot, snapshots.complete(snapshot, total).orElse(null)));
+            step(new RaftInput.SnapshotReceived(snapshot, snapshots.complete(snapshot, total).orElse(null)));
         case StorageStep.PruneSnapshots(var upTo, var inUse) -> snapshots.prune(upTo, inUse);
         case StorageStep.Truncate(long from) -> log.truncateFrom(from);
         case StorageStep.Append(List<LogEntry> entries) -> log.append(entries);

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Raft paper, sections 5.5 and 5.6: crashes of followers and candidates, timing and availability (Q2, Q7, Q21 to Q23). */
+/**
+ * Raft paper, sections 5.5 and 5.6: crashes of followers and candidates, timing and availability (Q2, Q7, Q21 to Q23).
+ */
 final class CrashAndTimingTest {
   private static AppendRequest append(CoreFixture node, long prevIndex, long prevTerm, long commit,
       LogEntry... entries) {
@@ -41,7 +43,10 @@ final class CrashAndTimingTest {
     assertThat(leader.report().peers().getLast().matchIndex()).isEqualTo(2);
   }
 
-  /** Section 5.5: a server that crashed after it did what it was asked, but before it said so, is asked again; that does no harm. */
+  /**
+   * Section 5.5: a server that crashed after it did what it was asked, but before it said so, is asked again; that does
+   * no harm.
+   */
   @Test
   void requestsRepeatedAfterACrashAreAnsweredAlikeAndChangeNothing() {
     var node = new CoreFixture(3, 2, 1);
@@ -100,7 +105,9 @@ final class CrashAndTimingTest {
     assertThat(node.role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** A leader that comes back is a follower that knows nothing of its followers, and has lost what it had not forced. */
+  /**
+   * A leader that comes back is a follower that knows nothing of its followers, and has lost what it had not forced.
+   */
   @Test
   void leaderThatCrashedComesBackAsFollower() {
     var leader = new CoreFixture(3);
@@ -149,7 +156,10 @@ final class CrashAndTimingTest {
     }
   }
 
-  /** Section 5.6: safety does not depend on timing; a message of any age from this term's leader finds the same log, or is refused. */
+  /**
+   * Section 5.6: safety does not depend on timing; a message of any age from this term's leader finds the same log, or
+   * is refused.
+   */
   @Test
   void messagesOfAnyAgeAndOrderLeaveTheLogOfTheLeader() {
     var random = new java.util.Random(7);

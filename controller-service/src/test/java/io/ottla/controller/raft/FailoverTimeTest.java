@@ -15,9 +15,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * How soon a new leader is active after the process of the old one has ended. Time is simulated, with seeded delays of network, disk and
- * scheduler, so the figures are the same in every run. They justify the refinements of {@link Election}: without one of them a bound here is
- * missed, as its message says.
+ * How soon a new leader is active after the process of the old one has ended. Time is simulated, with seeded delays of
+ * network, disk and scheduler, so the figures are the same in every run. They justify the refinements of
+ * {@link Election}: without one of them a bound here is missed, as its message says.
  */
 final class FailoverTimeTest {
   private static final int RUNS = 300;

@@ -163,7 +163,9 @@ final class LeaderTest {
     assertThat(voter.report().commitIndex()).isEqualTo(2);
   }
 
-  /** Figure 8: the entry of term 2 reaches a majority in term 4, but only the leader's own entry of term 4 commits it. */
+  /**
+   * Figure 8: the entry of term 2 reaches a majority in term 4, but only the leader's own entry of term 4 commits it.
+   */
   @Test
   void entryOfAnOlderTermIsNotCommittedByCounting() {
     var voter = withLimits(new CoreFixture(5, 3, 1, 2), limits(1, 1, 1000));
@@ -234,7 +236,10 @@ final class LeaderTest {
     assertThat(voter.report().peers().getFirst().nextIndex()).isEqualTo(4);
   }
 
-  /** Found by damaging the files of real controllers: such a follower waited for ever for what its leader believed it had. */
+  /**
+   * Found by damaging the files of real controllers: such a follower waited for ever for what its leader believed it
+   * had.
+   */
   @Test
   void followerWhoseDiskForgotWhatItConfirmedIsFoundOutAndGetsItAgain() {
     var voter = new CoreFixture(3);
@@ -256,7 +261,9 @@ final class LeaderTest {
     assertThat(voter.report().peers().getFirst().matchIndex()).isEqualTo(2);
   }
 
-  /** Found by the simulator: two appends swap places, and the success of the first overtakes the refusal of the second. */
+  /**
+   * Found by the simulator: two appends swap places, and the success of the first overtakes the refusal of the second.
+   */
   @Test
   void entriesOfAnOvertakenRefusalAreSentAgain() {
     var voter = withLimits(new CoreFixture(3), limits(8, 1, 1000));
@@ -297,7 +304,10 @@ final class LeaderTest {
     assertThat(bulkTo(voter, 2)).hasSize(1);
   }
 
-  /** A dead process, or another disk under its name, refuses heartbeats and entries at once; they are heartbeats then, for as long as it takes. */
+  /**
+   * A dead process, or another disk under its name, refuses heartbeats and entries at once; they are heartbeats then,
+   * for as long as it takes.
+   */
   @Test
   void peerThatIsNotThereIsSentHeartbeatsOnly() {
     var voter = new CoreFixture(3);

@@ -43,7 +43,7 @@ final class LogViewTest {
         case StorageStep.DropPrefix(long to) -> disk.dropPrefix(to);
         case StorageStep.ReportPersisted(long id) -> view.persisted(id);
         case StorageStep.ReceiveSnapshot _,StorageStep.CompleteSnapshot _,StorageStep.PruneSnapshots _ ->
-          throw new AssertionError(step);
+            throw new AssertionError(step);
       }
     }
   }
@@ -137,8 +137,9 @@ final class LogViewTest {
   }
 
   /**
-   * Random steps, writes carried out late and in groups, and crashes; against a plain list that remembers, write by write, what the disk will
-   * hold. The list is what a reader may see, and what is claimed to be durable survives every crash.
+   * Random steps, writes carried out late and in groups, and crashes; against a plain list that remembers, write by
+   * write, what the disk will hold. The list is what a reader may see, and what is claimed to be durable survives every
+   * crash.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})

@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Changes of the voter set, one voter at a time, at the leader (Q5, Q36 to Q38; Raft paper, section 6; dissertation, 4.1 and 4.2). */
+/**
+ * Changes of the voter set, one voter at a time, at the leader (Q5, Q36 to Q38; Raft paper, section 6; dissertation,
+ * 4.1 and 4.2).
+ */
 final class MembershipTest {
   private static final VoterChange ADD_FOUR = new VoterChange.Add(voter(4));
 
@@ -83,7 +86,10 @@ final class MembershipTest {
     assertThat(leader.report().voters()).isEqualTo(voters(1, 2));
   }
 
-  /** The error of 2015: a change that an earlier leader left uncommitted must be settled by an entry of the own term first. */
+  /**
+   * The error of 2015: a change that an earlier leader left uncommitted must be settled by an entry of the own term
+   * first.
+   */
   @Test
   void changeLeftByAnEarlierLeaderIsSettledBeforeTheNextOne() {
     var leader = new CoreFixture(3, 2, 1);
@@ -468,7 +474,10 @@ final class MembershipTest {
     assertThat(node.taken(PreVoteRequest.class)).isEmpty();
   }
 
-  /** Else two voters, of which one leads and removes itself, would wait for each other for ever when it stops leading too early. */
+  /**
+   * Else two voters, of which one leads and removes itself, would wait for each other for ever when it stops leading
+   * too early.
+   */
   @Test
   void nodeWhoseRemovalIsNotKnownToBeCommittedCampaignsWithoutCountingItself() {
     var node = new CoreFixture(2);
@@ -490,7 +499,10 @@ final class MembershipTest {
     assertThat(node.taken(PreVoteRequest.class)).isEmpty();
   }
 
-  /** The leader that removed it lost that entry, and with its own log is not electable any more; this node has what is needed. */
+  /**
+   * The leader that removed it lost that entry, and with its own log is not electable any more; this node has what is
+   * needed.
+   */
   @Test
   void nodeOfASetBetweenTheCommittedAndTheNewestOneCampaignsToo() {
     CoreFixture node = CoreFixture.observer(1, 2, 1);
@@ -516,7 +528,10 @@ final class MembershipTest {
     return node;
   }
 
-  /** Voter 2 counts on this node's vote and cannot have it, and without it nobody can win: somebody has to ask who is not refused. */
+  /**
+   * Voter 2 counts on this node's vote and cannot have it, and without it nobody can win: somebody has to ask who is
+   * not refused.
+   */
   @Test
   void nodeOnWhichAloneItsAdditionWasUndoneCampaignsForThoseWhoCountOnIt() {
     CoreFixture node = undoneAddition();

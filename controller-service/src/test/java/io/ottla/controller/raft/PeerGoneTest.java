@@ -52,7 +52,9 @@ final class PeerGoneTest {
     assertThat(second.role()).isEqualTo(Role.PRE_CANDIDATE);
   }
 
-  /** Seen on real processes: under load one survivor often has an entry more than the other, and only that one can win. */
+  /**
+   * Seen on real processes: under load one survivor often has an entry more than the other, and only that one can win.
+   */
   @Test
   void whoeverHasMoreOfTheLogTakesTheTurnOfACandidateThatCannotWin() {
     CoreFixture second = secondInRank();
@@ -97,7 +99,10 @@ final class PeerGoneTest {
     assertThat(second.role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** Seen on real processes: the first still waited for this voter's answer when its turn came, and both became candidates. */
+  /**
+   * Seen on real processes: the first still waited for this voter's answer when its turn came, and both became
+   * candidates.
+   */
   @Test
   void whoGrantsToTheFirstLetsItsOwnTurnPass() {
     CoreFixture second = secondInRank();

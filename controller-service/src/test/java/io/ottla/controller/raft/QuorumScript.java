@@ -102,8 +102,8 @@ final class QuorumScript {
       case "restart" -> node(words[1]).start();
       case "state" -> nodes.values().forEach(Node::printState);
       case "limits" ->
-        config = RaftConfigs.withSnapshotLimits(config, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
-            Integer.parseInt(words[3]));
+          config = RaftConfigs.withSnapshotLimits(config, Integer.parseInt(words[1]), Integer.parseInt(words[2]),
+              Integer.parseInt(words[3]));
       case "snapshot" -> node(words[1]).writeSnapshot(words);
       case "step" -> node(words[1]).forceFirst();
       case "repeat" -> List.copyOf(underWay).stream().filter(message -> isBetween(message, words[1], words[2]))
@@ -211,20 +211,20 @@ final class QuorumScript {
     String route = name(e.from()) + " -> " + name(e.to()) + " term=" + e.term() + " ";
     return route + switch (message) {
       case RaftMessage.PreVoteRequest m ->
-        "PreVote proposed=" + m.proposedTerm() + " last=" + m.lastLogIndex() + ":" + m.lastLogTerm();
+          "PreVote proposed=" + m.proposedTerm() + " last=" + m.lastLogIndex() + ":" + m.lastLogTerm();
       case RaftMessage.PreVoteReply m -> "PreVoteReply granted=" + m.granted();
       case RaftMessage.VoteRequest m ->
-        "Vote last=" + m.lastLogIndex() + ":" + m.lastLogTerm() + (m.transfer() ? " transfer" : "");
+          "Vote last=" + m.lastLogIndex() + ":" + m.lastLogTerm() + (m.transfer() ? " transfer" : "");
       case RaftMessage.VoteReply m -> "VoteReply " + m.result();
       case RaftMessage.AppendRequest m ->
-        "Append prev=" + m.prevIndex() + ":" + m.prevTerm() + " " + show(m.entries()) + " commit="
-            + m.leaderCommit();
+          "Append prev=" + m.prevIndex() + ":" + m.prevTerm() + " " + show(m.entries()) + " commit="
+              + m.leaderCommit();
       case RaftMessage.AppendReply m -> m.success() ? "AppendReply match=" + m.matchIndex()
           : "AppendReply refused conflict=" + m.conflictIndex() + ":" + m.conflictTerm();
       case RaftMessage.SnapshotRequest m ->
-        "Snapshot " + m.id() + " bytes " + m.position() + "+" + m.bytes().length + "/" + m.totalBytes();
+          "Snapshot " + m.id() + " bytes " + m.position() + "+" + m.bytes().length + "/" + m.totalBytes();
       case RaftMessage.SnapshotReply m ->
-        "SnapshotReply " + m.id() + (m.installed() ? " installed" : " next=" + m.nextPosition());
+          "SnapshotReply " + m.id() + (m.installed() ? " installed" : " next=" + m.nextPosition());
       case RaftMessage.TimeoutNowRequest _ -> "TimeoutNow";
       case RaftMessage.TimeoutNowReply m -> "TimeoutNowReply campaigning=" + m.campaigning();
       case RaftMessage.ObserveRequest _ -> "Observe";
@@ -387,7 +387,7 @@ final class QuorumScript {
             step(new RaftInput.SnapshotChunkStored(snapshot, position + bytes.length));
           }
           case StorageStep.CompleteSnapshot(var snapshot, long total) ->
-            step(new RaftInput.SnapshotReceived(snapshot, snapshots.complete(snapshot, total).orElse(null)));
+              step(new RaftInput.SnapshotReceived(snapshot, snapshots.complete(snapshot, total).orElse(null)));
           case StorageStep.PruneSnapshots(var upTo, var inUse) -> snapshots.prune(upTo, inUse);
           case StorageStep.Truncate(long from) -> log.truncateFrom(from);
           case StorageStep.Append(List<LogEntry> entries) -> log.append(entries);
@@ -403,12 +403,12 @@ final class QuorumScript {
     private static String describe(StorageTask task) {
       return switch (task) {
         case StorageTask.ChangeLog(LogWrite write) ->
-          "write " + (write.resetTo() == null ? "" : "reset to " + write.resetTo() + " ")
-              + (write.truncates() ? "truncate from " + write.truncateFrom() + " " : "") + show(write.entries())
-              + (write.dropTo() == 0 ? "" : " drop to " + write.dropTo());
+            "write " + (write.resetTo() == null ? "" : "reset to " + write.resetTo() + " ")
+                + (write.truncates() ? "truncate from " + write.truncateFrom() + " " : "") + show(write.entries())
+                + (write.dropTo() == 0 ? "" : " drop to " + write.dropTo());
         case StorageTask.ChangeSnapshots(SnapshotWrite write) -> switch (write) {
           case SnapshotWrite.Receive(var snapshot, long position, byte[] bytes) ->
-            "keep " + snapshot + " bytes " + position + "+" + bytes.length;
+              "keep " + snapshot + " bytes " + position + "+" + bytes.length;
           case SnapshotWrite.Complete(var snapshot, long total) -> "complete " + snapshot + " of " + total + " bytes";
           case SnapshotWrite.Prune _ -> "prune snapshots";
         };
@@ -423,14 +423,14 @@ final class QuorumScript {
         case RaftNotice.ProposalAppended n -> "proposal " + n.proposalId() + " appended at " + n.lastIndex();
         case RaftNotice.ProposalCommitted n -> "proposal " + n.proposalId() + " committed";
         case RaftNotice.ProposalRefused n ->
-          "proposal " + n.proposalId() + " refused " + n.reason() + " leader=" + idOf(n.leader());
+            "proposal " + n.proposalId() + " refused " + n.reason() + " leader=" + idOf(n.leader());
         case RaftNotice.ProposalIndeterminate n -> "proposal " + n.proposalId() + " indeterminate";
         case RaftNotice.ReadReady n -> "read " + n.readId() + " at " + n.readIndex();
         case RaftNotice.PeersChanged n ->
-          "voters " + ids(n.voters().voters()) + (n.observers().isEmpty() ? "" : " observers " + ids(n.observers()));
+            "voters " + ids(n.voters().voters()) + (n.observers().isEmpty() ? "" : " observers " + ids(n.observers()));
         case RaftNotice.SnapshotInstalled n -> "snapshot " + n.snapshot().id() + " installed";
         case RaftNotice.ConfirmedEntriesLost n ->
-          idOf(n.peer()) + " lost what it confirmed to " + n.confirmed() + ", wants " + n.missing();
+            idOf(n.peer()) + " lost what it confirmed to " + n.confirmed() + ", wants " + n.missing();
         case RaftNotice.SnapshotRefused n -> idOf(n.peer()) + " refused snapshot " + n.id();
         case RaftNotice.ReadRefused n -> "read " + n.readId() + " refused leader=" + idOf(n.leader());
       };

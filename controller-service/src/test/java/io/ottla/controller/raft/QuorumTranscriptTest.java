@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Plays each script of {@code src/test/resources/raft-transcripts} and compares what happens with the transcript beside it, so that a change of
- * the protocol's behaviour is a readable difference. The scripts' commands are the lines of the transcript that start with {@code >}; run
- * with {@code -Dottla.golden=update} to rewrite the rest.
+ * Plays each script of {@code src/test/resources/raft-transcripts} and compares what happens with the transcript beside
+ * it, so that a change of the protocol's behaviour is a readable difference. The scripts' commands are the lines of the
+ * transcript that start with {@code >}; run with {@code -Dottla.golden=update} to rewrite the rest.
  */
 final class QuorumTranscriptTest {
   private static final Path TRANSCRIPTS = Path.of("src/test/resources/raft-transcripts");

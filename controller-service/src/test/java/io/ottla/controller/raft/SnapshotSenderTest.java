@@ -163,7 +163,10 @@ final class SnapshotSenderTest {
     assertThat(pieces(leader)).hasSize(1);
   }
 
-  /** Its answer to the last piece was lost, and then it restarted: it knows nothing of the other pieces. Nothing is damaged. */
+  /**
+   * Its answer to the last piece was lost, and then it restarted: it knows nothing of the other pieces. Nothing is
+   * damaged.
+   */
   @Test
   void lastPieceSentTwiceAndUnknownToARestartedFollowerIsNoRefusalTheFirstTime() {
     CoreFixture leader = leader(0);

@@ -76,7 +76,10 @@ final class SnapshotTest {
     assertThat(node.notices).isEmpty();
   }
 
-  /** What is committed may still be on its way to this disk: only a durable snapshot or a durable log may be claimed (I8). */
+  /**
+   * What is committed may still be on its way to this disk: only a durable snapshot or a durable log may be claimed
+   * (I8).
+   */
   @Test
   void snapshotOfWhatIsCommittedButNotDurableIsNotClaimedAsInstalled() {
     var node = new CoreFixture(3, 3, 1, 1, 1, 2, 2);
@@ -154,7 +157,10 @@ final class SnapshotTest {
     assertThat(node.onlyTaken(SnapshotReply.class).envelope().requestId()).isEqualTo(901);
   }
 
-  /** Else a disk that is slower than the network would gather the whole snapshot in memory, and with every new leader another one. */
+  /**
+   * Else a disk that is slower than the network would gather the whole snapshot in memory, and with every new leader
+   * another one.
+   */
   @Test
   void pieceIsAnsweredWhenItIsWrittenAndNoOtherIsKeptUntilThen() {
     var node = new CoreFixture(3, 3);
@@ -241,7 +247,10 @@ final class SnapshotTest {
     assertThat(node.noticed(RaftNotice.PeersChanged.class)).hasSize(1);
   }
 
-  /** Votes counted with one voter set must not add up with those of another: two leaders of one term could come of it (Q18). */
+  /**
+   * Votes counted with one voter set must not add up with those of another: two leaders of one term could come of it
+   * (Q18).
+   */
   @Test
   void campaignEndsWhenASnapshotTakesThePlaceOfTheLogItWasBegunWith() {
     var node = new CoreFixture(3, 3);

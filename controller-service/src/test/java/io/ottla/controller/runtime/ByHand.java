@@ -110,7 +110,9 @@ final class ByHand {
     return new Envelope("c", from, controller.identity().self(), term, 1_000 + term);
   }
 
-  /** Peers that agree to everything, but do not campaign; one of them may never get entries. Nobody takes a snapshot. */
+  /**
+   * Peers that agree to everything, but do not campaign; one of them may never get entries. Nobody takes a snapshot.
+   */
   static final class Peers implements RaftTransport {
     final List<ReplicaKey> askedToTakeOver = new ArrayList<>();
     boolean silent;

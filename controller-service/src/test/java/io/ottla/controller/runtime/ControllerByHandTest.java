@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /**
- * A controller whose threads' turns are taken by hand. How long it stays when it leads and is to stop: until its successor commits, and not at all
- * when there is none (Q39). What it does when a follower does not take its snapshot.
+ * A controller whose threads' turns are taken by hand. How long it stays when it leads and is to stop: until its
+ * successor commits, and not at all when there is none (Q39). What it does when a follower does not take its snapshot.
  */
 final class ControllerByHandTest {
   private final ByHand hand = new ByHand();

@@ -37,7 +37,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
-/** What operators ask of the quorum, over HTTP, at the moments at which a wrong answer would be believed: nothing happens before the test says so. */
+/**
+ * What operators ask of the quorum, over HTTP, at the moments at which a wrong answer would be believed: nothing
+ * happens before the test says so.
+ */
 final class QuorumRequestsTest {
   private static final Duration CALL = Duration.ofSeconds(30);
   /** The disk that replaces that of controller 3; it is listed behind it. */
@@ -100,7 +103,10 @@ final class QuorumRequestsTest {
     hand.pass(controller, 100);
   }
 
-  /** Appended, in force, and not on the disk of this controller: a majority needs it, for the peers have answered nothing yet. */
+  /**
+   * Appended, in force, and not on the disk of this controller: a majority needs it, for the peers have answered
+   * nothing yet.
+   */
   private void pending(Controller controller, VoterChange change) {
     hand.peers.silent = true;
     controller.changeVoters(change);

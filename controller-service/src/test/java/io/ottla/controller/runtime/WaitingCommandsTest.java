@@ -33,7 +33,10 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Commands that arrive between two leaders (Q20, Q26, Q39) wait a moment, and nothing of them is appended before somebody may decide. */
+/**
+ * Commands that arrive between two leaders (Q20, Q26, Q39) wait a moment, and nothing of them is appended before
+ * somebody may decide.
+ */
 final class WaitingCommandsTest {
   private static final long PATIENCE_MS = 150;
   private static final Voter SELF = new Voter(new ReplicaKey(1, new UUID(1, 1)), "host1", 9001);

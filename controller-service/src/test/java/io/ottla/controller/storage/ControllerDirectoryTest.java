@@ -171,7 +171,10 @@ final class ControllerDirectoryTest {
     }
   }
 
-  /** The process ends after a rename and before it is durable; what the next one reads, and tells others, must outlive a power cut. */
+  /**
+   * The process ends after a rename and before it is durable; what the next one reads, and tells others, must outlive a
+   * power cut.
+   */
   @Test
   void whatAStartHasReadIsDurable() {
     for (int operations = 0; operations < 12; operations++) {

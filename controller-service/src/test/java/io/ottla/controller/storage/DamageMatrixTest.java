@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every kind of file of a controller times every kind of damage, on real files (Q41, Q44, Q45): the start heals, and what is then there is
- * all that had been, or it refuses. The operators' page has the same table.
+ * Every kind of file of a controller times every kind of damage, on real files (Q41, Q44, Q45): the start heals, and
+ * what is then there is all that had been, or it refuses. The operators' page has the same table.
  */
 final class DamageMatrixTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(5, 6));
@@ -43,7 +43,8 @@ final class DamageMatrixTest {
   private static final SnapshotId OLDER = new SnapshotId(20, 3);
   private static final SnapshotId NEWEST = new SnapshotId(40, 3);
 
-  private static final String START = "<!-- damage: written by mvn -pl controller-service test -Dottla.golden=update -->";
+  private static final String START =
+      "<!-- damage: written by mvn -pl controller-service test -Dottla.golden=update -->";
   private static final String END = "<!-- /damage -->";
 
   /** What a directory holds before it is damaged: entries 1 to 60 of term 3, each forced, in segments of ten. */
@@ -287,7 +288,7 @@ final class DamageMatrixTest {
   private static String words(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Heals(long snapshot, long firstIndex, long lastIndex) ->
-        "heals: snapshot " + snapshot + ", log " + firstIndex + " to " + lastIndex;
+          "heals: snapshot " + snapshot + ", log " + firstIndex + " to " + lastIndex;
       case Outcome.Refuses(String fragment) -> "**refuses**: … " + fragment.strip() + " …";
     };
   }

@@ -19,7 +19,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A prefix that a snapshot has replaced, and a log that it replaces whole: at every step of a crash, and beside readers (Q33, Q34, Q40). */
+/**
+ * A prefix that a snapshot has replaced, and a log that it replaces whole: at every step of a crash, and beside readers
+ * (Q33, Q34, Q40).
+ */
 final class FileRaftLogPrefixTest {
   private static final int SEGMENT_BYTES = 200;
   private static final int LAST = 30;
@@ -228,7 +231,10 @@ final class FileRaftLogPrefixTest {
     return old.putInt((int) crc.getValue()).putInt(0).put(segment, 32, segment.length - 32).array();
   }
 
-  /** Readers keep above a start that moves before the prefix is dropped, as the core does; the memory of entries is too small to help. */
+  /**
+   * Readers keep above a start that moves before the prefix is dropped, as the core does; the memory of entries is too
+   * small to help.
+   */
   @Test
   void readersGoOnWhileThePrefixIsDroppedBeneathThem(@TempDir Path path) throws InterruptedException {
     NioDirectory directory = new NioDirectory(path);

@@ -144,8 +144,8 @@ final class FileRaftLogRecoveryTest {
   }
 
   /**
-   * A file system writes zeros behind a new end of a file before that end is durable. The entries after them say that those under the zeros
-   * had been forced, which is true, and no loss.
+   * A file system writes zeros behind a new end of a file before that end is durable. The entries after them say that
+   * those under the zeros had been forced, which is true, and no loss.
    */
   @Test
   void truncationThatACrashInterruptedIsFinished() {
@@ -245,7 +245,10 @@ final class FileRaftLogRecoveryTest {
     assertThat(all(open(withFile(mixed)))).isEqualTo(List.of(entry(1, 1), entry(2, 1), entry(3, 2)));
   }
 
-  /** Had the truncation not been forced before the new entries, its victims' own claims must not make a crash look like damage (Q40). */
+  /**
+   * Had the truncation not been forced before the new entries, its victims' own claims must not make a crash look like
+   * damage (Q40).
+   */
   @Test
   void staleSuffixProvesNothingAboutTheEntriesThatReplacedIt() {
     LossyDirectory old = created();
@@ -292,7 +295,10 @@ final class FileRaftLogRecoveryTest {
     assertThat(log.durableIndex()).isZero();
   }
 
-  /** A failed force leaves pages that can be read, count as clean and are on no disk: forcing the same file again writes nothing. */
+  /**
+   * A failed force leaves pages that can be read, count as clean and are on no disk: forcing the same file again writes
+   * nothing.
+   */
   @Test
   void entriesOfAFailedForceAreWrittenAgainByTheNextStart() {
     LossyDirectory directory = created();
@@ -319,7 +325,10 @@ final class FileRaftLogRecoveryTest {
     assertThatThrownBy(() -> log.read(1, 1, 1)).isInstanceOf(StorageCorruptionException.class);
   }
 
-  /** Random writes and power cuts: what was forced stays, what comes back was written, and no honest crash is called damage. */
+  /**
+   * Random writes and power cuts: what was forced stays, what comes back was written, and no honest crash is called
+   * damage.
+   */
   @Test
   void powerCutsAtAnyMomentLoseNothingThatWasForced() {
     for (int seed = 0; seed < 400; seed++) {

@@ -308,7 +308,10 @@ final class JointRecoveryTest {
     disk.put(last, Arrays.copyOf(disk.content(last), SegmentHeader.BYTES));
   }
 
-  /** Dropping a prefix leaves a proof of how long the log was, lest a log cut short pass for an interrupted installation. */
+  /**
+   * Dropping a prefix leaves a proof of how long the log was, lest a log cut short pass for an interrupted
+   * installation.
+   */
   @Test
   void droppedPrefixProvesHowFarTheLogHadBeenForced() {
     write(10);

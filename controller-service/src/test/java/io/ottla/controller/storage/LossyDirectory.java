@@ -13,12 +13,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A directory in memory that forgets on {@link #crash} what was not forced, as a power cut does (F2, F3). Each page of a file comes back as
- * it was at the last force or after any write since; so holes of zeros appear, old bytes where others had been written, and files that are
- * longer or shorter than what is in them. Unforced changes of names survive or not, in order or not.
+ * A directory in memory that forgets on {@link #crash} what was not forced, as a power cut does (F2, F3). Each page of
+ * a file comes back as it was at the last force or after any write since; so holes of zeros appear, old bytes where
+ * others had been written, and files that are longer or shorter than what is in them. Unforced changes of names survive
+ * or not, in order or not.
  *
- * <p>A force of a file that fails leaves its pages as they are read, and clean: later forces succeed and write none of them, unless something
- * was written to them since. A directory that cannot be forced stays so until the power is cut, as with file systems that have a journal.
+ * <p>A force of a file that fails leaves its pages as they are read, and clean: later forces succeed and write none of
+ * them, unless something was written to them since. A directory that cannot be forced stays so until the power is cut,
+ * as with file systems that have a journal.
  */
 final class LossyDirectory implements Directory {
   private static final int SMALL_PAGE = 32;
@@ -39,7 +41,9 @@ final class LossyDirectory implements Directory {
     this(seed, SMALL_PAGE);
   }
 
-  /** @param pageBytes what a disk writes whole or not at all: 512 for a sector, 4096 for a page of the operating system */
+  /**
+   * @param pageBytes what a disk writes whole or not at all: 512 for a sector, 4096 for a page of the operating system
+   */
   LossyDirectory(long seed, int pageBytes) {
     this.random = new Random(seed);
     this.pageBytes = pageBytes;

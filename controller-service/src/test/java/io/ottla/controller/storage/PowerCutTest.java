@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A controller's whole directory on a disk that a power cut tears page by page (F2, F3): whatever was forced is there afterwards, nothing is
- * there that was not written, and no power cut is taken for damage (Q44). Now and then a force fails, which ends the process; the next one
- * reads what the disk never got, and what it counts as durable has to survive the next power cut all the same (Q42).
+ * A controller's whole directory on a disk that a power cut tears page by page (F2, F3): whatever was forced is there
+ * afterwards, nothing is there that was not written, and no power cut is taken for damage (Q44). Now and then a force
+ * fails, which ends the process; the next one reads what the disk never got, and what it counts as durable has to
+ * survive the next power cut all the same (Q42).
  */
 final class PowerCutTest {
   private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 2);
@@ -48,8 +49,8 @@ final class PowerCutTest {
   }
 
   /**
-   * Were the truncation not forced before new entries, old and new would mix on disk; here even their terms and positions fit. The chain of
-   * checksums tells them apart (Q40).
+   * Were the truncation not forced before new entries, old and new would mix on disk; here even their terms and
+   * positions fit. The chain of checksums tells them apart (Q40).
    */
   @Test
   void entriesOfBeforeAndAfterATruncationAreNeverMixed() {

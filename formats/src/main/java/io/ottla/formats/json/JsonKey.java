@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a key that is given as JSON, on every way into the system: equal values are one key, in one partition, whatever their
- * spelling. Strings escape only what they must, numbers are exact by value, members are sorted, nothing stands between tokens.
+ * The bytes of a key that is given as JSON, on every way into the system: equal values are one key, in one partition,
+ * whatever their spelling. Strings escape only what they must, numbers are exact by value, members are sorted, nothing
+ * stands between tokens.
  */
 public final class JsonKey {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -58,7 +59,9 @@ public final class JsonKey {
     return out.toByteArray();
   }
 
-  /** Whether a valid JSON string in UTF-8, quotes included, is its key's bytes as it stands: one without any escape is. */
+  /**
+   * Whether a valid JSON string in UTF-8, quotes included, is its key's bytes as it stands: one without any escape is.
+   */
   public static boolean isAsWritten(byte[] json, int from, int to) {
     return ByteScan.escaped(json, from + 1, to) == to - 1;
   }
@@ -83,7 +86,9 @@ public final class JsonKey {
     return key;
   }
 
-  /** A scalar's bytes, a list, or a map in the order of its names' bytes: members can be sorted only when all are known. */
+  /**
+   * A scalar's bytes, a list, or a map in the order of its names' bytes: members can be sorted only when all are known.
+   */
   private static Object tree(JsonParser parser) throws IOException {
     if (parser.currentToken() == JsonToken.START_ARRAY) {
       List<Object> elements = new ArrayList<>();

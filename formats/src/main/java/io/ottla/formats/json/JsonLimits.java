@@ -5,8 +5,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 
 /**
- * How far JSON may go in a key or a value, the same over REST and on the command line. Far above what people send; the parsers reject
- * duplicate names in an object, which the REST API allows only inside values.
+ * How far JSON may go in a key or a value, the same over REST and on the command line. Far above what people send; the
+ * parsers reject duplicate names in an object, which the REST API allows only inside values.
  */
 public final class JsonLimits {
   /** Deepest nesting of a value. */

@@ -3,8 +3,8 @@ package io.ottla.formats.json;
 import io.ottla.formats.text.ByteScan;
 
 /**
- * Tells whether bytes are JSON without making an object of them: a reader asks that for each key and value that it shows. Stateless; the bytes
- * are valid UTF-8.
+ * Tells whether bytes are JSON without making an object of them: a reader asks that for each key and value that it
+ * shows. Stateless; the bytes are valid UTF-8.
  */
 public enum JsonSyntax {
   /** Exactly one value. */

@@ -35,7 +35,10 @@ public enum StoredAs {
     return this == BASE64 ? "base64" : this == TEXT ? "text" : "json";
   }
 
-  /** JSON null is excluded, which could not be told from a record without value; so is JSON in blanks, which would be lost. */
+  /**
+   * JSON null is excluded, which could not be told from a record without value; so is JSON in blanks, which would be
+   * lost.
+   */
   private static boolean isOneLineOfJson(byte[] stored, int from, int to) {
     if (from == to || isBlank(stored[from]) || isBlank(stored[to - 1])) {
       return false;

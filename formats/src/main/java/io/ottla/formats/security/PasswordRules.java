@@ -7,7 +7,10 @@ public final class PasswordRules {
   private PasswordRules() {
   }
 
-  /** Returns what is wrong with a password, as the rest of a sentence that starts with "The password". It never quotes the password. */
+  /**
+   * Returns what is wrong with a password, as the rest of a sentence that starts with "The password". It never quotes
+   * the password.
+   */
   public static Optional<String> problem(String password) {
     if (password.length() < PasswordVerifier.MIN_LENGTH || password.length() > PasswordVerifier.MAX_LENGTH) {
       return Optional.of("must have " + PasswordVerifier.MIN_LENGTH + " to " + PasswordVerifier.MAX_LENGTH

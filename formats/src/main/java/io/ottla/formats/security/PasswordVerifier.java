@@ -8,8 +8,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What is kept of a password: enough to check it, and not to find it. Each call takes a processor for some tenths of a second, as it is
- * meant to.
+ * What is kept of a password: enough to check it, and not to find it. Each call takes a processor for some tenths of a
+ * second, as it is meant to.
  */
 public final class PasswordVerifier {
   /** Fewest characters of a password. */

@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Searches that look at eight bytes at a time: every byte of every record passes them. Each returns an index, {@code to} when it finds nothing. */
+/**
+ * Searches that look at eight bytes at a time: every byte of every record passes them. Each returns an index,
+ * {@code to} when it finds nothing.
+ */
 public final class ByteScan {
   private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
   private static final long ONES = 0x0101010101010101L;

@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a CSV text in UTF-8, as spreadsheets write them: cells in quotes may hold separators, doubled quotes and line breaks (which
- * are given as line feeds). Rows end with LF, CRLF or CR. Strict where other readers go on in silence: a quote that is never closed would
- * make one cell of all that follows. One thread reads.
+ * The rows of a CSV text in UTF-8, as spreadsheets write them: cells in quotes may hold separators, doubled quotes and
+ * line breaks (which are given as line feeds). Rows end with LF, CRLF or CR. Strict where other readers go on in
+ * silence: a quote that is never closed would make one cell of all that follows. One thread reads.
  */
 public final class CsvRows {
   private static final int MAX_ROW_BYTES = 64 << 20;
@@ -131,7 +131,10 @@ public final class CsvRows {
     return new BadRow(where, reason);
   }
 
-  /** The next byte; every kind of line end is a line feed, and a carriage return is one without waiting for what follows. */
+  /**
+   * The next byte; every kind of line end is a line feed, and a carriage return is one without waiting for what
+   * follows.
+   */
   private int read() throws IOException {
     int b = next;
     if (b >= END) {

@@ -12,7 +12,10 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** A text in another encoding, read as UTF-8. Everything before a byte that the encoding does not have is delivered first. */
+/**
+ * A text in another encoding, read as UTF-8. Everything before a byte that the encoding does not have is delivered
+ * first.
+ */
 final class DecodedStream extends InputStream {
   private static final int BYTES = 1 << 13;
   private final InputStream in;

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names what a text probably is that is not UTF-8, and shows how it reads then, so that a person can tell. Nothing is ever decoded by this
- * guess: Windows-1252 and Mac Roman are both valid for the same bytes.
+ * Names what a text probably is that is not UTF-8, and shows how it reads then, so that a person can tell. Nothing is
+ * ever decoded by this guess: Windows-1252 and Mac Roman are both valid for the same bytes.
  */
 final class EncodingGuess {
   /** The first of equals wins. */
@@ -105,7 +105,10 @@ final class EncodingGuess {
     return line.length() > SHOWN ? line.substring(0, SHOWN) + "…" : line;
   }
 
-  /** Accented letters stand single inside words, other scripts in whole words; symbols and capitals in the middle of a word are wrong. */
+  /**
+   * Accented letters stand single inside words, other scripts in whole words; symbols and capitals in the middle of a
+   * word are wrong.
+   */
   private static int score(String text) {
     int score = 0;
     for (int i = 0; i < text.length(); i++) {

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a stream at line feeds; a carriage return before one belongs to the line's end. A last line without end counts, U+2028 and the like
- * are characters. One thread reads.
+ * Splits a stream at line feeds; a carriage return before one belongs to the line's end. A last line without end
+ * counts, U+2028 and the like are characters. One thread reads.
  */
 public final class Lines {
   private static final int MAX_LINE_BYTES = 64 << 20;

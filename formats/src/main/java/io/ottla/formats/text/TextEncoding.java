@@ -17,8 +17,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a text's bytes are to be read: by its byte order mark, else as declared, else as UTF-16 or UTF-32 when its zeros say so, else as
- * UTF-8. What is none of these is refused and never guessed: the refusal names the likely encoding, which the user can then declare.
+ * How a text's bytes are to be read: by its byte order mark, else as declared, else as UTF-16 or UTF-32 when its zeros
+ * say so, else as UTF-8. What is none of these is refused and never guessed: the refusal names the likely encoding,
+ * which the user can then declare.
  *
  * @param mark how many bytes the byte order mark has
  */
@@ -71,7 +72,10 @@ public record TextEncoding(Charset charset, int mark) {
       throw EncodingGuess.refusal(line, invalid, line.length, number);
   }
 
-  /** The charset that people mean by a name such as {@code utf8}, {@code latin1}, {@code cp1252} or {@code macroman}; empty if unknown. */
+  /**
+   * The charset that people mean by a name such as {@code utf8}, {@code latin1}, {@code cp1252} or {@code macroman};
+   * empty if unknown.
+   */
   public static Optional<Charset> named(String name) {
     for (String candidate : new String[] {name, "x-" + name, "x-mac" + name.replaceFirst("(?i)^mac[ _-]?", "")}) {
       try {

@@ -9,8 +9,8 @@ import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds UTF-16 and UTF-32 without a mark. Blanks, digits, line ends and Latin letters have their zeros always at the same side there; a
- * UTF-8 text with some NUL characters has them anywhere.
+ * Finds UTF-16 and UTF-32 without a mark. Blanks, digits, line ends and Latin letters have their zeros always at the
+ * same side there; a UTF-8 text with some NUL characters has them anywhere.
  */
 final class WideText {
   private WideText() {

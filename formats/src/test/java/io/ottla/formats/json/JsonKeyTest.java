@@ -39,7 +39,8 @@ class JsonKeyTest {
       "0.0000001            | 0.0000001",
       "1e-70                | 1E-70",
       "10e+99999999999999999999 | 1E100000000000000000000",
-      "12345678901234567890123456789012345678901234567890123456789012345678901 | 12345678901234567890123456789012345678901234567890123456789012345678901",
+      "12345678901234567890123456789012345678901234567890123456789012345678901 | "
+          + "12345678901234567890123456789012345678901234567890123456789012345678901",
       "9007199254740993     | 9007199254740993",
       "{ \"b\" : [ 1.0, { } ], \"\\u0061\" : null } | {\"a\":null,\"b\":[1,{}]}",
       "[ ]                  | []",
@@ -119,7 +120,7 @@ class JsonKeyTest {
       case BigDecimal number -> number(number, random);
       case String text -> quoted(text, random);
       case List<?> elements ->
-        "[" + String.join(",", elements.stream().map(e -> spell(e, random)).toList()) + blank + "]";
+          "[" + String.join(",", elements.stream().map(e -> spell(e, random)).toList()) + blank + "]";
       case Map<?, ?> members -> {
         List<String> spelled = new ArrayList<>();
         members.forEach(

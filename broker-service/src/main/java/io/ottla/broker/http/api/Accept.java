@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client is willing to read. The generic types are always acceptable and get an endpoint's natural type; naming only types an
- * endpoint cannot give is refused with 406.
+ * What a client is willing to read. The generic types are always acceptable and get an endpoint's natural type; naming
+ * only types an endpoint cannot give is refused with 406.
  */
 public final class Accept {
   private static final List<String> GENERIC = List.of("*/*", "application/*", MediaTypes.JSON, MediaTypes.V2);

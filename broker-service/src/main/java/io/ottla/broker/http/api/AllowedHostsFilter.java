@@ -15,11 +15,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A host allow list against DNS rebinding, in which a web page points its own DNS name at a broker to get around the same-origin policy. It
- * applies to browsers on listeners without TLS or authentication. Other programs may send any {@code Host}.
+ * A host allow list against DNS rebinding, in which a web page points its own DNS name at a broker to get around the
+ * same-origin policy. It applies to browsers on listeners without TLS or authentication. Other programs may send any
+ * {@code Host}.
  */
 public final class AllowedHostsFilter extends HttpFilter {
-  /** On plain HTTP, a same-origin GET has neither {@code Origin} nor {@code Sec-Fetch-Site}. PowerShell claims to be Mozilla, but names no engine. */
+  /**
+   * On plain HTTP, a same-origin GET has neither {@code Origin} nor {@code Sec-Fetch-Site}. PowerShell claims to be
+   * Mozilla, but names no engine.
+   */
   private static final Pattern BROWSER = Pattern.compile("Mozilla/.*(AppleWebKit|Gecko|Trident)/");
 
   private final boolean loopbackOnly;
@@ -27,7 +31,8 @@ public final class AllowedHostsFilter extends HttpFilter {
   private final IntFunction<List<String>> corsOrigins;
 
   /**
-   * @param configured the value of {@code http.allowed.hosts}; if it is empty, only connections to a loopback address are checked
+   * @param configured the value of {@code http.allowed.hosts}; if it is empty, only connections to a loopback address
+   *     are checked
    * @param ownNames the names that this broker advertises
    * @param corsOrigins the origins of web pages that may call a listener anyway, by the listener's port
    */

@@ -4,8 +4,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request refused before anything reached the cluster. Carries no stack trace: it is an answer, not a bug. The message is
- * shown to the client and never contains internals.
+ * A request refused before anything reached the cluster. Carries no stack trace: it is an answer, not a bug. The
+ * message is shown to the client and never contains internals.
  */
 public final class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1L;

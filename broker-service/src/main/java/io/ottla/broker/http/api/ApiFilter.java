@@ -77,7 +77,10 @@ public final class ApiFilter implements Filter {
     this.direct = direct;
   }
 
-  /** From now on every answer asks the client to connect anew, elsewhere: what comes on a connection that is being closed has no answer. */
+  /**
+   * From now on every answer asks the client to connect anew, elsewhere: what comes on a connection that is being
+   * closed has no answer.
+   */
   public void stopping() {
     stopping = true;
   }

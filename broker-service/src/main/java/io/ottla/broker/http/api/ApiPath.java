@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Request paths as the rest of the API sees them: without trailing slashes, and with the resource paths at {@code /v3} even when they were
- * called at {@code /kafka/v3}.
+ * Request paths as the rest of the API sees them: without trailing slashes, and with the resource paths at {@code /v3}
+ * even when they were called at {@code /kafka/v3}.
  */
 final class ApiPath {
   private static final String V3 = "/v3";
@@ -41,7 +41,10 @@ final class ApiPath {
     return isMounted(stripped) ? stripped.substring(MOUNT.length()) : ALIASES.getOrDefault(stripped, stripped);
   }
 
-  /** Whether a name in the path has a slash, other than those of consumers and their groups: it may mean a step to some other path. */
+  /**
+   * Whether a name in the path has a slash, other than those of consumers and their groups: it may mean a step to some
+   * other path.
+   */
   static boolean hasForeignSlash(String path) {
     return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
   }

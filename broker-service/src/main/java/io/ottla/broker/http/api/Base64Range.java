@@ -6,7 +6,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Base64 of a part of an array, written into a part of another. The JDK's codec takes only whole ones, which would cost two copies of each record. */
+/**
+ * Base64 of a part of an array, written into a part of another. The JDK's codec takes only whole ones, which would cost
+ * two copies of each record.
+ */
 public final class Base64Range {
   private static final byte[] DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
       .getBytes(StandardCharsets.US_ASCII);

@@ -10,15 +10,19 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URL under which a client reaches this broker; every link in a response starts with it. A proxy can forward the scheme, the host, the port
- * and a path prefix independently. The values need no trust, because they only affect the response to the request that carries them.
+ * The URL under which a client reaches this broker; every link in a response starts with it. A proxy can forward the
+ * scheme, the host, the port and a path prefix independently. The values need no trust, because they only affect the
+ * response to the request that carries them.
  */
 public final class BaseUrl {
   private static final Pattern SCHEME = Pattern.compile("(?i)https?");
   private static final Pattern AUTHORITY = Pattern.compile("([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(:\\d{1,5})?");
   private static final Pattern WITH_PORT = Pattern.compile(".*:\\d+");
   private static final Pattern PORT = Pattern.compile("[1-9]\\d{0,4}");
-  /** Path segments that need no escaping in a header. An empty first segment would turn a relative link into a link to another host. */
+  /**
+   * Path segments that need no escaping in a header. An empty first segment would turn a relative link into a link to
+   * another host.
+   */
   private static final Pattern PREFIX = Pattern.compile("(/([\\w.~!$&'()*+=:@-]|%\\p{XDigit}{2})+)*");
   private static final int MAX_PREFIX_LENGTH = 256;
 
@@ -65,7 +69,10 @@ public final class BaseUrl {
     return prefix.length() <= MAX_PREFIX_LENGTH && PREFIX.matcher(prefix).matches() ? prefix : "";
   }
 
-  /** Uses the advertised address, or else the {@code Host} header, where a missing port means the default port of the client's scheme. */
+  /**
+   * Uses the advertised address, or else the {@code Host} header, where a missing port means the default port of the
+   * client's scheme.
+   */
   private static String authority(HttpServletRequest request, @Nullable Listener advertised,
       @Nullable String forwardedPort) {
     String host = advertised == null ? request.getServerName() : advertised.host();

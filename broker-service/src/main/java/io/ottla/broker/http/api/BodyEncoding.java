@@ -11,7 +11,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Bodies as people and their tools save them, in UTF-8: with a byte order mark, in UTF-16, or in the encoding that Content-Type declares. */
+/**
+ * Bodies as people and their tools save them, in UTF-8: with a byte order mark, in UTF-16, or in the encoding that
+ * Content-Type declares.
+ */
 final class BodyEncoding {
   /** Declared by habit, whatever the text is in. */
   private static final Set<Charset> UNICODE = Set.of(StandardCharsets.US_ASCII, StandardCharsets.UTF_8,

@@ -10,13 +10,19 @@ import java.util.Locale;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads bodies into memory, inflated when they are sent as gzip. Memory is taken as bytes arrive, never more than allowed. */
+/**
+ * Reads bodies into memory, inflated when they are sent as gzip. Memory is taken as bytes arrive, never more than
+ * allowed.
+ */
 public final class BodyReader {
   private static final int FIRST_CHUNK = 8 * 1024;
   /** What JSON takes as objects, in its own length: many short names, strings and numbers are the worst. */
   private static final int OBJECTS = 16;
 
-  /** Once this part of an announced length has come, room is kept for all that it needs: of many large bodies, some then come through. */
+  /**
+   * Once this part of an announced length has come, room is kept for all that it needs: of many large bodies, some then
+   * come through.
+   */
   private static final int SHOWN = 8;
 
   private final int maxBytes;
@@ -29,8 +35,8 @@ public final class BodyReader {
   /**
    * The whole body in UTF-8, empty when there is none, with memory for the objects that are made of it.
    *
-   * @throws ApiException 413 as soon as it is known to be too large; 400 when it ends before its announced length; 408 when it comes too
-   *     slowly; 415 for an unknown encoding
+   * @throws ApiException 413 as soon as it is known to be too large; 400 when it ends before its announced length; 408
+   *     when it comes too slowly; 415 for an unknown encoding
    * @throws io.ottla.common.error.OttlaException BUSY when this broker has no memory for it now
    */
   public byte[] read(HttpServletRequest request) throws IOException {
@@ -42,8 +48,8 @@ public final class BodyReader {
   }
 
   /**
-   * As {@link #read}, for a caller who takes memory for the records made of it. As much as the body is reserved for them, until the caller says
-   * otherwise.
+   * As {@link #read}, for a caller who takes memory for the records made of it. As much as the body is reserved for
+   * them, until the caller says otherwise.
    */
   public byte[] readBytes(HttpServletRequest request) throws IOException {
     return read(request, ApiFilter.memory(request), 1);

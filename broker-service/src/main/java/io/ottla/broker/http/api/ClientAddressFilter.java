@@ -16,8 +16,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the address of a trusted proxy with the address of its client, for ACLs, the audit log and authentication back-off. Each proxy appends
- * the address of its peer to the header, so the client is the rightmost hop that is not a trusted proxy. Hops further left may be forged.
+ * Replaces the address of a trusted proxy with the address of its client, for ACLs, the audit log and authentication
+ * back-off. Each proxy appends the address of its peer to the header, so the client is the rightmost hop that is not a
+ * trusted proxy. Hops further left may be forged.
  */
 public final class ClientAddressFilter extends HttpFilter {
   private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[\\d.]+):\\w+");

@@ -22,7 +22,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP adapter of {@link Logins} and {@link Admission}. It authenticates and admits a request before its body is read. */
+/**
+ * The HTTP adapter of {@link Logins} and {@link Admission}. It authenticates and admits a request before its body is
+ * read.
+ */
 public final class ClientEntrance implements Entrance {
   /** Request attribute with this object, for responses that need its authentication challenges. */
   private static final String ENTRANCE = "io.ottla.entrance";

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address where clients are served. It knows all that Kafka's REST proxies answer differently, and is asked wherever that counts; where it says
- * nothing they agree, or there is one answer that suits all clients.
+ * An address where clients are served. It knows all that Kafka's REST proxies answer differently, and is asked wherever
+ * that counts; where it says nothing they agree, or there is one answer that suits all clients.
  *
  * @param published where clients are told to find it, null when they are told the address that they used themselves
  * @param named whether the operator chose the dialect explicitly
@@ -38,15 +38,17 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
   }
 
   /**
-   * Whether the request, on any path, came to a listener that names the {@code confluent} dialect. Only such a listener copies Confluent's
-   * responses where they differ from the default ones.
+   * Whether the request, on any path, came to a listener that names the {@code confluent} dialect. Only such a listener
+   * copies Confluent's responses where they differ from the default ones.
    */
   public static boolean namesConfluent(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.named
         && listener.dialect == Dialect.CONFLUENT;
   }
 
-  /** The listener that a request came to. Only one proxy has the resource paths, so these speak its dialect everywhere. */
+  /**
+   * The listener that a request came to. Only one proxy has the resource paths, so these speak its dialect everywhere.
+   */
   public static ClientListener of(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener
         && !ApiPath.isV3(request.getRequestURI()) ? listener : STANDARD;
@@ -111,7 +113,10 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return dialect != Dialect.STRIMZI;
   }
 
-  /** Whether {@code fetch.min.bytes} and {@code consumer.request.timeout.ms} are for the proxy's own connections, and polls answer soon without them. */
+  /**
+   * Whether {@code fetch.min.bytes} and {@code consumer.request.timeout.ms} are for the proxy's own connections, and
+   * polls answer soon without them.
+   */
   public boolean answersPollsSoon() {
     return dialect == Dialect.STRIMZI;
   }

@@ -12,7 +12,10 @@ import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.filter.CorsFilter;
 
-/** Lets web pages from other hosts call a listener that names them. Elsewhere their browsers are told that no such call is known. */
+/**
+ * Lets web pages from other hosts call a listener that names them. Elsewhere their browsers are told that no such call
+ * is known.
+ */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> ANSWERED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",

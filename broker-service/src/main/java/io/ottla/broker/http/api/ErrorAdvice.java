@@ -25,7 +25,10 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 
-/** Turns every failure of a handler into the API's error shape. An unexpected one becomes a 500 that says nothing but where to look. */
+/**
+ * Turns every failure of a handler into the API's error shape. An unexpected one becomes a 500 that says nothing but
+ * where to look.
+ */
 @RestControllerAdvice
 public final class ErrorAdvice {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorAdvice.class);

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The shape of every error: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. {@code outcome} says whether the request changed
- * anything: certainly not ({@code refused}), or that is not known ({@code unknown}).
+ * The shape of every error: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. {@code outcome} says
+ * whether the request changed anything: certainly not ({@code refused}), or that is not known ({@code unknown}).
  */
 public final class ErrorAnswer {
   /** Request attribute with the media type the success would have had, when it is not the path's natural one. */

@@ -19,7 +19,8 @@ public final class FieldFault {
       "replicas_assignments",
       "an object of broker ids by partition");
   /** Said of what should be a list of brokers. */
-  public static final String NO_BROKERS = "The brokers of a partition must be an array of their ids, such as [101, 102].";
+  public static final String NO_BROKERS =
+      "The brokers of a partition must be an array of their ids, such as [101, 102].";
 
   /** Said of what should be a broker in such a list. */
   public static final String NO_BROKER_ID = "A broker id must be a whole number, without quotation marks.";
@@ -31,7 +32,7 @@ public final class FieldFault {
   static void refuseNull(@Nullable String field) {
     switch (field) {
       case "data", "reassignments" ->
-        throw ApiException.malformed("'" + field + "' must be " + COMPOSED.get(field) + ".");
+          throw ApiException.malformed("'" + field + "' must be " + COMPOSED.get(field) + ".");
       case "replicas" -> throw ApiException.malformed(NO_BROKERS);
       case "election_type" -> throw ApiException.malformed("'election_type' must be PREFERRED or UNCLEAN.");
       case null, default -> {

@@ -6,7 +6,10 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code Forwarded} (RFC 7239) and {@code X-Forwarded-*} headers. Any client can send them, so callers must validate the values. */
+/**
+ * Reads the {@code Forwarded} (RFC 7239) and {@code X-Forwarded-*} headers. Any client can send them, so callers must
+ * validate the values.
+ */
 final class ForwardedHeaders {
   static final String FORWARDED = "Forwarded";
   /** Request attribute that is set if the peer is in {@code http.trusted.proxies}. */
@@ -41,7 +44,10 @@ final class ForwardedHeaders {
     return null;
   }
 
-  /** Returns the reported address of each hop, the client's first. {@code Forwarded} counts only if there is no {@code X-Forwarded-For}. */
+  /**
+   * Returns the reported address of each hop, the client's first. {@code Forwarded} counts only if there is no
+   * {@code X-Forwarded-For}.
+   */
   static List<String> hops(HttpServletRequest request) {
     boolean standard = request.getHeader(FOR) == null;
     List<String> hops = new ArrayList<>();

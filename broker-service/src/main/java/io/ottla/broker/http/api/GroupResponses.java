@@ -5,7 +5,10 @@ import io.ottla.broker.group.OffsetCommit;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 
-/** Charges what a coordinator returned to the request's memory, because the request holds it until a slow client has read the response. */
+/**
+ * Charges what a coordinator returned to the request's memory, because the request holds it until a slow client has
+ * read the response.
+ */
 public final class GroupResponses {
   private static final long ENTRY_BYTES = 150;
 

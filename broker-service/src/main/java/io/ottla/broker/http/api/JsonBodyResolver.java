@@ -28,8 +28,9 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * Reads {@code @RequestBody} records, in place of Spring's message converters: within the memory for requests, in every encoding that the API
- * takes, and strictly, so that a number in quotation marks or a misspelt field is refused with what to write instead.
+ * Reads {@code @RequestBody} records, in place of Spring's message converters: within the memory for requests, in every
+ * encoding that the API takes, and strictly, so that a number in quotation marks or a misspelt field is refused with
+ * what to write instead.
  */
 public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(

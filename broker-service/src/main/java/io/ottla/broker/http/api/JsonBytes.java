@@ -14,9 +14,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON in UTF-8 that grows piece by piece, for the answers on the hot paths: what it is given is copied once, and nothing is looked up or
- * negotiated. The pieces are kept, or each goes to a stream when it is full. The caller is responsible for
- * commas and braces. Not thread-safe.
+ * JSON in UTF-8 that grows piece by piece, for the answers on the hot paths: what it is given is copied once, and
+ * nothing is looked up or negotiated. The pieces are kept, or each goes to a stream when it is full. The caller is
+ * responsible for commas and braces. Not thread-safe.
  */
 public final class JsonBytes {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -43,7 +43,8 @@ public final class JsonBytes {
   /**
    * An empty buffer.
    *
-   * @param stream takes each full piece, and {@link #writeTo} only the last; appending throws {@link UncheckedIOException} when it fails
+   * @param stream takes each full piece, and {@link #writeTo} only the last; appending throws
+   *     {@link UncheckedIOException} when it fails
    */
   public JsonBytes(int expected, @Nullable OutputStream stream) {
     this.stream = stream;

@@ -12,8 +12,9 @@ import org.apache.tomcat.util.res.StringManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Tomcat says when it refuses a request before the application sees it (an illegal request line, oversized headers), or when something
- * breaks outside every handler: the API's error shape instead of a page that names the server and prints a stack trace.
+ * What Tomcat says when it refuses a request before the application sees it (an illegal request line, oversized
+ * headers), or when something breaks outside every handler: the API's error shape instead of a page that names the
+ * server and prints a stack trace.
  */
 public final class JsonErrorReportValve extends ErrorReportValve {
   /** Tomcat reports oversized headers as a 400 that only the exception's message distinguishes. */

@@ -14,7 +14,8 @@ final class JsonFault {
   /** How Jackson names the character or word that it stumbled over. */
   private static final Pattern FOUND = Pattern
       .compile(
-          "(?s)(?:Unexpected character \\(.*?\\(code (?<code>\\d+)|(?:Unrecognized|Non-standard) token '(?<word>.*?)').*");
+          "(?s)(?:Unexpected character \\(.*?\\(code (?<code>\\d+)|(?:Unrecognized|Non-standard) token "
+              + "'(?<word>.*?)').*");
 
   private JsonFault() {
   }

@@ -13,7 +13,10 @@ import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** JSON from clients: strict, in UTF-8, within {@link JsonLimits}. Nothing that breaks these rules gets further than the parser. */
+/**
+ * JSON from clients: strict, in UTF-8, within {@link JsonLimits}. Nothing that breaks these rules gets further than the
+ * parser.
+ */
 public final class JsonInput {
   /** A record's value stands in an object in an array in an object. */
   private static final int ENVELOPE = 3;
@@ -59,8 +62,8 @@ public final class JsonInput {
   }
 
   /**
-   * Like {@link JsonParser#skipChildren}, but allows duplicate names in the skipped value. A record's value is stored as the client wrote it, so
-   * only its consumers have to decide what a duplicate name means.
+   * Like {@link JsonParser#skipChildren}, but allows duplicate names in the skipped value. A record's value is stored
+   * as the client wrote it, so only its consumers have to decide what a duplicate name means.
    */
   public static void skipValue(JsonParser parser) throws IOException {
     if (!parser.currentToken().isStructStart()) {

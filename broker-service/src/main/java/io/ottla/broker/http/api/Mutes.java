@@ -7,8 +7,9 @@ import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The connections that an overloaded broker has told to come back later, and does not read until then, as Kafka mutes a throttled client. A refusal
- * costs up to a third of a produce, so clients that come back at once would take the processors from those that are served. One thread at a time.
+ * The connections that an overloaded broker has told to come back later, and does not read until then, as Kafka mutes a
+ * throttled client. A refusal costs up to a third of a produce, so clients that come back at once would take the
+ * processors from those that are served. One thread at a time.
  */
 final class Mutes {
   static final int MAX_SECONDS = 5;

@@ -1,8 +1,8 @@
 package io.ottla.broker.http.api;
 
 /**
- * How slowly a body or an answer may travel: after a minute, {@value #BYTES_PER_SECOND} bytes per second on average. A client that is slower holds
- * memory that others need. One body.
+ * How slowly a body or an answer may travel: after a minute, {@value #BYTES_PER_SECOND} bytes per second on average. A
+ * client that is slower holds memory that others need. One body.
  */
 final class Pace {
   private static final int BYTES_PER_SECOND = 64 * 1024;

@@ -4,7 +4,10 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** The way to a client, for an answer that may be long: other requests get their turns, and a client that reads too slowly is given up. One thread. */
+/**
+ * The way to a client, for an answer that may be long: other requests get their turns, and a client that reads too
+ * slowly is given up. One thread.
+ */
 public final class PacedOutput extends FilterOutputStream {
   /** Virtual threads leave the processor only where they wait, which they do not for a quick client. */
   private static final int TURN_BYTES = 256 * 1024;

@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.servlet.HandlerInterceptor;
 
-/** Refuses query parameters that Tomcat drops without a word because it cannot decode them, or because there are too many. */
+/**
+ * Refuses query parameters that Tomcat drops without a word because it cannot decode them, or because there are too
+ * many.
+ */
 public final class QueryInterceptor implements HandlerInterceptor {
   private static final int MAX_PARAMETERS = 1000;
 

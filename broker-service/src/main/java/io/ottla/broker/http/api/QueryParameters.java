@@ -10,7 +10,10 @@ public final class QueryParameters {
   private QueryParameters() {
   }
 
-  /** As it was sent, null when absent. Most requests have no query, and the server would look for a form in their bodies. */
+  /**
+   * As it was sent, null when absent. Most requests have no query, and the server would look for a form in their
+   * bodies.
+   */
   public static @Nullable String text(HttpServletRequest request, String name) {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
@@ -28,7 +31,10 @@ public final class QueryParameters {
     };
   }
 
-  /** The parameter {@code timestamp}: milliseconds since 1970 or a time as {@link Timestamps} reads it, null when absent. */
+  /**
+   * The parameter {@code timestamp}: milliseconds since 1970 or a time as {@link Timestamps} reads it, null when
+   * absent.
+   */
   public static @Nullable Long timestamp(HttpServletRequest request) {
     String text = request.getParameter("timestamp");
     if (text == null) {

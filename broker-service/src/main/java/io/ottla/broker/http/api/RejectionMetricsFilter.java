@@ -9,7 +9,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.Supplier;
 
-/** Adds the requests that a filter rejects to {@code http.server.requests}. Requests that reach a handler are timed there. */
+/**
+ * Adds the requests that a filter rejects to {@code http.server.requests}. Requests that reach a handler are timed
+ * there.
+ */
 public final class RejectionMetricsFilter extends HttpFilter {
   private final Supplier<RequestTimers> timers;
 

@@ -5,8 +5,9 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets only so many requests begin at a time. The server's buffers for a request exist before anything can refuse it, and without a limit they
- * would fill the heap when every connection sends one. Those that wait here take next to nothing. Any thread.
+ * Lets only so many requests begin at a time. The server's buffers for a request exist before anything can refuse it,
+ * and without a limit they would fill the heap when every connection sends one. Those that wait here take next to
+ * nothing. Any thread.
  */
 public final class RequestGate implements Executor {
   private static final ThreadLocal<@Nullable Runnable> PLACE = new ThreadLocal<>();
@@ -16,7 +17,8 @@ public final class RequestGate implements Executor {
 
   /**
    * @param threads run the requests, as many at a time as there are
-   * @param places requests at a time of which the broker's {@link io.ottla.common.memory.MemoryBudget} does not know yet
+   * @param places requests at a time of which the broker's {@link io.ottla.common.memory.MemoryBudget} does not know
+   *     yet
    */
   public RequestGate(Executor threads, int places) {
     this.threads = threads;

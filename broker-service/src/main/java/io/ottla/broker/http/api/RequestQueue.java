@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves only so many produces at a time; further requests wait in the order of their arrival, unread. The web server keeps buffers for as many. For
- * each request beyond them it makes new ones, and collecting those took most of an overloaded broker's time. While produces hold much memory, fewer
- * are let in. Any thread.
+ * Serves only so many produces at a time; further requests wait in the order of their arrival, unread. The web server
+ * keeps buffers for as many. For each request beyond them it makes new ones, and collecting those took most of an
+ * overloaded broker's time. While produces hold much memory, fewer are let in. Any thread.
  */
 public final class RequestQueue implements Executor {
   /** A produce that has waited for longer is refused. */
@@ -28,7 +28,9 @@ public final class RequestQueue implements Executor {
   static final long LONGEST_MS = 2_000;
   /** With more of the memory taken, further requests beside the slow ones would soon be refused. */
   private static final double SCARCE = 0.25;
-  /** With more, only {@link #FEW} requests are served at a time: large ones fill the memory before they fill the places. */
+  /**
+   * With more, only {@link #FEW} requests are served at a time: large ones fill the memory before they fill the places.
+   */
   private static final double FULL = 0.5;
   static final int FEW = 16;
   private static final ThreadLocal<@Nullable Request> CURRENT = new ThreadLocal<>();
@@ -119,8 +121,8 @@ public final class RequestQueue implements Executor {
   }
 
   /**
-   * The request of this thread has its answer. It keeps its place: if the next one on its connection is there already, the web server serves that
-   * on the same thread, past this queue. On a busy machine most are.
+   * The request of this thread has its answer. It keeps its place: if the next one on its connection is there already,
+   * the web server serves that on the same thread, past this queue. On a busy machine most are.
    */
   static void answered() {
     Request request = CURRENT.get();
@@ -135,7 +137,10 @@ public final class RequestQueue implements Executor {
     return request != null && !request.answered && request.begunMs - request.arrivedMs > MAX_WAIT_MS;
   }
 
-  /** For the connection of this thread's request, which {@linkplain #waitedTooLong waited too long}. It ends early when nobody waits any more. */
+  /**
+   * For the connection of this thread's request, which {@linkplain #waitedTooLong waited too long}. It ends early when
+   * nobody waits any more.
+   */
   static Mutes.Mute mute() {
     return Objects.requireNonNull(CURRENT.get()).mute();
   }
@@ -193,8 +198,8 @@ public final class RequestQueue implements Executor {
   }
 
   /**
-   * On an overloaded broker every request is slow, but answers keep leaving. To let more in would only fill the memory, and clients that are refused at
-   * once come back at once.
+   * On an overloaded broker every request is slow, but answers keep leaving. To let more in would only fill the memory,
+   * and clients that are refused at once come back at once.
    *
    * @return how many have lost their places
    */

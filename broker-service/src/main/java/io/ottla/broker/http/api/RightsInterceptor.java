@@ -12,8 +12,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Shows settings, who may do what, and how brokers are, only to those that may see them. Who may do what is also changed only by those that may: they are
- * told what exists, and a password costs time, before anything is changed. Everything else is decided where it happens.
+ * Shows settings, who may do what, and how brokers are, only to those that may see them. Who may do what is also
+ * changed only by those that may: they are told what exists, and a password costs time, before anything is changed.
+ * Everything else is decided where it happens.
  */
 public final class RightsInterceptor implements HandlerInterceptor {
   private static final Pattern OF_CLUSTER = Pattern

@@ -13,9 +13,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Lets a request in when this broker knows enough to answer it. Before its metadata include its own registration it would
- * deny topics that exist. After it slept, and when a path names something it does not know, it first asks the controllers:
- * another broker may have acknowledged it a moment ago.
+ * Lets a request in when this broker knows enough to answer it. Before its metadata include its own registration it
+ * would deny topics that exist. After it slept, and when a path names something it does not know, it first asks the
+ * controllers: another broker may have acknowledged it a moment ago.
  */
 public final class StartedInterceptor implements HandlerInterceptor {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -65,7 +65,8 @@ public final class StartedInterceptor implements HandlerInterceptor {
     }
     if ((first || isUncertain(topic, partition)) && !view.catchUp(PATIENCE) && isUncertain(topic, partition)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
-          "This broker must first hear from the controllers what the cluster is like now, and none answers; try again.");
+          "This broker must first hear from the controllers what the cluster is like now, and none answers; try "
+              + "again.");
     }
   }
 

@@ -9,9 +9,10 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /**
- * Reads what is left of bodies whose answer has left before they came: closing the connection would take it back. A client that takes too long for the
- * rest is cut off by the server, which reads no rest itself. What the server holds for it meanwhile is counted nowhere, so only some may take long, and as
- * many others a moment; whoever comes then is cut off at once. Any thread.
+ * Reads what is left of bodies whose answer has left before they came: closing the connection would take it back. A
+ * client that takes too long for the rest is cut off by the server, which reads no rest itself. What the server holds
+ * for it meanwhile is counted nowhere, so only some may take long, and as many others a moment; whoever comes then is
+ * cut off at once. Any thread.
  */
 final class UnwantedBodies {
   /** Those who may take long hold this part of the memory for requests beside it, and the others as much. */
@@ -42,7 +43,10 @@ final class UnwantedBodies {
     return hasBody && !waits && !request.getInputStream().isFinished();
   }
 
-  /** Reads a short body that is about to be refused: Tomcat ends the connection behind an answer that leaves before the body has come. */
+  /**
+   * Reads a short body that is about to be refused: Tomcat ends the connection behind an answer that leaves before the
+   * body has come.
+   */
   void readBeforeAnswer(HttpServletRequest request) throws IOException {
     if (request.getContentLengthLong() > 0 && request.getContentLengthLong() <= SHORT_BYTES && isComing(request)) {
       read(request, longPlaces, LONG_MS);

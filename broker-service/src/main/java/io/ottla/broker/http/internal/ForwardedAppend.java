@@ -94,7 +94,10 @@ final class ForwardedAppend {
     }
   }
 
-  /** Whoever ends the last wait answers, so that no thread is woken for it; but threads with a duty of their own do not work for requests. */
+  /**
+   * Whoever ends the last wait answers, so that no thread is woken for it; but threads with a duty of their own do not
+   * work for requests.
+   */
   private void appended(int index, AppendOutcome outcome) {
     answers[index] = wire(outcome);
     if (unanswered.decrementAndGet() > 0) {
@@ -116,8 +119,8 @@ final class ForwardedAppend {
       case AppendOutcome.Ok(long base, int epoch, long _, GivenTime time) -> new ForwardAppendResponse.Item(null, null,
           base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
       case AppendOutcome.Failed(ErrorCode code, String message, List<RefusedRecord> records) ->
-        new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
-            .map(one -> new ForwardAppendResponse.Refused(one.index(), one.code(), one.message())).toList());
+          new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
+              .map(one -> new ForwardAppendResponse.Refused(one.index(), one.code(), one.message())).toList());
     };
   }
 }

@@ -46,7 +46,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Routes of the internal server that concern this broker's replicas. All calls but fetches and appends have a virtual thread, and may wait there. */
+/**
+ * Routes of the internal server that concern this broker's replicas. All calls but fetches and appends have a virtual
+ * thread, and may wait there.
+ */
 public final class ReplicaEndpoints {
 
   private static final int MAX_JSON_BYTES = 16 * 1024 * 1024;
@@ -198,7 +201,7 @@ public final class ReplicaEndpoints {
     for (ReadOutcome outcome : await(replicas.readMany(topicId, positions, many.maxBytes(), held))) {
       parts.add(switch (outcome) {
         case ReadOutcome.Failed(ErrorCode code, String message) ->
-          new ForwardReadManyResponse.Part(code, message, -1, -1, -1, -1, 0);
+            new ForwardReadManyResponse.Part(code, message, -1, -1, -1, -1, 0);
         case ReadOutcome.Ok(long start, ByteBuffer found, long hw, long logStart, int epoch) -> {
           batches.add(found);
           yield new ForwardReadManyResponse.Part(null, null, start, hw, logStart, epoch, found.remaining());

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active controller as far as this broker knows it: from answers, from refusals that name the leader, and from the metadata, which a
- * new leader extends as soon as it is elected. It may be wrong, which costs an attempt. Any thread.
+ * The active controller as far as this broker knows it: from answers, from refusals that name the leader, and from the
+ * metadata, which a new leader extends as soon as it is elected. It may be wrong, which costs an attempt. Any thread.
  */
 public final class ActiveController {
   private final AtomicBoolean search = new AtomicBoolean();
@@ -40,7 +40,10 @@ public final class ActiveController {
     return news;
   }
 
-  /** An answer named the leader of a term. Leaders of older terms, and one that has just failed in this term, are ignored. */
+  /**
+   * An answer named the leader of a term. Leaders of older terms, and one that has just failed in this term, are
+   * ignored.
+   */
   public void heard(@Nullable LeaderAddress hint) {
     if (hint == null) {
       return;

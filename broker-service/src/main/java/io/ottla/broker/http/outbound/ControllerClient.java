@@ -61,21 +61,24 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Calls to the active controller over HTTP. Finds it by the leaders that answers name and by trying; a circuit breaker per controller keeps
- * a hanging one from being asked again and again, a time limit bounds each attempt, and idempotent calls are repeated until the call's own
- * limit. Others (deleting, creating without a chosen id) are repeated only while no controller can have seen them. Any thread that may
- * block.
+ * Calls to the active controller over HTTP. Finds it by the leaders that answers name and by trying; a circuit breaker
+ * per controller keeps a hanging one from being asked again and again, a time limit bounds each attempt, and idempotent
+ * calls are repeated until the call's own limit. Others (deleting, creating without a chosen id) are repeated only
+ * while no controller can have seen them. Any thread that may block.
  *
- * <p>
- * After the active controller died, its successor is elected within tens of milliseconds. One of the waiting calls tries the controllers
- * with short pauses; the others, and calls that hang on a controller that stands still, go on as soon as the new one is known.
+ * <p> After the active controller died, its successor is elected within tens of milliseconds. One of the waiting calls
+ * tries the controllers with short pauses; the others, and calls that hang on a controller that stands still, go on as
+ * soon as the new one is known.
  */
 public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerClient.class);
   private static final int CONNECTIONS = 32;
   private static final Duration ADMIN_LIMIT = Duration.ofSeconds(15);
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(5);
-  /** The other calls wait for the new controller to become known, and one of them takes over when the searching call has given up. */
+  /**
+   * The other calls wait for the new controller to become known, and one of them takes over when the searching call has
+   * given up.
+   */
   private static final long MAY_SEARCH_CHECK_MS = 100;
 
   /** A controller with its connections and its breaker. */
@@ -151,13 +154,16 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   /** Whether a repetition, after a lost answer, changes nothing more and is answered alike. */
   private static boolean isRepeatable(AdminRequest<?> request) {
     return switch (request) {
-      case CreateTopicRequest create -> create.topicId() != null || create.validateOnly(); // by its id the topic is recognised
+      // by its id the topic is recognised
+      case CreateTopicRequest create -> create.topicId() != null || create.validateOnly();
       case CreatePartitionsRequest create -> create.validateOnly(); // refused when the topic has that many already
-      case ElectLeadersRequest elect -> elect.type() == ElectLeadersRequest.Type.PREFERRED; // unclean ones are all reported
+      // unclean ones are all reported
+      case ElectLeadersRequest elect -> elect.type() == ElectLeadersRequest.Type.PREFERRED;
       case ReassignPartitionsRequest reassign ->
-        reassign.targets().stream().allMatch(target -> target.replicas() != null); // a cancellation cannot be repeated
+          // a cancellation cannot be repeated
+          reassign.targets().stream().allMatch(target -> target.replicas() != null);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,CreateOffsetsTopicRequest _,DecommissionBrokerRequest _,AlterSecurityRequest _ ->
-        true;
+          true;
       case UpdateFeaturesRequest _ -> false; // takes as long as controllers that do not answer
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;
     };
@@ -309,7 +315,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       return understand(call, controller, response, progress);
     } catch (PeerException e) {
       if (e.wasRefused()) {
-        controller.breaker().releasePermission(); // costs nothing and may be over any moment: nothing to be protected from
+        // costs nothing and may be over any moment: nothing to be protected from
+        controller.breaker().releasePermission();
       } else {
         controller.breaker().onError(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS, e);
       }
@@ -322,7 +329,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     }
   }
 
-  /** The answer; null when the call may be repeated and it became known meanwhile that another controller is the active one. */
+  /**
+   * The answer; null when the call may be repeated and it became known meanwhile that another controller is the active
+   * one.
+   */
   private @Nullable PeerResponse exchange(Call<?> call, Controller controller, Duration limit)
       throws PeerException, InterruptedException {
     long changes = active.changes();
@@ -377,7 +387,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     }
     active.answered(controller.address());
     if (error.code() == ErrorCode.BUSY && progress.uncertain) {
-      return Attempt.failed(error.message()); // the controller did not check whether an earlier attempt had taken effect
+      // the controller did not check whether an earlier attempt had taken effect
+      return Attempt.failed(error.message());
     }
     if (error.code() == ErrorCode.STALE_TOPIC_ID && progress.uncertain) {
       throw new OttlaException(ErrorCode.INDETERMINATE,

@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 
-/** The circuit breakers and the retry policy for requests to the controllers, taken from Resilience4j's registries. Thread-safe. */
+/**
+ * The circuit breakers and the retry policy for requests to the controllers, taken from Resilience4j's registries.
+ * Thread-safe.
+ */
 public final class ControllerResilience {
   private static final String NAME = "controller";
 
@@ -26,7 +29,10 @@ public final class ControllerResilience {
     }
   }
 
-  /** @param clock replaces the wall clock in the circuit breakers: setting that clock back by an hour would keep one open for an hour */
+  /**
+   * @param clock replaces the wall clock in the circuit breakers: setting that clock back by an hour would keep one
+   * open for an hour
+   */
   public ControllerResilience(CircuitBreakerRegistry breakers, RetryRegistry retries, MonotonicClock clock) {
     InstantSource time = () -> Instant.ofEpochMilli(clock.millis());
     this.breakers = breakers;
@@ -42,7 +48,10 @@ public final class ControllerResilience {
     return breakers.circuitBreaker(NAME + "-" + host + "-" + port, breakerConfig);
   }
 
-  /** Starts counting the attempts of one request. The context only computes delays, so the caller can stop waiting when a leader is elected. */
+  /**
+   * Starts counting the attempts of one request. The context only computes delays, so the caller can stop waiting when
+   * a leader is elected.
+   */
   <T> Retry.AsyncContext<T> newRequest() {
     return retry.asyncContext();
   }

@@ -24,8 +24,8 @@ import io.ottla.common.wire.MetadataSnapshotCall;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Committed metadata over HTTP, from one controller at a time. A new leader's first entry comes this way too, so each answer names the
- * leader. Used by one thread.
+ * Committed metadata over HTTP, from one controller at a time. A new leader's first entry comes this way too, so each
+ * answer names the leader. Used by one thread.
  */
 public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpMetadataSource.class);

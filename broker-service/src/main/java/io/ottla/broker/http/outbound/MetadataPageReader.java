@@ -13,8 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link MetadataFetchResponse} without making a tree of it: the records of an entry stay bytes until the answer is known to be of
- * the right cluster and place. Unknown fields are passed over, as everywhere in calls between nodes. Used once.
+ * Reads a {@link MetadataFetchResponse} without making a tree of it: the records of an entry stay bytes until the
+ * answer is known to be of the right cluster and place. Unknown fields are passed over, as everywhere in calls between
+ * nodes. Used once.
  */
 final class MetadataPageReader {
   private final byte[] body;

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinators at a peer. A call travels as a read of the peer's partitions, which brokers from before there were groups answer without harm.
- * Any thread.
+ * The coordinators at a peer. A call travels as a read of the peer's partitions, which brokers from before there were
+ * groups answer without harm. Any thread.
  */
 public final class PeerGroupCalls implements GroupCalls {
   private static final UUID NO_TOPIC = new UUID(0, 0);

@@ -41,8 +41,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions a peer leads, over the stream to it. A call that certainly never reached the peer is reported as LEADER_NOT_AVAILABLE, so that it may
- * be tried again; one that may have is INDETERMINATE for appends. Any thread.
+ * The partitions a peer leads, over the stream to it. A call that certainly never reached the peer is reported as
+ * LEADER_NOT_AVAILABLE, so that it may be tried again; one that may have is INDETERMINATE for appends. Any thread.
  */
 public final class PeerPartitionService implements PartitionService {
   private static final long GRACE_MS = 500;

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Opens the streams from and to a broker when it enters service. The first of a process take tens of milliseconds, and a broker that leads nothing
- * would else get them in a failover, while clients wait.
+ * Opens the streams from and to a broker when it enters service. The first of a process take tens of milliseconds, and
+ * a broker that leads nothing would else get them in a failover, while clients wait.
  */
 public final class StreamOpener implements MetadataListener {
   private final int brokerId;

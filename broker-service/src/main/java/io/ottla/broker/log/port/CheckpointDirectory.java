@@ -12,8 +12,8 @@ public interface CheckpointDirectory {
   void writeCheckpoint(String name, byte[] content) throws IOException;
 
   /**
-   * Like {@link #writeCheckpoint}, for a file whose old content stays correct. On a full disk this write fails and does not use the space that is
-   * reserved for required checkpoints.
+   * Like {@link #writeCheckpoint}, for a file whose old content stays correct. On a full disk this write fails and does
+   * not use the space that is reserved for required checkpoints.
    */
   default void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
     writeCheckpoint(name, content);

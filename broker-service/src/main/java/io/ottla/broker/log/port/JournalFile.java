@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that is written over and over. One thread at a time changes it; another may force it meanwhile. Of what was written since the last force, a
- * power cut leaves any pages.
+ * A file that is written over and over. One thread at a time changes it; another may force it meanwhile. Of what was
+ * written since the last force, a power cut leaves any pages.
  */
 public interface JournalFile extends AutoCloseable {
   /** Fills the buffer from {@code position} as far as the file goes, and returns how many bytes that were. */

@@ -6,7 +6,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 
-/** A broker's data directory: one directory per replica, and the checkpoints that concern them all. Safe for concurrent use. */
+/**
+ * A broker's data directory: one directory per replica, and the checkpoints that concern them all. Safe for concurrent
+ * use.
+ */
 public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   /** The random id this directory got when it was formatted. */
   UUID directoryId();
@@ -26,14 +29,14 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   Scan scan() throws IOException;
 
   /**
-   * Makes directories for new replicas, in that order, durable with their content on return. Many cost little more than one. A crash may leave
-   * any of them, each whole; a failure leaves none. Fails if a replica has one already.
+   * Makes directories for new replicas, in that order, durable with their content on return. Many cost little more than
+   * one. A crash may leave any of them, each whole; a failure leaves none. Fails if a replica has one already.
    */
   List<PartitionDirectory> create(List<NewPartition> partitions) throws IOException;
 
   /**
-   * Removes replicas' directories: first all are renamed durably, so that none can be adopted again, then they are emptied. Files in them are
-   * closed before.
+   * Removes replicas' directories: first all are renamed durably, so that none can be adopted again, then they are
+   * emptied. Files in them are closed before.
    */
   void delete(Collection<TopicIdPartition> ids) throws IOException;
 
@@ -44,7 +47,8 @@ public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
   boolean isJournalRequired() throws IOException;
 
   /**
-   * Sets or removes that mark, durable on return. Versions that cannot read the current journal format reject a marked directory.
+   * Sets or removes that mark, durable on return. Versions that cannot read the current journal format reject a marked
+   * directory.
    *
    * @throws StorageFullException if there is no space; the mark is unchanged
    */

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * A file that grows at its end. One thread at a time appends or truncates; any number read, transfer and force meanwhile. A reader asks
- * only for bytes whose append has returned.
+ * A file that grows at its end. One thread at a time appends or truncates; any number read, transfer and force
+ * meanwhile. A reader asks only for bytes whose append has returned.
  *
  * <p>Interrupting a thread must not harm the file for others.
  */
@@ -20,7 +20,8 @@ public interface SegmentFile extends AutoCloseable {
   /**
    * Writes all remaining bytes at the end.
    *
-   * @throws StorageFullException if there is no room; some bytes may have been written, and the caller truncates them away
+   * @throws StorageFullException if there is no room; some bytes may have been written, and the caller truncates them
+   *     away
    */
   void append(ByteBuffer source) throws IOException;
 
@@ -40,14 +41,14 @@ public interface SegmentFile extends AutoCloseable {
   void truncate(long size) throws IOException;
 
   /**
-   * Makes durable all bytes and cuts that happened before the call. After a failure nothing is known about any of them, and calling again
-   * proves nothing.
+   * Makes durable all bytes and cuts that happened before the call. After a failure nothing is known about any of them,
+   * and calling again proves nothing.
    */
   void force() throws IOException;
 
   /**
-   * Gives the file another name in its directory, replacing what has that name; all handles go on. After a power cut it has the old name or
-   * the new one, the new one for certain only after a force of the directory.
+   * Gives the file another name in its directory, replacing what has that name; all handles go on. After a power cut it
+   * has the old name or the new one, the new one for certain only after a force of the directory.
    */
   void renameTo(String newName) throws IOException;
 

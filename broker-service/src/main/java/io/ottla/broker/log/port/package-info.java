@@ -1,4 +1,6 @@
-/** What the partition log needs from storage; implemented by real files and by a fake that loses what was not forced. */
+/**
+ * What the partition log needs from storage; implemented by real files and by a fake that loses what was not forced.
+ */
 @NullMarked
 package io.ottla.broker.log.port;
 

@@ -1,4 +1,6 @@
-/** What replication needs from a log and from the metadata; implemented by the real ones and by fakes that can crash. */
+/**
+ * What replication needs from a log and from the metadata; implemented by the real ones and by fakes that can crash.
+ */
 @NullMarked
 package io.ottla.broker.replica.port;
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every operation is called,
- * with its own examples and with whatever it refuses.
+ * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every
+ * operation is called, with its own examples and with whatever it refuses.
  */
 class ApiDescriptionTest {
   private static final ObjectMapper MAPPER = new ObjectMapper();

@@ -94,7 +94,9 @@ public final class ApiDocument {
     return operations;
   }
 
-  /** How an answer differs from what the document says of it; empty when it does not, or when no operation was called. */
+  /**
+   * How an answer differs from what the document says of it; empty when it does not, or when no operation was called.
+   */
   public List<String> differences(HttpResponse<String> answer) {
     String path = answer.request().uri().getRawPath().replaceAll("(.)/+$", "$1").replaceAll("^/kafka(?=/v3)", "");
     return operations.stream().filter(operation -> operation.serves(answer.request().method(), path))
@@ -137,7 +139,9 @@ public final class ApiDocument {
     return differences;
   }
 
-  /** What is wrong with a value according to a schema of this document, where fields that are not named are wrong too. */
+  /**
+   * What is wrong with a value according to a schema of this document, where fields that are not named are wrong too.
+   */
   public List<String> problems(JsonNode schema, JsonNode value) {
     return compiled.computeIfAbsent(schema, this::compile).validate(value.toString(), InputFormat.JSON).stream()
         .map(error -> error.getInstanceLocation() + " " + error.getMessage()).toList();

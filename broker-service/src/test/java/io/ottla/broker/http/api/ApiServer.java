@@ -41,7 +41,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 
-/** The client API as a broker serves it, on a port of its own, above a {@link FakeCluster}. Started once for all tests. */
+/**
+ * The client API as a broker serves it, on a port of its own, above a {@link FakeCluster}. Started once for all tests.
+ */
 final class ApiServer {
   static final int MAX_BODY_BYTES = 200_000;
   static final int MAX_RECORDS = 1000;

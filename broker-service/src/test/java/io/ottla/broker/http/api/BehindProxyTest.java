@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A broker with authentication and ACLs, behind a trusted proxy at 127.0.0.1 that serves it as {@code https://gate/logs}. */
+/**
+ * A broker with authentication and ACLs, behind a trusted proxy at 127.0.0.1 that serves it as
+ * {@code https://gate/logs}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BehindProxyTest {
   private static final ObjectMapper JSON = new ObjectMapper();

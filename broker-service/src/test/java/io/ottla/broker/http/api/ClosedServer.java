@@ -34,8 +34,9 @@ import org.springframework.boot.web.servlet.context.ServletWebServerApplicationC
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The client API of a broker with TLS, logins and access control lists, above a {@link FakeCluster} with the topics {@code a-1}, {@code a-2}, {@code b1}.
- * Admin may do everything; alice reads and writes topics that begin with {@code a-}, in group {@code ga}; bob reads {@code b1}.
+ * The client API of a broker with TLS, logins and access control lists, above a {@link FakeCluster} with the topics
+ * {@code a-1}, {@code a-2}, {@code b1}. Admin may do everything; alice reads and writes topics that begin with
+ * {@code a-}, in group {@code ga}; bob reads {@code b1}.
  */
 final class ClosedServer implements AutoCloseable {
   static final String PASSWORD = "correct horse";

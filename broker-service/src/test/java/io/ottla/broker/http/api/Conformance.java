@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 
-/** The table {@code conformance.txt}, which says itself how it is to be read: calls and what they must get, for whatever cluster is asked. */
+/**
+ * The table {@code conformance.txt}, which says itself how it is to be read: calls and what they must get, for whatever
+ * cluster is asked.
+ */
 public final class Conformance {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final String FILE = "conformance.txt";

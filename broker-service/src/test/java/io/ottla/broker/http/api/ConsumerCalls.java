@@ -10,7 +10,10 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.util.List;
 
-/** Requests of the consumer {@code c} in the group {@code g}, against an empty cluster. Bodies are written with single quotes. */
+/**
+ * Requests of the consumer {@code c} in the group {@code g}, against an empty cluster. Bodies are written with single
+ * quotes.
+ */
 class ConsumerCalls {
   static final String GROUP = "/consumers/g";
   static final String CONSUMER = GROUP + "/instances/c";

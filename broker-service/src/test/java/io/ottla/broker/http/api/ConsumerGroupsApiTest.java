@@ -18,8 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.web.util.UriUtils;
 
 /**
- * Consumer groups as resources. Consumer {@code c1} of group {@code g} chose partition 0 of {@code orders}, which has five records, and has
- * worked through two.
+ * Consumer groups as resources. Consumer {@code c1} of group {@code g} chose partition 0 of {@code orders}, which has
+ * five records, and has worked through two.
  */
 class ConsumerGroupsApiTest {
   private static final String GROUPS = "/v3/clusters/c1/consumer-groups";
@@ -105,7 +105,8 @@ class ConsumerGroupsApiTest {
         .send(
             HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ApiServer.CONFLUENT_PORT + GROUPS + path)).build());
     assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-    return response.body().replaceAll("(instance_id|next)\":null", ""); // the only fields that Confluent's schema lets be null
+    // the only fields that Confluent's schema lets be null
+    return response.body().replaceAll("(instance_id|next)\":null", "");
   }
 
   @Test
@@ -125,7 +126,8 @@ class ConsumerGroupsApiTest {
   @Test
   void whereNoLeaderIsTheEndIsNotKnown() throws Exception {
     expect(204, "PUT", "/consumers/loop/offsets",
-        "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":5},{\"topic\":\"orders\",\"partition\":1,\"offset\":7}]}");
+        "{\"offsets\":[{\"topic\":\"orders\",\"partition\":0,\"offset\":5},{\"topic\":\"orders\",\"partition\":1,"
+            + "\"offset\":7}]}");
     assertThat(get("/loop/lags")).contains("\"current_offset\":5,\"log_end_offset\":5,\"lag\":0,\"consumer_id\":\"\"",
         "\"current_offset\":7,\"log_end_offset\":null,\"lag\":null");
     assertThat(expect(503, "GET", GROUPS + "/loop/lag-summary", "")).contains("50302", "Partition 1 of topic orders");

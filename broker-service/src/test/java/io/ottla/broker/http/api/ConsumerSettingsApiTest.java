@@ -137,7 +137,10 @@ class ConsumerSettingsApiTest extends ConsumerCalls {
     assertThat(committed()).containsExactly(2L);
   }
 
-  /** The broker confirms a delivery after it has sent the response, so the clock advances only when the poll has released its memory. */
+  /**
+   * The broker confirms a delivery after it has sent the response, so the clock advances only when the poll has
+   * released its memory.
+   */
   private void pause(long ms) {
     await().atMost(Duration.ofMinutes(1)).until(() -> ApiServer.memory().used(MemoryUse.READ) == 0);
     cluster.skip(ms);

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Consumers as clients of Kafka's REST proxies use them. Partition 0 of {@code orders} has the records, partition 1 no leader. */
+/**
+ * Consumers as clients of Kafka's REST proxies use them. Partition 0 of {@code orders} has the records, partition 1 no
+ * leader.
+ */
 @Tag("tomcat")
 class ConsumersApiTest {
   private static final String V2 = "application/vnd.kafka.v2+json";
@@ -174,7 +177,10 @@ class ConsumersApiTest {
     assertThat(poll()).isEqualTo("[]");
   }
 
-  /** The second consumer waits for more than there is, then gets what there is; the third has no room for as much as it waits for. */
+  /**
+   * The second consumer waits for more than there is, then gets what there is; the third has no room for as much as it
+   * waits for.
+   */
   @ParameterizedTest
   @CsvSource({"1000, 1000000, 100", "10000000, 10, 60000"})
   @Timeout(30)

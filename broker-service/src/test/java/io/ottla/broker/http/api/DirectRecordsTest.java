@@ -12,7 +12,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The short way to records and the one through Spring MVC, which a percent sign in the path leads to, give the same answers and metrics. */
+/**
+ * The short way to records and the one through Spring MVC, which a percent sign in the path leads to, give the same
+ * answers and metrics.
+ */
 class DirectRecordsTest {
   private static final String JSON = "application/json";
   private static final Pattern COUNT = Pattern.compile("http_server_requests_seconds_count(\\{.*}) (.*)");

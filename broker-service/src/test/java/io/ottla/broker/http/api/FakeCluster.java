@@ -80,8 +80,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything below the API, by hand: brokers 1, 2, 3 in service, and 4 fenced and drained; topic {@code orders} with partitions 0 (led by 1,
- * replica 3 out of sync) and 1 (without a leader), topic {@code __internal} whose partition moves from broker 3 to 1. Records are kept in one list, whatever the topic.
+ * Everything below the API, by hand: brokers 1, 2, 3 in service, and 4 fenced and drained; topic {@code orders} with
+ * partitions 0 (led by 1, replica 3 out of sync) and 1 (without a leader), topic {@code __internal} whose partition
+ * moves from broker 3 to 1. Records are kept in one list, whatever the topic.
  */
 final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, GroupGateway {
   static final String CLUSTER_ID = "c1";
@@ -399,7 +400,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
       case DeleteTopicRequest delete -> new DeleteTopicResponse(image.topic(delete.name()).orElseThrow(
           () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + delete.name() + " not found.")).id(), 5);
       case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,AlterSecurityRequest _ ->
-        new AlterTopicConfigsResponse(5);
+          new AlterTopicConfigsResponse(5);
       case UpdateFeaturesRequest _ -> new UpdateFeaturesResponse(2, 2, List.of(), 0);
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);
       case ElectLeadersRequest elect -> elect(elect);

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** ACLs and the audit log for the offsets of a group. Group {@code ga} has start positions in {@code a-1} and {@code b1}. */
+/**
+ * ACLs and the audit log for the offsets of a group. Group {@code ga} has start positions in {@code a-1} and
+ * {@code b1}.
+ */
 class GroupOffsetsSecurityTest {
   private static final String GA = "/v3/clusters/c1/consumer-groups/ga";
 

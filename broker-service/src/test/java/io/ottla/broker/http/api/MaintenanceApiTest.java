@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changes of topics, partitions and brokers through the API: what is asked of the controllers, what is answered, and what is refused. */
+/**
+ * Changes of topics, partitions and brokers through the API: what is asked of the controllers, what is answered, and
+ * what is refused.
+ */
 class MaintenanceApiTest {
   private static final String CLUSTER = "/v3/clusters/c1";
   private static final String ORDERS = CLUSTER + "/topics/orders";

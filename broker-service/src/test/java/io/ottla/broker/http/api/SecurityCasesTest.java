@@ -53,8 +53,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * What a broker that is closed to strangers does with clients that are none of its friends, as numbered cases. Those that are tried elsewhere, or need what
- * does not exist, are listed with that.
+ * What a broker that is closed to strangers does with clients that are none of its friends, as numbered cases. Those
+ * that are tried elsewhere, or need what does not exist, are listed with that.
  */
 @Tag("tomcat")
 class SecurityCasesTest {

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reads of a whole topic: the cursor, and what a reader hears when something is not as it was. Partition 1 has no leader. */
+/**
+ * Reads of a whole topic: the cursor, and what a reader hears when something is not as it was. Partition 1 has no
+ * leader.
+ */
 class TopicRecordsApiTest {
   private static final String PATH = "/topics/orders/records";
   private static final String JSON = "application/vnd.kafka.json.v2+json";

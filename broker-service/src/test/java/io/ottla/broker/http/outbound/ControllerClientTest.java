@@ -222,7 +222,10 @@ class ControllerClientTest {
     second.verify(0, postRequestedFor(urlEqualTo(CREATE)));
   }
 
-  /** M2: that a topic was deleted since may mean that this one was created and deleted; a change may also take the right to itself. */
+  /**
+   * M2: that a topic was deleted since may mean that this one was created and deleted; a change may also take the right
+   * to itself.
+   */
   @ParameterizedTest
   @EnumSource(value = ErrorCode.class, names = {"STALE_TOPIC_ID", "NOT_AUTHORIZED"})
   void aRefusalIsNoneWhenAnAnswerWasLostBefore(ErrorCode code) {
@@ -327,7 +330,8 @@ class ControllerClientTest {
     first.stubFor(post(HEARTBEAT).willReturn(ok()));
     int port = first.port();
     first.stop();
-    await().atMost(PATIENCE).until(() -> refuses(port)); // a server that has stopped may still take a connection, and reset it
+    // a server that has stopped may still take a connection, and reset it
+    await().atMost(PATIENCE).until(() -> refuses(port));
     try (ControllerClient alone = client(port)) {
       assertThat(failure(() -> alone.heartbeat(heartbeat()))).isEqualTo(ErrorCode.CONTROLLER_NOT_AVAILABLE);
       WireMockServer back = new WireMockServer(options().port(port).bindAddress("127.0.0.1"));

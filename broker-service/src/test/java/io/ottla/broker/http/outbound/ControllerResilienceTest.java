@@ -33,7 +33,9 @@ import org.springframework.boot.actuate.health.StatusAggregator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
-/** The {@code resilience4j.*} properties govern requests to controllers, and the results appear in health and metrics. */
+/**
+ * The {@code resilience4j.*} properties govern requests to controllers, and the results appear in health and metrics.
+ */
 class ControllerResilienceTest {
   private static final AllocateProducerIdsRequest REQUEST = new AllocateProducerIdsRequest("c", 101, 1);
   private static final String RESPONSE = "{\"firstProducerId\":0,\"count\":10}";

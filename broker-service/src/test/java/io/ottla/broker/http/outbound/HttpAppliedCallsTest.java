@@ -20,7 +20,10 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Brokers that say how far they have applied the metadata, and some that are slow, broken, absent, or of an earlier release. */
+/**
+ * Brokers that say how far they have applied the metadata, and some that are slow, broken, absent, or of an earlier
+ * release.
+ */
 class HttpAppliedCallsTest {
   private static final long LONG_MS = 5_000;
 

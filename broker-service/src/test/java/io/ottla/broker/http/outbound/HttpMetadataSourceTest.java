@@ -213,7 +213,8 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
         "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1}",
         "{\"clusterId\":\"c\",\"term\":\"x\",\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[]}",
         "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[{\"index\":1,\"term\":1}]}",
-        "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[{\"index\":1,\"term\":1,\"records\":{}}]}",
+        "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[{\"index\":1,\"term\":1,"
+            + "\"records\":{}}]}",
         "{\"clusterId\":\"c\",\"term\":1,\"commitIndex\":1,\"logStartIndex\":1,\"entries\":[")) {
       first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(aResponse().withBody(body)));
       assertThatThrownBy(() -> source.fetch(1, 1_000, 0)).as(body).isInstanceOf(IOException.class);

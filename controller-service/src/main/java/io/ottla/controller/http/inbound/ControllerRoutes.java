@@ -17,7 +17,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Routes that need a running controller: refused while there is none, and with the active one's address by one that is not it. */
+/**
+ * Routes that need a running controller: refused while there is none, and with the active one's address by one that is
+ * not it.
+ */
 final class ControllerRoutes {
   private static final long DECISION_TIMEOUT_MS = 10_000;
 

@@ -10,8 +10,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 
 /**
- * Exports password hashes and API key hashes for backups, and applies changes from operators who cannot authenticate. The internal server requires a node
- * secret for reading and the controllers' secret for writing. Both are audited. Client listeners never expose the hashes.
+ * Exports password hashes and API key hashes for backups, and applies changes from operators who cannot authenticate.
+ * The internal server requires a node secret for reading and the controllers' secret for writing. Both are audited.
+ * Client listeners never expose the hashes.
  */
 final class CredentialEndpoints {
   private static final String PATH = "/cluster/v1/credentials";

@@ -25,8 +25,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Reads, decides and answers a heartbeat and a topic creation in memory, on metadata that is thrown away. A follower gets no such calls, and
- * the first of a process take many times as long as the others: brokers would wait for that in a failover.
+ * Reads, decides and answers a heartbeat and a topic creation in memory, on metadata that is thrown away. A follower
+ * gets no such calls, and the first of a process take many times as long as the others: brokers would wait for that in
+ * a failover.
  */
 public final class LeaderWarmUp {
   private static final String NAME = "warm-up";

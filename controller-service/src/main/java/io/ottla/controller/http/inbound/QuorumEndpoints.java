@@ -29,7 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What operators and brokers ask about the quorum itself: members, leadership, snapshots, and reads with their consistency stated. */
+/**
+ * What operators and brokers ask about the quorum itself: members, leadership, snapshots, and reads with their
+ * consistency stated.
+ */
 final class QuorumEndpoints {
   private static final int MAX_BODY_BYTES = 64 * 1024;
   private static final long TRANSFER_TIMEOUT_MS = 3_000;
@@ -59,7 +62,10 @@ final class QuorumEndpoints {
     return changed(controller, new VoterChange.Add(voter));
   }
 
-  /** The observer to be added. Observers show themselves a few times a second, so a leader that is new may not know it yet. */
+  /**
+   * The observer to be added. Observers show themselves a few times a second, so a leader that is new may not know it
+   * yet.
+   */
   private static Voter observer(Controller controller, VoterChangeRequest request) throws IOException {
     long maxWaitMs = VoterChoice.maxWaitMs(controller.timings());
     for (long waited = 0;; waited += POLL_MS) {
@@ -84,7 +90,10 @@ final class QuorumEndpoints {
         status == null ? List.of() : StatusEndpoint.voters(status.quorum().voters().voters()));
   }
 
-  /** Done only when the voter that was asked for leads: the core hands over to one at a time, and another may have been on its way. */
+  /**
+   * Done only when the voter that was asked for leads: the core hands over to one at a time, and another may have been
+   * on its way.
+   */
   private Object transfer(HttpServletRequest in, Controller controller) throws IOException {
     TransferRequest request = InternalExchange.json(in, MAX_BODY_BYTES, TransferRequest.class);
     QuorumReport before = active(controller);

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Finds the disk that an operator means by a node id, from what the leader knows. Refusals are final, so none rests on a voter set that may
- * yet be undone: until it is committed the answer is BUSY.
+ * Finds the disk that an operator means by a node id, from what the leader knows. Refusals are final, so none rests on
+ * a voter set that may yet be undone: until it is committed the answer is BUSY.
  */
 final class VoterChoice {
   private static final long MIN_WAIT_MS = 2_000;
@@ -33,8 +33,8 @@ final class VoterChoice {
    *
    * @param lastLook whether the leader has had the time to hear of its observers
    * @return empty when it may yet show itself, never at the last look
-   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when it votes already, is ambiguous, or has not
-   *     shown itself
+   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when it votes already, is
+   *     ambiguous, or has not shown itself
    */
   static Optional<Voter> toAdd(QuorumReport report, VoterChangeRequest request, boolean lastLook) {
     refuseWhilePending(report);
@@ -43,13 +43,15 @@ final class VoterChoice {
       return Optional.of(one(found, request, ""));
     }
     List<Voter> voting = named(report.voters().voters(), request);
-    // One directory that votes may be that which is to be replaced. Beside two of them, a third is not what an operator would leave unnamed.
+    // One directory that votes may be that which is to be replaced. Beside two of them, a third is not what an operator
+    // would leave unnamed.
     if (request.directoryId() != null ? !voting.isEmpty() : voting.size() > 1 || (lastLook && !voting.isEmpty())) {
       throw votesAlready(voting, request);
     }
     return lastLook
         ? Optional.of(one(found, request,
-            "follows this leader as observer; start it with an empty directory and wait until `quorum status` lists it"))
+            "follows this leader as observer; start it with an empty directory and wait until `quorum status` lists "
+                + "it"))
         : Optional.empty();
   }
 
@@ -68,7 +70,8 @@ final class VoterChoice {
   /**
    * The voter to be removed.
    *
-   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when there is none, or more than one
+   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when there is none, or more
+   *     than one
    */
   static Voter toRemove(QuorumReport report, VoterChangeRequest request) {
     refuseWhilePending(report);
@@ -76,8 +79,8 @@ final class VoterChoice {
   }
 
   /**
-   * The voter that is to lead. While a disk is being replaced two of one controller vote, of which one is gone for good: the one that
-   * answered last is taken, and of equals the one that has more of the log.
+   * The voter that is to lead. While a disk is being replaced two of one controller vote, of which one is gone for
+   * good: the one that answered last is taken, and of equals the one that has more of the log.
    *
    * @throws OttlaException INVALID_REQUEST when no other voter has that node id, BUSY when that may yet be undone
    */

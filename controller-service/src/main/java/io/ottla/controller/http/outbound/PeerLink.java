@@ -13,9 +13,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.http.MediaType;
 
 /**
- * The connections to one peer for one class of traffic. After three messages in a row without an answer they are thrown away and made anew: a
- * half-open connection would otherwise swallow one after the other. One that is still being made is waited for: with TLS that can take longer than
- * messages wait. Any thread.
+ * The connections to one peer for one class of traffic. After three messages in a row without an answer they are thrown
+ * away and made anew: a half-open connection would otherwise swallow one after the other. One that is still being made
+ * is waited for: with TLS that can take longer than messages wait. Any thread.
  */
 final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);

@@ -31,8 +31,8 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Quorum messages over HTTP. Entries and snapshots travel on connections of their own, so that heartbeats and votes never wait behind them.
- * Whatever goes wrong, the message is lost and nothing else happens.
+ * Quorum messages over HTTP. Entries and snapshots travel on connections of their own, so that heartbeats and votes
+ * never wait behind them. Whatever goes wrong, the message is lost and nothing else happens.
  */
 public final class RaftHttpTransport implements RaftTransport {
   private static final Logger LOG = LoggerFactory.getLogger(RaftHttpTransport.class);
@@ -61,7 +61,10 @@ public final class RaftHttpTransport implements RaftTransport {
 
   private record Gone(ReplicaKey peer, long untilMs) {}
 
-  /** A peer's connections by class of traffic; those for votes and entries are opened at once, for snapshots when first used. */
+  /**
+   * A peer's connections by class of traffic; those for votes and entries are opened at once, for snapshots when first
+   * used.
+   */
   private record Peer(InetSocketAddress address, PeerLink urgent, PeerLink bulk, PeerLink snapshots) {
     void close() {
       urgent.close();
@@ -117,7 +120,9 @@ public final class RaftHttpTransport implements RaftTransport {
         link("raft-bulk", address, BULK_CONNECTIONS), link("raft-snapshot", address, SNAPSHOT_CONNECTIONS));
   }
 
-  /** A follower sends nothing until it campaigns; connecting only then would prolong the failover, most of all with TLS. */
+  /**
+   * A follower sends nothing until it campaigns; connecting only then would prolong the failover, most of all with TLS.
+   */
   private Peer opened(Peer peer) {
     peer.urgent().open(RaftPaths.IDENTITY, timeout);
     peer.bulk().open(RaftPaths.IDENTITY, timeout);
@@ -132,8 +137,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * The leader's address refuses connections: for a moment messages to it are lost untried. A refused connection costs several times as much as a
-   * message, on the threads that the election waits for.
+   * The leader's address refuses connections: for a moment messages to it are lost untried. A refused connection costs
+   * several times as much as a message, on the threads that the election waits for.
    */
   public void peerGone(ReplicaKey leader) {
     gone = new Gone(leader, clock.millis() + GONE_MS);
@@ -153,13 +158,13 @@ public final class RaftHttpTransport implements RaftTransport {
     }
     switch (request) {
       case RaftMessage.SnapshotRequest chunk ->
-        bulk(answer, () -> post(peer.snapshots(), chunk, BINARY, BULK_TIMEOUT, answer));
+          bulk(answer, () -> post(peer.snapshots(), chunk, BINARY, BULK_TIMEOUT, answer));
       case RaftMessage.AppendRequest append when append.isHeartbeat() ->
-        post(peer.urgent(), append, MediaType.APPLICATION_JSON, timeout, answer);
+          post(peer.urgent(), append, MediaType.APPLICATION_JSON, timeout, answer);
       case RaftMessage.AppendRequest append ->
-        bulk(answer, () -> post(peer.bulk(), append, MediaType.APPLICATION_JSON, BULK_TIMEOUT, answer));
+          bulk(answer, () -> post(peer.bulk(), append, MediaType.APPLICATION_JSON, BULK_TIMEOUT, answer));
       case RaftMessage.PreVoteRequest _,RaftMessage.VoteRequest _,RaftMessage.TimeoutNowRequest _,RaftMessage.ObserveRequest _ ->
-        post(peer.urgent(), request, MediaType.APPLICATION_JSON, timeout, answer);
+          post(peer.urgent(), request, MediaType.APPLICATION_JSON, timeout, answer);
     }
   }
 
@@ -202,8 +207,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * Once, until it answers well or something else is wrong: a peer is spoken to many times a second, and a replaced disk stays so for
-   * minutes.
+   * Once, until it answers well or something else is wrong: a peer is spoken to many times a second, and a replaced
+   * disk stays so for minutes.
    */
   private void complain(RaftMessage.Request request, String event, String reason) {
     ReplicaKey peer = request.envelope().to();

@@ -1,4 +1,7 @@
-/** What the Raft core and its driver need from storage; each port has one contract suite that every adapter and fake passes. */
+/**
+ * What the Raft core and its driver need from storage; each port has one contract suite that every adapter and fake
+ * passes.
+ */
 @NullMarked
 package io.ottla.controller.raft.port;
 

@@ -42,8 +42,8 @@ public final class PreVoteHandler {
   }
 
   /**
-   * Counts an answer. A higher term is how a lagging voter catches up. A lower one is no reason to drop the answer: a voter that lags
-   * behind in terms can still grant, and the request id ties the answer to the running round.
+   * Counts an answer. A higher term is how a lagging voter catches up. A lower one is no reason to drop the answer: a
+   * voter that lags behind in terms can still grant, and the request id ties the answer to the running round.
    */
   public void onReply(PreVoteReply reply) {
     if (reply.envelope().term() > quorum.term()) {

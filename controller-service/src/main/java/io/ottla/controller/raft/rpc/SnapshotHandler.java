@@ -15,9 +15,9 @@ import io.ottla.controller.raft.SnapshotWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots from a leader (Raft paper, section 7). The storage thread keeps chunks as they come, and each is answered when it is written,
- * so that no more than one waits for a slow disk; the last one only when the whole snapshot is verified and durable and has taken the log's
- * place.
+ * Snapshots from a leader (Raft paper, section 7). The storage thread keeps chunks as they come, and each is answered
+ * when it is written, so that no more than one waits for a slow disk; the last one only when the whole snapshot is
+ * verified and durable and has taken the log's place.
  */
 public final class SnapshotHandler {
   private final QuorumState quorum;
@@ -30,7 +30,10 @@ public final class SnapshotHandler {
     this.replication = replication;
   }
 
-  /** A snapshot on its way in: how much of it is here, whether the storage thread is still busy with it, and the request to answer. */
+  /**
+   * A snapshot on its way in: how much of it is here, whether the storage thread is still busy with it, and the request
+   * to answer.
+   */
   private static final class Incoming {
     private final SnapshotId id;
     private long received;
@@ -75,7 +78,8 @@ public final class SnapshotHandler {
       incoming = current;
     }
     if (current.storing) {
-      current.newestRequest = request.envelope(); // the same chunk once more, or another attempt: the answer says what to send next
+      // the same chunk once more, or another attempt: the answer says what to send next
+      current.newestRequest = request.envelope();
       return;
     }
     if (request.position() == 0) {

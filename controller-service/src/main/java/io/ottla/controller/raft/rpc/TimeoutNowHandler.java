@@ -17,7 +17,10 @@ public final class TimeoutNowHandler {
     this.election = election;
   }
 
-  /** Campaigns at once if the leader of this very term asks; a request from an earlier term is too late to mean anything. */
+  /**
+   * Campaigns at once if the leader of this very term asks; a request from an earlier term is too late to mean
+   * anything.
+   */
   public void onRequest(TimeoutNowRequest request) {
     long term = request.envelope().term();
     if (term > quorum.term()) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Which disk is meant, and when that can be said; what an answer over HTTP makes of it is in {@code QuorumRequestsTest}. */
+/**
+ * Which disk is meant, and when that can be said; what an answer over HTTP makes of it is in
+ * {@code QuorumRequestsTest}.
+ */
 final class VoterChoiceTest {
   private static final Voter SELF = voter(1, 1);
   private static final Voter OLD = voter(3, 1);

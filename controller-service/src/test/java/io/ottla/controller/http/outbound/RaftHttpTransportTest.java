@@ -48,7 +48,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Messages to slow, refusing, lying, broken and half-open peers: each is lost, once, in time, and nothing else happens (Q9, Q50). */
+/**
+ * Messages to slow, refusing, lying, broken and half-open peers: each is lost, once, in time, and nothing else happens
+ * (Q9, Q50).
+ */
 final class RaftHttpTransportTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(1, 1));
   private static final ReplicaKey PEER = new ReplicaKey(2, new UUID(2, 2));
@@ -206,7 +209,10 @@ final class RaftHttpTransportTest {
     }
   }
 
-  /** It is spoken to many times a second, and a controller whose disk was replaced stays another one until somebody acts. */
+  /**
+   * It is spoken to many times a second, and a controller whose disk was replaced stays another one until somebody
+   * acts.
+   */
   @Test
   void peerThatIsAnotherOneIsComplainedAboutOnce() throws Exception {
     RaftMessage.AppendRequest request = append(5, 0);

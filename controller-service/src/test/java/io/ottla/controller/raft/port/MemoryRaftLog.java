@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** A log in memory for tests of the core: a crash keeps exactly what was forced; a prefix is dropped entry by entry, durably. */
+/**
+ * A log in memory for tests of the core: a crash keeps exactly what was forced; a prefix is dropped entry by entry,
+ * durably.
+ */
 public final class MemoryRaftLog implements RaftLog {
   private final List<LogEntry> entries = new ArrayList<>();
   private final List<LogEntry> forced = new ArrayList<>();

@@ -7,7 +7,9 @@ import io.ottla.controller.raft.ReplicaKey;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link QuorumStateStore} keeps to. A subclass opens the adapter on storage that survives {@link #crash}. */
+/**
+ * What every {@link QuorumStateStore} keeps to. A subclass opens the adapter on storage that survives {@link #crash}.
+ */
 public abstract class QuorumStateStoreContract {
   private static final ReplicaKey CANDIDATE = new ReplicaKey(7, new UUID(0x123456789abcdefL, 0x8edcba9876543210L));
 

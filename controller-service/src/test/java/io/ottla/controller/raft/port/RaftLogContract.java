@@ -15,7 +15,10 @@ public abstract class RaftLogContract {
   /** Opens the log on this test's storage: empty the first time, recovered afterwards. */
   protected abstract RaftLog open();
 
-  /** Ends the log opened last as a crash would: without closing it in order, losing what was not forced if the adapter can. */
+  /**
+   * Ends the log opened last as a crash would: without closing it in order, losing what was not forced if the adapter
+   * can.
+   */
   protected abstract void crash();
 
   static LogEntry entry(long index, long term) {

@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every {@link RaftLog} keeps to whose prefix a snapshot can replace (Q33, Q34). The adapter is opened so that a few hundred bytes of
- * entries are more than one of the pieces that it drops.
+ * What every {@link RaftLog} keeps to whose prefix a snapshot can replace (Q33, Q34). The adapter is opened so that a
+ * few hundred bytes of entries are more than one of the pieces that it drops.
  */
 public abstract class RaftLogPrefixContract extends RaftLogContract {
   private static final int LAST = 60;

@@ -33,7 +33,10 @@ public abstract class SnapshotStoreContract {
   /** Opens another node's store, empty. */
   protected abstract SnapshotStore openAnother();
 
-  /** Ends the store opened first as a crash would: without closing it in order, losing what was not forced if the adapter can. */
+  /**
+   * Ends the store opened first as a crash would: without closing it in order, losing what was not forced if the
+   * adapter can.
+   */
   protected abstract void crash();
 
   private static String state(int lines) {

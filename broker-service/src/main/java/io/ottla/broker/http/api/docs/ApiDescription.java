@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 import org.springdoc.core.customizers.OpenApiCustomizer;
 
 /**
- * Completes the description that is generated from the controllers. {@code description.yaml}, itself a piece of OpenAPI, has what their code
- * cannot say: the order of the paths, examples, errors, and records, which are parsed and written by hand.
+ * Completes the description that is generated from the controllers. {@code description.yaml}, itself a piece of
+ * OpenAPI, has what their code cannot say: the order of the paths, examples, errors, and records, which are parsed and
+ * written by hand.
  */
 public final class ApiDescription implements OpenApiCustomizer {
   private static final ObjectMapper YAML = Yaml31.mapper();

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Examples that work on the cluster they are read from: written for brokers 101 to 103, as a local cluster has them, and told for those in
- * service here.
+ * Examples that work on the cluster they are read from: written for brokers 101 to 103, as a local cluster has them,
+ * and told for those in service here.
  */
 final class Examples {
   private static final ObjectMapper JSON = new ObjectMapper();

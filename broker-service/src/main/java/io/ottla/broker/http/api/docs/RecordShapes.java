@@ -19,11 +19,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shapes of answers from the records that are written as JSON, with names as they are on the wire. Every component is there; a
- * {@code @Nullable} one may be null, or is left out where it says so, and in a request always.
+ * The shapes of answers from the records that are written as JSON, with names as they are on the wire. Every component
+ * is there; a {@code @Nullable} one may be null, or is left out where it says so, and in a request always.
  */
 public final class RecordShapes extends ModelResolver {
-  private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES = new PropertyNamingStrategies.SnakeCaseStrategy();
+  private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =
+      new PropertyNamingStrategies.SnakeCaseStrategy();
   private static final String REFERENCE = "#/components/schemas/";
 
   /** Reads records as the API writes them. */

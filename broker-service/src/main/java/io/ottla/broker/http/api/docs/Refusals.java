@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The errors of an operation. {@code description.yaml} has the words and an example for each; what follows from the kind of the operation,
- * its media types, and which errors every operation of that kind has, is added here.
+ * The errors of an operation. {@code description.yaml} has the words and an example for each; what follows from the
+ * kind of the operation, its media types, and which errors every operation of that kind has, is added here.
  */
 final class Refusals {
   private static final String RESOURCES = "/v3";
@@ -38,7 +38,9 @@ final class Refusals {
     this.target = target;
   }
 
-  /** Completes the errors of an operation that has its successes already, and references to the words of special errors. */
+  /**
+   * Completes the errors of an operation that has its successes already, and references to the words of special errors.
+   */
   void addTo(String path, HttpMethod method, Operation operation) {
     Map<String, String> errors = new TreeMap<>(ALWAYS);
     if (path.contains("{")) {
@@ -66,7 +68,9 @@ final class Refusals {
     });
   }
 
-  /** An error is written as the success would have been, or as the path's own type when it comes before that is known. */
+  /**
+   * An error is written as the success would have been, or as the path's own type when it comes before that is known.
+   */
   private static Set<String> types(String path, Operation operation) {
     Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.natural(path)));
     ApiResponse success = operation.getResponses().get("200");

@@ -7,7 +7,10 @@ import io.swagger.v3.oas.models.security.SecurityScheme;
 import java.util.Set;
 import org.springdoc.core.customizers.OpenApiCustomizer;
 
-/** Declares the broker's authentication mechanisms, so that Swagger UI offers <i>Authorize</i> and generated clients send credentials. */
+/**
+ * Declares the broker's authentication mechanisms, so that Swagger UI offers <i>Authorize</i> and generated clients
+ * send credentials.
+ */
 public final class SecuritySchemes implements OpenApiCustomizer {
   private final Set<Mechanism> mechanisms;
 

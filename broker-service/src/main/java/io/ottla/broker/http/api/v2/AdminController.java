@@ -28,7 +28,8 @@ public final class AdminController {
 
   /** Creates a topic. */
   @Operation(operationId = "createTopicShort", tags = "Metadata", summary = "Create a topic, in short")
-  @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.",
+      useReturnTypeSchema = true)
   @ApiResponse(responseCode = "201", description = "Created; an empty object.", useReturnTypeSchema = true)
   @PostMapping(path = "/admin/topics", produces = MediaTypes.V2)
   public ResponseEntity<Map<String, String>> create(@Valid @RequestBody TopicRequests.Create body,

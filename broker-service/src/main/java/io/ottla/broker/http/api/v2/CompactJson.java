@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Takes a JSON value out of a request as its compact text: the client's own characters without the white space between them. Nothing is
- * decoded and encoded again, so numbers and escapes stay as they were written.
+ * Takes a JSON value out of a request as its compact text: the client's own characters without the white space between
+ * them. Nothing is decoded and encoded again, so numbers and escapes stay as they were written.
  */
 public final class CompactJson {
   private CompactJson() {
@@ -29,7 +29,9 @@ public final class CompactJson {
     return length == copy.length ? copy : Arrays.copyOf(copy, length);
   }
 
-  /** Takes the insignificant white space out of the valid JSON value that begins there, and returns where it ends then. */
+  /**
+   * Takes the insignificant white space out of the valid JSON value that begins there, and returns where it ends then.
+   */
   static int compactInPlace(byte[] json, int from) {
     int out = from;
     int depth = 0;

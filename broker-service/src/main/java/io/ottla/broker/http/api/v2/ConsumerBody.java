@@ -26,7 +26,10 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a request about consumers. Clients of several proxies send them, each in its own way: where these do not contradict, all are taken. */
+/**
+ * The body of a request about consumers. Clients of several proxies send them, each in its own way: where these do not
+ * contradict, all are taken.
+ */
 final class ConsumerBody {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final String PARTITIONS = "partitions";
@@ -151,8 +154,8 @@ final class ConsumerBody {
   // ---- offsets
 
   /**
-   * Whether the body has no list of offsets, which commits everything that was delivered. An unknown field is rejected: ignoring it would turn a
-   * misspelled commit of one offset into a commit of all delivered records.
+   * Whether the body has no list of offsets, which commits everything that was delivered. An unknown field is rejected:
+   * ignoring it would turn a misspelled commit of one offset into a commit of all delivered records.
    */
   boolean hasNoOffsets() {
     return commitList().isEmpty() && !json.path(OFFSETS).isArray() && !json.path(PARTITIONS).isArray();
@@ -172,7 +175,10 @@ final class ConsumerBody {
     return offsets.isEmpty() ? partitions : offsets;
   }
 
-  /** Clients commit by sending back the records that they polled, so an entry may have other fields, but no misspelled ones. */
+  /**
+   * Clients commit by sending back the records that they polled, so an entry may have other fields, but no misspelled
+   * ones.
+   */
   private static void rejectMisspellings(JsonNode entry) {
     entry.fieldNames().forEachRemaining(field -> {
       if (!COMMIT_FIELDS.contains(field) && UnknownNames.misspellingOf(field, COMMIT_FIELDS).isPresent()) {
@@ -191,7 +197,10 @@ final class ConsumerBody {
     return commits(false);
   }
 
-  /** @param ofLastRecord whether {@code offset} is that of the last record, and not of the next; {@code next_offset} is always what it says */
+  /**
+   * @param ofLastRecord whether {@code offset} is that of the last record, and not of the next; {@code next_offset} is
+   * always what it says
+   */
   private List<OffsetCommit> commits(boolean ofLastRecord) {
     List<OffsetCommit> commits = new ArrayList<>();
     for (JsonNode entry : commitList()) {

@@ -18,8 +18,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses the body of a request that creates a consumer. Clients pass many settings of Kafka's consumer through, so an unknown name with dots causes
- * only a warning. A misspelling of a supported setting is rejected, because the consumer would run with a default that the client meant to change.
+ * Parses the body of a request that creates a consumer. Clients pass many settings of Kafka's consumer through, so an
+ * unknown name with dots causes only a warning. A misspelling of a supported setting is rejected, because the consumer
+ * would run with a default that the client meant to change.
  */
 final class ConsumerCreation {
   private static final String OFFSET_RESET = "auto.offset.reset";
@@ -140,7 +141,8 @@ final class ConsumerCreation {
       return EmbeddedFormat.valueOf(name.toUpperCase(Locale.ROOT)).name();
     } catch (IllegalArgumentException e) {
       throw ApiException.incomplete(
-          "Invalid format type. Use binary, json, text or auto; formats that need a schema registry (avro, protobuf, jsonschema) are not supported.");
+          "Invalid format type. Use binary, json, text or auto; formats that need a schema registry (avro, protobuf, "
+              + "jsonschema) are not supported.");
     }
   }
 

@@ -76,7 +76,10 @@ public final class ConsumersController {
         BaseUrl.of(request) + "/consumers/" + encoded(group) + "/instances/" + encoded(name));
   }
 
-  /** Whether a consumer that is there already was made by this very request, whose first answer was lost on the way here. */
+  /**
+   * Whether a consumer that is there already was made by this very request, whose first answer was lost on the way
+   * here.
+   */
   private boolean isOwn(String group, String name, ConsumerSettings settings, HttpServletRequest request) {
     try {
       MemberDescription there = groups.of(request).call(new GroupCall.DescribeMember(group, name));

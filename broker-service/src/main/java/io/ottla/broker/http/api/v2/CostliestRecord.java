@@ -1,8 +1,9 @@
 package io.ottla.broker.http.api.v2;
 
 /**
- * Finds what parsing takes at most for one record of a produce request, before anything is made of it. Text exists as characters, as a string
- * and as bytes for a moment; names and small values are objects, many times as large as they are written.
+ * Finds what parsing takes at most for one record of a produce request, before anything is made of it. Text exists as
+ * characters, as a string and as bytes for a moment; names and small values are objects, many times as large as they
+ * are written.
  */
 final class CostliestRecord {
   private static final int PER_BYTE = 4;

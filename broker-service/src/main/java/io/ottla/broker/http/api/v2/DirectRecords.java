@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The short way to the handlers that write and read records: every request pays for what Spring MVC does before a handler, and these need none of
- * it. Whatever is unusual about a path is left to Spring MVC, which calls the same handlers.
+ * The short way to the handlers that write and read records: every request pays for what Spring MVC does before a
+ * handler, and these need none of it. Whatever is unusual about a path is left to Spring MVC, which calls the same
+ * handlers.
  */
 public final class DirectRecords implements DirectHandler {
   /** Only names that mean themselves in a path. */

@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a record: an array of {@code {"key":…,"value":…}} with values in base64, or in text where {@code "value_encoding":"text"}
- * says so; or an object of names and texts.
+ * The headers of a record: an array of {@code {"key":…,"value":…}} with values in base64, or in text where
+ * {@code "value_encoding":"text"} says so; or an object of names and texts.
  */
 public final class HeaderFields {
   private final JsonParser json;

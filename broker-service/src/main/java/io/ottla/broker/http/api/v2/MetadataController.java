@@ -47,7 +47,8 @@ public final class MetadataController {
 
   /** Says that this is the API. */
   @Operation(operationId = "root", tags = "Metadata", summary = "Nothing but a sign of life")
-  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.",
+      useReturnTypeSchema = true)
   @GetMapping(path = "/", produces = MediaTypes.V2)
   public Map<String, String> root(HttpServletRequest request) {
     return ClientListener.of(request).reportsBridgeVersion()
@@ -73,7 +74,8 @@ public final class MetadataController {
   }
 
   /** A topic with its partitions and the settings in force. */
-  @Operation(operationId = "describeTopic", tags = "Metadata", summary = "A topic with its partitions and all settings in force")
+  @Operation(operationId = "describeTopic", tags = "Metadata",
+      summary = "A topic with its partitions and all settings in force")
   @ApiResponse(responseCode = "200", description = "The topic.", useReturnTypeSchema = true)
   @GetMapping(path = "/topics/{topic}", produces = MediaTypes.V2)
   public TopicView topic(@PathVariable String topic, HttpServletRequest request) {

@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one partition as elements of a JSON array, up to the first that the format cannot show: measured first, then written. */
+/**
+ * The records of one partition as elements of a JSON array, up to the first that the format cannot show: measured
+ * first, then written.
+ */
 final class PartitionJson {
   private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
   private static final byte[] KEY = JsonBytes.ascii(",\"key\":");

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a produce: one entry per record, in the request's order. When no record was written it is an error as well, with the status
- * and the members of one.
+ * The answer to a produce: one entry per record, in the request's order. When no record was written it is an error as
+ * well, with the status and the members of one.
  *
  * @param failure what the whole request failed with, null when anything was written
  */
@@ -48,7 +48,10 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
     return new ProduceAnswer(failure, out.raw(END));
   }
 
-  /** When nothing was certainly written: the first failure of unknown outcome, since it decides for the whole, else the first. */
+  /**
+   * When nothing was certainly written: the first failure of unknown outcome, since it decides for the whole, else the
+   * first.
+   */
   private static RecordResult.@Nullable Failed failure(RecordResults results, ClientListener listener) {
     RecordResult.Failed failure = null;
     for (int i = 0; i < results.size(); i++) {

@@ -31,8 +31,8 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Writes records. The hot path: bytes are read, parsed and answered here directly, without message converters in between; the thread is a
- * virtual one and blocks until the acks are in.
+ * Writes records. The hot path: bytes are read, parsed and answered here directly, without message converters in
+ * between; the thread is a virtual one and blocks until the acks are in.
  */
 @RestController
 public final class ProduceController {

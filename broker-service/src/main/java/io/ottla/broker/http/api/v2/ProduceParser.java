@@ -24,9 +24,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of a produce request in one pass, straight into records; keys and values stay in the body, where
- * one that is decoded takes the place of its own text, and are never built as trees. Everything is checked before anything is handed on,
- * so a refused request has written nothing. One use, one thread.
+ * Reads the body of a produce request in one pass, straight into records; keys and values stay in the body, where one
+ * that is decoded takes the place of its own text, and are never built as trees. Everything is checked before anything
+ * is handed on, so a refused request has written nothing. One use, one thread.
  */
 final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;

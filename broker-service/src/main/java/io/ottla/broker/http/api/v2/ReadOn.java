@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The headers that say how to read on: with them a client is a loop of three lines (RFC 8288). They name the topic's id, so that a reader that
- * repeats it learns when the topic was deleted and made again.
+ * The headers that say how to read on: with them a client is a loop of three lines (RFC 8288). They name the topic's
+ * id, so that a reader that repeats it learns when the topic was deleted and made again.
  */
 final class ReadOn {
   static final String TOPIC_ID = "Topic-Id";

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as a JSON array in one format, up to the first that the format cannot show. Its length is known beforehand, and it is written to the client
- * through one small buffer: the JSON is never in memory as a whole. One use.
+ * Records as a JSON array in one format, up to the first that the format cannot show. Its length is known beforehand,
+ * and it is written to the client through one small buffer: the JSON is never in memory as a whole. One use.
  */
 final class RecordsAnswer {
   private static final int BUFFER_BYTES = 64 * 1024;

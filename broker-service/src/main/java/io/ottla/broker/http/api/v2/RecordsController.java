@@ -36,7 +36,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Reads records of one partition from any offset, without any state on the server; waits for new ones when asked to. */
+/**
+ * Reads records of one partition from any offset, without any state on the server; waits for new ones when asked to.
+ */
 @RestController
 public final class RecordsController {
   private final PerRequest<RecordGateway> records;

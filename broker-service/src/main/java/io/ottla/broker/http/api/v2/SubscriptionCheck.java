@@ -23,7 +23,7 @@ final class SubscriptionCheck {
       case Subscription.Names(SortedSet<String> names) -> names.forEach(name -> requireLegal(name,
           " List each topic as a separate element of 'topics', or use 'topic_pattern' for a regular expression."));
       case Subscription.Partitions(SortedSet<TopicPartition> partitions) ->
-        partitions.forEach(partition -> requireLegal(partition.topic(), ""));
+          partitions.forEach(partition -> requireLegal(partition.topic(), ""));
       case Subscription.Pattern _,Subscription.None _ -> {
         // has no names
       }

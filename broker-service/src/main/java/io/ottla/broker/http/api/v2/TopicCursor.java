@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Where a reader of a whole topic stands, as text for a URL: {@code 0:57,1:12@<topic id>}. A partition's number is left out when it follows the one
- * before it, so that a thousand partitions fit; the first one is served first. {@code t} and milliseconds since 1970 stand for the first record
- * that is not earlier, where an offset was not known yet. What is not named begins at its first record.
+ * Where a reader of a whole topic stands, as text for a URL: {@code 0:57,1:12@<topic id>}. A partition's number is left
+ * out when it follows the one before it, so that a thousand partitions fit; the first one is served first. {@code t}
+ * and milliseconds since 1970 stand for the first record that is not earlier, where an offset was not known yet. What
+ * is not named begins at its first record.
  */
 record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   static final String PARAMETER = "cursor";
@@ -58,7 +59,8 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   /**
    * The text.
    *
-   * @param beganMs when the read began: what was to begin at the end of a partition that could not be asked begins with what came since
+   * @param beganMs when the read began: what was to begin at the end of a partition that could not be asked begins with
+   *     what came since
    */
   String text(long beganMs) {
     StringBuilder text = new StringBuilder();

@@ -29,7 +29,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Reads records of all partitions of a topic, without any state on the server: the cursor in each answer says where the next begins. */
+/**
+ * Reads records of all partitions of a topic, without any state on the server: the cursor in each answer says where the
+ * next begins.
+ */
 @RestController
 public final class TopicRecordsController {
   private final PerRequest<RecordGateway> records;
@@ -87,7 +90,9 @@ public final class TopicRecordsController {
         bounds.minBytes(), bounds.maxRecords(), bounds.timeoutMs(), cursor == null ? topicId : cursor.topicId());
   }
 
-  /** Where partitions begin that the cursor does not name: they are new since. Without a cursor, what the request says. */
+  /**
+   * Where partitions begin that the cursor does not name: they are new since. Without a cursor, what the request says.
+   */
   private static OffsetSpec start(HttpServletRequest request, @Nullable TopicCursor cursor) {
     Long timestamp = QueryParameters.timestamp(request);
     String offset = request.getParameter("offset");

@@ -8,7 +8,10 @@ final class Warnings {
   private Warnings() {
   }
 
-  /** Adds a warning. The text may contain a client's input: characters that a quoted string cannot hold unescaped become {@code ?}. */
+  /**
+   * Adds a warning. The text may contain a client's input: characters that a quoted string cannot hold unescaped become
+   * {@code ?}.
+   */
   static void add(HttpServletResponse response, String text) {
     response.addHeader(HttpHeaders.WARNING, "299 - \"" + text.replaceAll("[^ -~]|[\"\\\\]", "?") + '"');
   }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which access control entries a query means; null fits all.
  *
- * @param covering whether entries are meant that stand for the name, instead of those that have it ({@code pattern_type=MATCH})
+ * @param covering whether entries are meant that stand for the name, instead of those that have it
+ *     ({@code pattern_type=MATCH})
  */
 record AclFilter(@Nullable ResourceType type, @Nullable String name, @Nullable PatternType pattern, boolean covering,
     @Nullable String principal, @Nullable String host, @Nullable AclOperation operation,

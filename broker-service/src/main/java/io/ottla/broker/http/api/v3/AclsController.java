@@ -64,7 +64,8 @@ public final class AclsController {
 
   /** Makes an entry. */
   @Operation(operationId = "createAcl", tags = "Security", summary = "Allow or deny something")
-  @ApiResponse(responseCode = "201", description = "It is in force on every broker.", headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @ApiResponse(responseCode = "201", description = "It is in force on every broker.",
+      headers = @Header(name = "Location", ref = "#/components/headers/Location"))
   @PostMapping("/acls")
   public ResponseEntity<Void> create(@PathVariable String cluster, @Valid @RequestBody SecurityRequests.CreateAcl body,
       HttpServletRequest request) {
@@ -75,7 +76,8 @@ public final class AclsController {
   }
 
   /** Makes several entries, all or none. */
-  @Operation(operationId = "createAcls", tags = "Security", summary = "Allow or deny several things", description = "All of them or none.")
+  @Operation(operationId = "createAcls", tags = "Security", summary = "Allow or deny several things",
+      description = "All of them or none.")
   @ApiResponse(responseCode = "201", description = "They are in force on every broker.")
   @PostMapping("/acls:batch")
   @ResponseStatus(HttpStatus.CREATED)

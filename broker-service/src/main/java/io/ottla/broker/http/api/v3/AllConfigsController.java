@@ -38,7 +38,8 @@ public final class AllConfigsController {
 
   /** Lists topic settings. The wildcard is also a legal topic name, and a topic of that name takes precedence. */
   @Operation(operationId = "listAllTopicConfigs", tags = "Settings", summary = "List the settings of all topics")
-  @ApiResponse(responseCode = "200", description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200",
+      description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.", useReturnTypeSchema = true)
   @GetMapping("/topics/-/configs")
   public Collection<TopicConfigResource> ofTopics(@PathVariable String cluster, HttpServletRequest request) {
     Resources at = Resources.of(request, cluster);
@@ -51,7 +52,9 @@ public final class AllConfigsController {
     return Collection.of("KafkaTopicConfigList", at.url("/topics/-/configs"), lazily(topics, image, at));
   }
 
-  /** Creates each element when it is serialized. With thousands of topics, the complete list would not fit in the heap. */
+  /**
+   * Creates each element when it is serialized. With thousands of topics, the complete list would not fit in the heap.
+   */
   private static List<TopicConfigResource> lazily(List<TopicImage> topics, MetadataImage image, Resources at) {
     List<String> names = List.copyOf(TopicConfigs.all().keySet());
     ConfigMaker make = new ConfigMaker(at, image);

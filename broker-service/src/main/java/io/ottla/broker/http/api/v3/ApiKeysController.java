@@ -67,8 +67,11 @@ public final class ApiKeysController {
   }
 
   /** Makes a key. */
-  @Operation(operationId = "createApiKey", tags = "Security", summary = "Create an API key", description = "It may do what its user may. Send it as Basic credentials, `key_id` and `secret`, or as `Authorization: Bearer KEY_ID.SECRET`.")
-  @ApiResponse(responseCode = "201", description = "With the secret, which is told this once.", useReturnTypeSchema = true, headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @Operation(operationId = "createApiKey", tags = "Security", summary = "Create an API key",
+      description = "It may do what its user may. Send it as Basic credentials, `key_id` and `secret`, or as "
+          + "`Authorization: Bearer KEY_ID.SECRET`.")
+  @ApiResponse(responseCode = "201", description = "With the secret, which is told this once.",
+      useReturnTypeSchema = true, headers = @Header(name = "Location", ref = "#/components/headers/Location"))
   @PostMapping
   public ResponseEntity<ApiKeyResource> create(@PathVariable String cluster,
       @Valid @RequestBody SecurityRequests.CreateApiKey body, HttpServletRequest request) {

@@ -64,10 +64,12 @@ public final class BrokerChangesController {
   }
 
   /** What the loss of a broker would cost now, whatever this broker knew before: the controllers are asked first. */
-  @Operation(operationId = "checkBrokerRestart", tags = "Brokers", summary = "What a restart of a broker would cost now", description = """
+  @Operation(operationId = "checkBrokerRestart", tags = "Brokers",
+      summary = "What a restart of a broker would cost now", description = """
           Rolling restarts ask this before each broker, and wait while `is_safe` is false: a partition that could go on \
           would be without a leader or fall below `min.insync.replicas`.""")
-  @ApiResponse(responseCode = "200", description = "Whether it is safe, and which partitions would lose what.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Whether it is safe, and which partitions would lose what.",
+      useReturnTypeSchema = true)
   @GetMapping("/{broker}/restart-check")
   public RestartCheckResource restartCheck(@PathVariable String cluster, @PathVariable String broker,
       HttpServletRequest request) throws InterruptedException {
@@ -81,7 +83,9 @@ public final class BrokerChangesController {
   }
 
   /** Forgets a broker that has stopped and holds nothing. */
-  @Operation(operationId = "unregisterBroker", tags = "Brokers", summary = "Forget a broker that has stopped and holds nothing", description = "409 while its process runs: decommission it, then stop it.")
+  @Operation(operationId = "unregisterBroker", tags = "Brokers",
+      summary = "Forget a broker that has stopped and holds nothing",
+      description = "409 while its process runs: decommission it, then stop it.")
   @ApiResponse(responseCode = "204", description = "It is not part of the cluster any more.")
   @DeleteMapping("/{broker}")
   public ResponseEntity<Void> unregister(@PathVariable String cluster, @PathVariable String broker,
@@ -91,7 +95,8 @@ public final class BrokerChangesController {
   }
 
   /** How far a broker is from being gone; 404 when it is to stay. */
-  @Operation(operationId = "describeDecommission", tags = "Brokers", summary = "How far a broker is from being gone", description = "404 when the broker is to stay, or is gone.")
+  @Operation(operationId = "describeDecommission", tags = "Brokers", summary = "How far a broker is from being gone",
+      description = "404 when the broker is to stay, or is gone.")
   @ApiResponse(responseCode = "200", description = "How much is left, and what blocks it.", useReturnTypeSchema = true)
   @GetMapping("/{broker}/decommission")
   public DecommissionResource progress(@PathVariable String cluster, @PathVariable String broker,
@@ -102,10 +107,13 @@ public final class BrokerChangesController {
   }
 
   /** Begins to take everything from a broker; when it holds nothing and has stopped, it is unregistered. */
-  @Operation(operationId = "decommissionBroker", tags = "Brokers", summary = "Move everything from a broker to others, then let it go", description = """
+  @Operation(operationId = "decommissionBroker", tags = "Brokers",
+      summary = "Move everything from a broker to others, then let it go", description = """
           When the broker holds nothing any more and its process has stopped, it is unregistered. Refused with \
           400 when the other brokers in service are fewer than some topic has replicas.""")
-  @ApiResponse(responseCode = "202", description = "From now on it gets no new partitions, and those it has move to others.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "202",
+      description = "From now on it gets no new partitions, and those it has move to others.",
+      useReturnTypeSchema = true)
   @PostMapping("/{broker}/decommission")
   public ResponseEntity<DecommissionResource> begin(@PathVariable String cluster, @PathVariable String broker,
       HttpServletRequest request) {

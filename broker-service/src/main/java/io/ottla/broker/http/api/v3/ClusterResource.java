@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param controller a broker that takes administrative requests: any does, so it is one in service; null when none is
  */
 public record ClusterResource(String kind, Metadata metadata, String clusterId,
-    @Schema(description = "A broker that takes administrative requests. Any does; null when none is in service.") @Nullable Link controller,
+    @Schema(
+        description = "A broker that takes administrative requests. Any does; null when none is in service.") @Nullable Link controller,
     Link acls,
     Link brokers, Link brokerConfigs, Link consumerGroups, Link topics, Link partitionReassignments) {}

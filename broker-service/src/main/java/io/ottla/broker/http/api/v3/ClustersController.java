@@ -63,7 +63,8 @@ public final class ClustersController {
 
   /** A broker, in service or not. */
   @Operation(operationId = "describeBroker", tags = "Brokers", summary = "A broker, in service or not")
-  @ApiResponse(responseCode = "200", description = "The broker with its address for clients.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The broker with its address for clients.",
+      useReturnTypeSchema = true)
   @GetMapping("/{cluster}/brokers/{broker}")
   public BrokerResource broker(@PathVariable String cluster, @PathVariable String broker, HttpServletRequest request) {
     ResourceMaker make = maker(cluster, request);

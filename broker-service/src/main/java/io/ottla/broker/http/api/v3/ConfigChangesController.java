@@ -47,7 +47,8 @@ public final class ConfigChangesController {
   }
 
   /** Stores a setting of the cluster. */
-  @Operation(operationId = "setClusterConfig", tags = "Settings", summary = "Change a setting of all brokers", description = "Those with `is_read_only` cannot change while the cluster runs.")
+  @Operation(operationId = "setClusterConfig", tags = "Settings", summary = "Change a setting of all brokers",
+      description = "Those with `is_read_only` cannot change while the cluster runs.")
   @ApiResponse(responseCode = "204", description = "Changed.")
   @PutMapping("/broker-configs/{name}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
@@ -57,7 +58,9 @@ public final class ConfigChangesController {
   }
 
   /** Takes a setting of the cluster back to its default. */
-  @Operation(operationId = "resetClusterConfig", tags = "Settings", summary = "Take a setting of all brokers back to its default", description = "To what the controllers were started with, or else the built-in one.")
+  @Operation(operationId = "resetClusterConfig", tags = "Settings",
+      summary = "Take a setting of all brokers back to its default",
+      description = "To what the controllers were started with, or else the built-in one.")
   @ApiResponse(responseCode = "204", description = "Reset.")
   @DeleteMapping("/broker-configs/{name}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
@@ -67,7 +70,8 @@ public final class ConfigChangesController {
   }
 
   /** Stores and resets several settings of the cluster, all or none. */
-  @Operation(operationId = "alterClusterConfigs", tags = "Settings", summary = "Change several settings of all brokers", description = "Settings that are not named stay. Either all are changed or none.")
+  @Operation(operationId = "alterClusterConfigs", tags = "Settings", summary = "Change several settings of all brokers",
+      description = "Settings that are not named stay. Either all are changed or none.")
   @ApiResponse(responseCode = "204", description = "All of them are changed, or with `validate_only` could be.")
   @PostMapping("/broker-configs:alter")
   @ResponseStatus(HttpStatus.NO_CONTENT)

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Turns settings into resources. Those of the cluster and of brokers are what the metadata say, so that every broker gives the same answer
- * for any; they are changed where a node's own settings are.
+ * Turns settings into resources. Those of the cluster and of brokers are what the metadata say, so that every broker
+ * gives the same answer for any; they are changed where a node's own settings are.
  */
 final class ConfigMaker {
   private static final String BROKER_RACK = "broker.rack";

@@ -30,7 +30,8 @@ public final class ConfigsController {
   }
 
   /** The settings that are the same on all brokers. */
-  @Operation(operationId = "listClusterConfigs", tags = "Settings", summary = "Settings that are the same on all brokers")
+  @Operation(operationId = "listClusterConfigs", tags = "Settings",
+      summary = "Settings that are the same on all brokers")
   @ApiResponse(responseCode = "200", description = "By name.", useReturnTypeSchema = true)
   @GetMapping("/broker-configs")
   public Collection<ClusterConfigResource> ofCluster(@PathVariable String cluster, HttpServletRequest request) {

@@ -88,7 +88,8 @@ final class ConsumerGroupMaker {
   /**
    * Sums the lags of all partitions.
    *
-   * @param withoutNulls whether to fill the fields that have no value, as Confluent's schema requires; a link then leads to the collection
+   * @param withoutNulls whether to fill the fields that have no value, as Confluent's schema requires; a link then
+   *     leads to the collection
    */
   ConsumerGroupLagSummaryResource summary(List<PartitionLag> lags, boolean withoutNulls) {
     Optional<PartitionLag> largest = lags.stream().filter(one -> one.lag() != null)

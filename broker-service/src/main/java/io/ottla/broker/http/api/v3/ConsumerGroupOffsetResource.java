@@ -6,4 +6,5 @@ import io.swagger.v3.oas.annotations.media.Schema;
 public record ConsumerGroupOffsetResource(String topicName, int partitionId,
     @Schema(description = "The offset of the next record to consume.") long offset,
     @Schema(description = "The text that the client stored with the commit.") String commitMetadata,
-    @Schema(description = "True if the group started at this offset and has not committed in the partition yet.") boolean isStart) {}
+    @Schema(
+        description = "True if the group started at this offset and has not committed in the partition yet.") boolean isStart) {}

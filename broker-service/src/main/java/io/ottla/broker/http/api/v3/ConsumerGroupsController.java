@@ -44,7 +44,8 @@ public final class ConsumerGroupsController {
   }
 
   /** All groups. */
-  @Operation(operationId = "listConsumerGroups", tags = "Consumers", summary = "All consumer groups", description = "503 when not all of them can be asked for: none is left out.")
+  @Operation(operationId = "listConsumerGroups", tags = "Consumers", summary = "All consumer groups",
+      description = "503 when not all of them can be asked for: none is left out.")
   @ApiResponse(responseCode = "200", description = "By name.", useReturnTypeSchema = true)
   @GetMapping
   public Collection<ConsumerGroupResource> groups(@PathVariable String cluster, HttpServletRequest request) {
@@ -65,7 +66,8 @@ public final class ConsumerGroupsController {
   }
 
   /** Deletes a group. */
-  @Operation(operationId = "deleteConsumerGroup", tags = "Consumers", summary = "Delete a consumer group with its offsets")
+  @Operation(operationId = "deleteConsumerGroup", tags = "Consumers",
+      summary = "Delete a consumer group with its offsets")
   @ApiResponse(responseCode = "204", description = "Deleted.")
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @DeleteMapping("/{group}")
@@ -76,7 +78,8 @@ public final class ConsumerGroupsController {
   }
 
   /** Returns the commits and start positions of a group. */
-  @Operation(operationId = "describeConsumerGroupOffsets", tags = "Consumers", summary = "The commits and start positions of a group")
+  @Operation(operationId = "describeConsumerGroupOffsets", tags = "Consumers",
+      summary = "The commits and start positions of a group")
   @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
   @GetMapping("/{group}/offsets")
   public ConsumerGroupOffsetsResource offsets(@PathVariable String cluster, @PathVariable String group,
@@ -90,7 +93,10 @@ public final class ConsumerGroupsController {
   }
 
   /** Stores commits and start positions, and creates the group if it does not exist. */
-  @Operation(operationId = "setConsumerGroupOffsets", tags = "Consumers", summary = "Set commits and start positions of a group", description = "Partitions that the request does not name keep their offsets. The request is rejected while consumers share the group's partitions.")
+  @Operation(operationId = "setConsumerGroupOffsets", tags = "Consumers",
+      summary = "Set commits and start positions of a group",
+      description = "Partitions that the request does not name keep their offsets. The request is rejected while "
+          + "consumers share the group's partitions.")
   @ApiResponse(responseCode = "204", description = "The offsets are stored.")
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @PutMapping("/{group}/offsets")
@@ -102,7 +108,9 @@ public final class ConsumerGroupsController {
   }
 
   /** Deletes the commits and start positions of a group in one topic. */
-  @Operation(operationId = "deleteConsumerGroupOffsets", tags = "Consumers", summary = "Delete a group's offsets in one topic", description = "The request is rejected while a consumer of the group reads the topic.")
+  @Operation(operationId = "deleteConsumerGroupOffsets", tags = "Consumers",
+      summary = "Delete a group's offsets in one topic",
+      description = "The request is rejected while a consumer of the group reads the topic.")
   @ApiResponse(responseCode = "204", description = "The group has no offsets in the topic.")
   @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
   @DeleteMapping("/{group}/offsets/{topic}")
@@ -133,7 +141,8 @@ public final class ConsumerGroupsController {
   }
 
   /** What a consumer reads. */
-  @Operation(operationId = "listConsumerAssignments", tags = "Consumers", summary = "The partitions that a consumer reads")
+  @Operation(operationId = "listConsumerAssignments", tags = "Consumers",
+      summary = "The partitions that a consumer reads")
   @ApiResponse(responseCode = "200", description = "By topic and partition.", useReturnTypeSchema = true)
   @GetMapping("/{group}/consumers/{consumer}/assignments")
   public Collection<ConsumerAssignmentResource> assignments(@PathVariable String cluster, @PathVariable String group,
@@ -146,8 +155,10 @@ public final class ConsumerGroupsController {
   }
 
   /** One of these partitions. */
-  @Operation(operationId = "describeConsumerAssignment", tags = "Consumers", summary = "A partition that a consumer reads")
-  @ApiResponse(responseCode = "200", description = "The assignment; 404 when the partition is not the consumer's.", useReturnTypeSchema = true)
+  @Operation(operationId = "describeConsumerAssignment", tags = "Consumers",
+      summary = "A partition that a consumer reads")
+  @ApiResponse(responseCode = "200", description = "The assignment; 404 when the partition is not the consumer's.",
+      useReturnTypeSchema = true)
   @GetMapping("/{group}/consumers/{consumer}/assignments/{topic}/partitions/{partition}")
   public ConsumerAssignmentResource assignment(@PathVariable String cluster, @PathVariable String group,
       @PathVariable String consumer, @PathVariable String topic, @PathVariable String partition,

@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConsumerLagResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
     String topicName, int partitionId,
-    @Schema(description = "The group's commit, or else its start position; null if it has neither.") @Nullable Long currentOffset,
-    @Schema(description = "What the next record will get; null while the partition has no leader.") @Nullable Long logEndOffset,
-    @Schema(description = "The offsets between the two that can still be read; null if either is null.") @Nullable Long lag,
+    @Schema(
+        description = "The group's commit, or else its start position; null if it has neither.") @Nullable Long currentOffset,
+    @Schema(
+        description = "What the next record will get; null while the partition has no leader.") @Nullable Long logEndOffset,
+    @Schema(
+        description = "The offsets between the two that can still be read; null if either is null.") @Nullable Long lag,
     @Schema(description = "Empty when no consumer reads the partition.") String consumerId,
     @Schema(description = "Always null.") @Nullable String instanceId, String clientId) {}

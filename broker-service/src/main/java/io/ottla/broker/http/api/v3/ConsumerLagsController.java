@@ -50,8 +50,10 @@ public final class ConsumerLagsController {
   }
 
   /** The lag of a group in all. */
-  @Operation(operationId = "describeLagSummary", tags = "Consumers", summary = "How far a group is behind in all", description = "503 while a partition has no leader, since the sum is not known then.")
-  @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.", useReturnTypeSchema = true)
+  @Operation(operationId = "describeLagSummary", tags = "Consumers", summary = "How far a group is behind in all",
+      description = "503 while a partition has no leader, since the sum is not known then.")
+  @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.",
+      useReturnTypeSchema = true)
   @GetMapping("/lag-summary")
   public ConsumerGroupLagSummaryResource summary(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
@@ -70,7 +72,9 @@ public final class ConsumerLagsController {
 
   /** The lag of a group in each partition. */
   @Operation(operationId = "listLags", tags = "Consumers", summary = "How far a group is behind in each partition")
-  @ApiResponse(responseCode = "200", description = "Each partition that has a consumer, a commit or a start position, by topic and number.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200",
+      description = "Each partition that has a consumer, a commit or a start position, by topic and number.",
+      useReturnTypeSchema = true)
   @GetMapping("/lags")
   public Collection<ConsumerLagResource> lags(@PathVariable String cluster, @PathVariable String group,
       HttpServletRequest request) {
@@ -80,7 +84,9 @@ public final class ConsumerLagsController {
 
   /** The lag of a group in one partition. */
   @Operation(operationId = "describeLag", tags = "Consumers", summary = "How far a group is behind in a partition")
-  @ApiResponse(responseCode = "200", description = "The lag; 404 when the partition has no consumer, commit or start position.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200",
+      description = "The lag; 404 when the partition has no consumer, commit or start position.",
+      useReturnTypeSchema = true)
   @GetMapping("/lags/{topic}/partitions/{partition}")
   public ConsumerLagResource lag(@PathVariable String cluster, @PathVariable String group, @PathVariable String topic,
       @PathVariable String partition, HttpServletRequest request) {
@@ -91,7 +97,10 @@ public final class ConsumerLagsController {
             .notFound("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
   }
 
-  /** Confluent's schema has no unknown lag. In that dialect a partition without a position is left out, and a missing leader fails the request. */
+  /**
+   * Confluent's schema has no unknown lag. In that dialect a partition without a position is left out, and a missing
+   * leader fails the request.
+   */
   private List<PartitionLag> lags(String group, Predicate<TopicPartition> wanted, HttpServletRequest request) {
     boolean confluent = ClientListener.namesConfluent(request);
     HeldMemory memory = ApiFilter.memory(request);

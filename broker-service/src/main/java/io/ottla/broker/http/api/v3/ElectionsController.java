@@ -36,8 +36,10 @@ public final class ElectionsController {
   }
 
   /** Elects in all topics. */
-  @Operation(operationId = "electLeaders", tags = "Partitions", summary = "Elect leaders in all topics", description = "UNCLEAN needs the name of a topic and is refused here.")
-  @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.", useReturnTypeSchema = true)
+  @Operation(operationId = "electLeaders", tags = "Partitions", summary = "Elect leaders in all topics",
+      description = "UNCLEAN needs the name of a topic and is refused here.")
+  @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.",
+      useReturnTypeSchema = true)
   @PostMapping("/-/partitions/-/leader:elect")
   public ElectionResults everywhere(@PathVariable String cluster,
       @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body, HttpServletRequest request) {
@@ -46,7 +48,8 @@ public final class ElectionsController {
 
   /** Elects in all partitions of a topic. */
   @Operation(operationId = "electTopicLeaders", tags = "Partitions", summary = "Elect leaders in a topic")
-  @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Partitions led as asked already are in neither list.",
+      useReturnTypeSchema = true)
   @PostMapping("/{topic}/partitions/-/leader:elect")
   public ElectionResults inTopic(@PathVariable String cluster, @PathVariable String topic,
       @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body, HttpServletRequest request) {
@@ -56,7 +59,9 @@ public final class ElectionsController {
 
   /** Elects in one partition; refused when the one asked for cannot lead. */
   @Operation(operationId = "electLeader", tags = "Partitions", summary = "Elect the leader of a partition")
-  @ApiResponse(responseCode = "200", description = "The partition is led as asked; `elected` is empty when it was already.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200",
+      description = "The partition is led as asked; `elected` is empty when it was already.",
+      useReturnTypeSchema = true)
   @PostMapping("/{topic}/partitions/{partition}/leader:elect")
   public ElectionResults inPartition(@PathVariable String cluster, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody(required = false) PartitionRequests.@Nullable Elect body,

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A feature whose level the nodes agree on. */
 public record FeatureResource(String kind, Metadata metadata, String clusterId, String name, int level,
-    @Schema(description = "The highest level that all nodes support; 0 when some controller does not answer.") int newestLevel,
+    @Schema(
+        description = "The highest level that all nodes support; 0 when some controller does not answer.") int newestLevel,
     List<Node> nodes) {
   /** What a node supports. */
   @Schema(name = "FeatureNode")

@@ -28,7 +28,8 @@ public final class FeaturesController {
   }
 
   /** The level in force, and what each node supports. */
-  @Operation(operationId = "listFeatures", tags = "Brokers", summary = "The metadata's level, and the levels that each node supports")
+  @Operation(operationId = "listFeatures", tags = "Brokers",
+      summary = "The metadata's level, and the levels that each node supports")
   @ApiResponse(responseCode = "200", description = "One element.", useReturnTypeSchema = true)
   @GetMapping("/features")
   public Collection<FeatureResource> list(@PathVariable String cluster, HttpServletRequest request) {
@@ -38,8 +39,11 @@ public final class FeaturesController {
   }
 
   /** Raises the level. */
-  @Operation(operationId = "upgradeFeatures", tags = "Brokers", summary = "Raise the metadata's level", description = "After that, older versions cannot be part of the cluster any more. 409 while some node does not support the level.")
-  @ApiResponse(responseCode = "200", description = "The level is raised, or with `validate_only` could be.", useReturnTypeSchema = true)
+  @Operation(operationId = "upgradeFeatures", tags = "Brokers", summary = "Raise the metadata's level",
+      description = "After that, older versions cannot be part of the cluster any more. 409 while some node does not "
+          + "support the level.")
+  @ApiResponse(responseCode = "200", description = "The level is raised, or with `validate_only` could be.",
+      useReturnTypeSchema = true)
   @PostMapping("/features:upgrade")
   public FeatureResource upgrade(@PathVariable String cluster, @RequestBody SecurityRequests.UpgradeFeatures body,
       HttpServletRequest request) {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.RandomAccess;
 import java.util.function.Function;
 
-/** A lazy view that converts each element when it is read. A long response then holds one resource with its links at a time, not all of them. */
+/**
+ * A lazy view that converts each element when it is read. A long response then holds one resource with its links at a
+ * time, not all of them.
+ */
 final class MappedList<S, T> extends AbstractList<T> implements RandomAccess {
   private final List<S> source;
   private final Function<S, T> convert;

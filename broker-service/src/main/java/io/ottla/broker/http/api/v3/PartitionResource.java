@@ -10,5 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param leader the leading replica; absent without one
  */
 public record PartitionResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
-    @Schema(description = "The leading replica; absent without one.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Link leader,
+    @Schema(
+        description = "The leading replica; absent without one.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Link leader,
     Link replicas, Link reassignment) {}

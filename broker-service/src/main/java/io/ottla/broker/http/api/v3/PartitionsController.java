@@ -63,8 +63,10 @@ public final class PartitionsController {
   }
 
   /** The readable range of a partition. */
-  @Operation(operationId = "partitionOffsetResource", tags = "Partitions", summary = "The readable range of a partition")
-  @ApiResponse(responseCode = "200", description = "First offset, and the offset the next record will get.", useReturnTypeSchema = true)
+  @Operation(operationId = "partitionOffsetResource", tags = "Partitions",
+      summary = "The readable range of a partition")
+  @ApiResponse(responseCode = "200", description = "First offset, and the offset the next record will get.",
+      useReturnTypeSchema = true)
   @GetMapping("/{partition}/offset")
   public PartitionOffsetsResource offset(@PathVariable String cluster, @PathVariable String topic,
       @PathVariable String partition, HttpServletRequest request) {
@@ -97,7 +99,8 @@ public final class PartitionsController {
 
   /** The replicas of a partition, in assignment order. */
   @Operation(operationId = "listReplicas", tags = "Partitions", summary = "The replicas of a partition")
-  @ApiResponse(responseCode = "200", description = "In assignment order, the preferred leader first.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "In assignment order, the preferred leader first.",
+      useReturnTypeSchema = true)
   @GetMapping("/{partition}/replicas")
   public Collection<ReplicaResource> replicas(@PathVariable String cluster, @PathVariable String topic,
       @PathVariable String partition, HttpServletRequest request) {

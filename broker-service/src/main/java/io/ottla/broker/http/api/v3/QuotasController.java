@@ -56,7 +56,8 @@ public final class QuotasController {
   }
 
   /** Sets and removes quotas, all or none. */
-  @Operation(operationId = "alterQuotas", tags = "Security", summary = "Set and remove quotas", description = "Quotas that are not named stay. Either all are changed or none.")
+  @Operation(operationId = "alterQuotas", tags = "Security", summary = "Set and remove quotas",
+      description = "Quotas that are not named stay. Either all are changed or none.")
   @ApiResponse(responseCode = "204", description = "They are in force on every broker.")
   @PostMapping("/quotas:alter")
   @ResponseStatus(HttpStatus.NO_CONTENT)

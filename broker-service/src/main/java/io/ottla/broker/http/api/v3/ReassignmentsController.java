@@ -56,7 +56,8 @@ public final class ReassignmentsController {
   }
 
   /** Begins to move, or stops moving, many partitions; each is judged for itself. */
-  @Operation(operationId = "reassignPartitions", tags = "Partitions", summary = "Move many partitions, or stop moving them")
+  @Operation(operationId = "reassignPartitions", tags = "Partitions",
+      summary = "Move many partitions, or stop moving them")
   @ApiResponse(responseCode = "207", description = "Each partition is judged for itself.", useReturnTypeSchema = true)
   @PostMapping("/-/partitions/-/reassignment")
   public ResponseEntity<ReassignmentResults> change(@PathVariable String cluster,
@@ -77,7 +78,8 @@ public final class ReassignmentsController {
   }
 
   /** Partitions of a topic that are moving. */
-  @Operation(operationId = "listTopicReassignments", tags = "Partitions", summary = "Partitions of a topic that are moving")
+  @Operation(operationId = "listTopicReassignments", tags = "Partitions",
+      summary = "Partitions of a topic that are moving")
   @ApiResponse(responseCode = "200", description = "By number.", useReturnTypeSchema = true)
   @GetMapping("/{topic}/partitions/-/reassignment")
   public Collection<ReassignmentResource> ofTopic(@PathVariable String cluster, @PathVariable String topic,
@@ -94,7 +96,8 @@ public final class ReassignmentsController {
   }
 
   /** How a partition moves; 404 when it does not. */
-  @Operation(operationId = "describeReassignment", tags = "Partitions", summary = "How a partition moves", description = "404 when it is not moving, so also as soon as the move is complete.")
+  @Operation(operationId = "describeReassignment", tags = "Partitions", summary = "How a partition moves",
+      description = "404 when it is not moving, so also as soon as the move is complete.")
   @ApiResponse(responseCode = "200", description = "With what it waits for in `status`.", useReturnTypeSchema = true)
   @GetMapping("/{topic}/partitions/{partition}/reassignment")
   public ReassignmentResource one(@PathVariable String cluster, @PathVariable String topic,
@@ -111,9 +114,12 @@ public final class ReassignmentsController {
   }
 
   /** Begins to move a partition: 202 while it moves, 200 when there was nothing to wait for. */
-  @Operation(operationId = "reassignPartition", tags = "Partitions", summary = "Move a partition to other brokers", description = "The first broker is the preferred leader. A move under way is replaced.")
+  @Operation(operationId = "reassignPartition", tags = "Partitions", summary = "Move a partition to other brokers",
+      description = "The first broker is the preferred leader. A move under way is replaced.")
   @ApiResponse(responseCode = "200", description = "There was nothing to wait for.", useReturnTypeSchema = true)
-  @ApiResponse(responseCode = "202", description = "The new brokers copy it; the old replicas go when all of them are in sync.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "202",
+      description = "The new brokers copy it; the old replicas go when all of them are in sync.",
+      useReturnTypeSchema = true)
   @PostMapping("/{topic}/partitions/{partition}/reassignment")
   public ResponseEntity<ReassignmentResource> begin(@PathVariable String cluster, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.Reassign body, HttpServletRequest request) {
@@ -129,7 +135,8 @@ public final class ReassignmentsController {
   }
 
   /** Back to the replicas it had before. */
-  @Operation(operationId = "cancelReassignment", tags = "Partitions", summary = "Stop moving a partition", description = "404 when it is not moving.")
+  @Operation(operationId = "cancelReassignment", tags = "Partitions", summary = "Stop moving a partition",
+      description = "404 when it is not moving.")
   @ApiResponse(responseCode = "204", description = "It stays with the brokers it had.")
   @DeleteMapping("/{topic}/partitions/{partition}/reassignment")
   public ResponseEntity<Void> cancel(@PathVariable String cluster, @PathVariable String topic,

@@ -11,8 +11,10 @@ import java.util.List;
  */
 public record RestartCheckResource(String kind, Metadata metadata, String clusterId, int brokerId,
     @Schema(description = "Whether it may be restarted now: there is no avoidable cost.") boolean isSafe,
-    @Schema(description = "Partitions for which it is better to wait, until more replicas are in sync.") int avoidableCount,
-    @Schema(description = "Partitions that have too few replicas to go on without one of them, at any time.") int unavoidableCount,
+    @Schema(
+        description = "Partitions for which it is better to wait, until more replicas are in sync.") int avoidableCount,
+    @Schema(
+        description = "Partitions that have too few replicas to go on without one of them, at any time.") int unavoidableCount,
     @Schema(description = "The first of these, the avoidable before the others.") List<Cost> partitions) {
   /** What a partition would lose. */
   @Schema(enumAsRef = true)

@@ -41,7 +41,8 @@ public final class TopicChangesController {
   }
 
   /** Adds partitions. */
-  @Operation(operationId = "growTopic", tags = "Topics", summary = "Give a topic more partitions", description = "It can only grow. Records of a key may go to another partition than before.")
+  @Operation(operationId = "growTopic", tags = "Topics", summary = "Give a topic more partitions",
+      description = "It can only grow. Records of a key may go to another partition than before.")
   @ApiResponse(responseCode = "200", description = "The topic as it is now.", useReturnTypeSchema = true)
   @PatchMapping
   public TopicResource grow(@PathVariable String cluster, @PathVariable String topic,
@@ -55,7 +56,8 @@ public final class TopicChangesController {
 
   /** Stores a setting. */
   @Operation(operationId = "setTopicConfig", tags = "Settings", summary = "Change a setting of a topic")
-  @ApiResponse(responseCode = "204", description = "Changed.", headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @ApiResponse(responseCode = "204", description = "Changed.",
+      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
   @PutMapping("/configs/{name}")
   public ResponseEntity<Void> set(@PathVariable String cluster, @PathVariable String topic, @PathVariable String name,
       @Valid @RequestBody TopicRequests.SetConfig body, HttpServletRequest request) {
@@ -79,8 +81,10 @@ public final class TopicChangesController {
   }
 
   /** Stores and resets several settings, all or none. */
-  @Operation(operationId = "alterTopicConfigs", tags = "Settings", summary = "Change several settings of a topic", description = "Settings that are not named stay. Either all are changed or none.")
-  @ApiResponse(responseCode = "204", description = "All of them are changed, or with `validate_only` could be.", headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @Operation(operationId = "alterTopicConfigs", tags = "Settings", summary = "Change several settings of a topic",
+      description = "Settings that are not named stay. Either all are changed or none.")
+  @ApiResponse(responseCode = "204", description = "All of them are changed, or with `validate_only` could be.",
+      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
   @PostMapping("/configs:alter")
   public ResponseEntity<Void> alter(@PathVariable String cluster, @PathVariable String topic,
       @Valid @RequestBody TopicRequests.AlterConfigs body, HttpServletRequest request) {

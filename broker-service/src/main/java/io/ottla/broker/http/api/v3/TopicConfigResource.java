@@ -14,4 +14,5 @@ import org.jspecify.annotations.Nullable;
 public record TopicConfigResource(String kind, Metadata metadata, String clusterId, String topicName, String name,
     String value, boolean isDefault, boolean isReadOnly, boolean isSensitive, ConfigSource source,
     List<ConfigSynonym> synonyms,
-    @Schema(description = "Why the value that the topic sets has no effect; absent when it has.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {}
+    @Schema(
+        description = "Why the value that the topic sets has no effect; absent when it has.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String warning) {}

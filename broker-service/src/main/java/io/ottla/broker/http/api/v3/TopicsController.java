@@ -58,7 +58,8 @@ public final class TopicsController {
   @Operation(operationId = "createTopic", tags = "Records", summary = "Create a topic", description = """
           Replicas are spread over brokers and racks. Counts that are absent take the cluster's defaults. With \
           `validate_only` everything is checked, nothing is created, and the answer is 200.""")
-  @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.", useReturnTypeSchema = true, headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.",
+      useReturnTypeSchema = true, headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
   @ApiResponse(responseCode = "201", description = "Created.", useReturnTypeSchema = true, headers = {
       @Header(name = "Location", ref = "#/components/headers/Location"),
       @Header(name = "Warning", ref = "#/components/headers/Warning")})

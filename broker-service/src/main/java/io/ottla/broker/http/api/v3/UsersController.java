@@ -34,7 +34,9 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Users who log in with a password. The password goes no further than this broker: the controllers get its verifier. */
+/**
+ * Users who log in with a password. The password goes no further than this broker: the controllers get its verifier.
+ */
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/users", produces = MediaTypes.JSON)
 public final class UsersController {
@@ -67,8 +69,10 @@ public final class UsersController {
   }
 
   /** Makes a user, who may do nothing yet. */
-  @Operation(operationId = "createUser", tags = "Security", summary = "Create a user", description = "What the user may do, access control entries say.")
-  @ApiResponse(responseCode = "201", description = "The user can log in at every broker.", useReturnTypeSchema = true, headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @Operation(operationId = "createUser", tags = "Security", summary = "Create a user",
+      description = "What the user may do, access control entries say.")
+  @ApiResponse(responseCode = "201", description = "The user can log in at every broker.", useReturnTypeSchema = true,
+      headers = @Header(name = "Location", ref = "#/components/headers/Location"))
   @PostMapping
   public ResponseEntity<UserResource> create(@PathVariable String cluster,
       @Valid @RequestBody SecurityRequests.CreateUser body, HttpServletRequest request) {
@@ -80,7 +84,8 @@ public final class UsersController {
 
   /** Enables or disables a user. */
   @Operation(operationId = "changeUser", tags = "Security", summary = "Let a user log in, or not")
-  @ApiResponse(responseCode = "200", description = "It holds on every broker, also for API keys of the user.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "It holds on every broker, also for API keys of the user.",
+      useReturnTypeSchema = true)
   @PatchMapping("/{user}")
   public UserResource enable(@PathVariable String cluster, @PathVariable String user,
       @Valid @RequestBody SecurityRequests.ChangeUser body, HttpServletRequest request) {
@@ -100,7 +105,8 @@ public final class UsersController {
   }
 
   /** Removes a user. */
-  @Operation(operationId = "deleteUser", tags = "Security", summary = "Delete a user", description = "With the user's API keys. Access control entries that name the user stay.")
+  @Operation(operationId = "deleteUser", tags = "Security", summary = "Delete a user",
+      description = "With the user's API keys. Access control entries that name the user stay.")
   @ApiResponse(responseCode = "204", description = "The user cannot log in any more.")
   @DeleteMapping("/{user}")
   @ResponseStatus(HttpStatus.NO_CONTENT)

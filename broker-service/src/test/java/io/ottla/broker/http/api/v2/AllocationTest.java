@@ -56,9 +56,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How many bytes the paths of records allocate for each, with a key of 11 bytes and a value of 100. Counts do not depend on how busy the machine is; a
- * compiler that leaves out some objects only makes them smaller. A path may take 1.3 times what was counted: count anew when it takes less, and
- * when it takes more only for something that is worth it.
+ * How many bytes the paths of records allocate for each, with a key of 11 bytes and a value of 100. Counts do not
+ * depend on how busy the machine is; a compiler that leaves out some objects only makes them smaller. A path may take
+ * 1.3 times what was counted: count anew when it takes less, and when it takes more only for something that is worth
+ * it.
  */
 class AllocationTest {
   private static final ClientListener LISTENER = new ClientListener(Dialect.CONFLUENT, null);

@@ -20,7 +20,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys and values are decoded inside the body, while the parser reads on: each is what it would be alone, and spoils no neighbour. */
+/**
+ * Keys and values are decoded inside the body, while the parser reads on: each is what it would be alone, and spoils no
+ * neighbour.
+ */
 final class ProduceParserTest {
   private static final String[][] CHARACTERS = {{"a", "a"}, {" ", " "}, {"é", "é"}, {"😀", "😀"}, {"\\u00e9", "é"},
       {"\\\"", "\""}, {"\\\\", "\\"}, {"\\n", "\n"}, {"}", "}"}, {"]", "]"}, {",", ","}, {"\\/", "/"},

@@ -70,7 +70,7 @@ final class DocumentProducer {
   private RecordReport report(RecordDocument document, RecordResult result) {
     return switch (result) {
       case RecordResult.Failed(Integer _, ErrorCode code, String message) ->
-        failed(document.id(), code.number(), message, code.outcome());
+          failed(document.id(), code.number(), message, code.outcome());
       case RecordResult.Written(int partition, long offset, long timestamp) -> {
         ProducerRecord record = Objects.requireNonNull(document.record());
         yield new RecordReport.Written(document.id(), document.id() == null ? 200 : null, clusterId, topic, partition,

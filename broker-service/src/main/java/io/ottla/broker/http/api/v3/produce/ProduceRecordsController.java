@@ -81,7 +81,10 @@ public final class ProduceRecordsController {
         .run(new DocumentReader(body, limits.maxBodyBytes(), ApiFilter.memory(request)));
   }
 
-  /** A client that announces how much it sends may read nothing before it has sent all of it, so no report must hold it up. */
+  /**
+   * A client that announces how much it sends may read nothing before it has sent all of it, so no report must hold it
+   * up.
+   */
   private InputStream whole(HttpServletRequest request) throws IOException {
     byte[] body = bodies.readBytes(request);
     ApiFilter.memory(request).reserve(0);

@@ -15,10 +15,13 @@ sealed interface RecordReport {
    */
   @Schema(name = "WrittenRecord")
   record Written(@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String id,
-      @Schema(description = "200; absent in a batch.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer errorCode,
+      @Schema(
+          description = "200; absent in a batch.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer errorCode,
       String clusterId, String topicName, int partitionId, long offset, @Nullable String timestamp,
-      @Schema(description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size key,
-      @Schema(description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size value)
+      @Schema(
+          description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size key,
+      @Schema(
+          description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size value)
       implements
         RecordReport {}
 

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request that brings records for as long as its client likes. The thread of the request reads them; another one writes together what has come
- * meanwhile, and reports it at once. When too much waits, nothing more is read. One use.
+ * One request that brings records for as long as its client likes. The thread of the request reads them; another one
+ * writes together what has come meanwhile, and reports it at once. When too much waits, nothing more is read. One use.
  */
 final class RecordStream {
   private static final Logger LOG = LoggerFactory.getLogger(RecordStream.class);

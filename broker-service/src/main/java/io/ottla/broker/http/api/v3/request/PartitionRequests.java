@@ -65,8 +65,10 @@ public final class PartitionRequests {
   public record Elect(
       @Pattern(regexp = "(?i)PREFERRED|UNCLEAN", message = "'election_type' must be PREFERRED or UNCLEAN.")
       @Schema(allowableValues = {"PREFERRED", "UNCLEAN"}, defaultValue = "PREFERRED",
-          description = "PREFERRED has the first replica lead where it is in sync; nothing can be lost. UNCLEAN elects any "
-              + "replica where there is no leader and nobody who is known to hold everything can lead: acknowledged records "
+          description = "PREFERRED has the first replica lead where it is in sync; nothing can be lost. UNCLEAN "
+              + "elects any "
+              + "replica where there is no leader and nobody who is known to hold everything can lead: acknowledged "
+              + "records "
               + "may be lost, which is counted and logged.")
       @Nullable String electionType) {
 

@@ -20,7 +20,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 // @formatter:off: one component after the other, each with its annotations
-/** Users, API keys, access control entries, quotas, and the metadata's level. What is possible is for the controller to say. */
+/**
+ * Users, API keys, access control entries, quotas, and the metadata's level. What is possible is for the controller to
+ * say.
+ */
 public final class SecurityRequests {
   private static final String LENGTH = "'password' must have " + PasswordVerifier.MIN_LENGTH + " to "
       + PasswordVerifier.MAX_LENGTH + " characters.";
