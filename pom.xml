@@ -11,7 +11,7 @@
 
   <groupId>io.ottla</groupId>
   <artifactId>ottla</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Ottla</name>
   <description>A Kafka-architecture (KRaft) log cluster that speaks plain HTTP.</description>
@@ -38,7 +38,7 @@
     <java.version>25</java.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Spring Boot 3.5 gets no free patches any more, so the newest ones of what it brings are named here. -->
     <tomcat.version>10.1.63</tomcat.version>

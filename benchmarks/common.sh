@@ -4,7 +4,8 @@
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 parent=${OTTLA_BENCH_DIR:-$root/.ottla}
 base_port=${OTTLA_BENCH_BASE_PORT:-28000}
-jar=$root/benchmarks/target/benchmarks-0.1.0-SNAPSHOT-exec.jar
+ottla_version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' "$root/pom.xml")
+jar=$root/benchmarks/target/benchmarks-$ottla_version-exec.jar
 
 find_java() {
   local home
@@ -24,7 +25,7 @@ java=$(find_java)
 build() {
   local module built sources
   for module in "$@"; do
-    built=$root/$module/target/$module-0.1.0-SNAPSHOT
+    built=$root/$module/target/$module-$ottla_version
     sources=("$root/common/src/main" "$root/$module/src/main" "$root/$module/pom.xml")
     if [ ! -f "$built-exec.jar" ] || [ ! -f "$built.jar" ] || [ -n "$(find "${sources[@]}" -type f -newer "$built.jar" -print -quit)" ]; then
       echo "building $*" >&2

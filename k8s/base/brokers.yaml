@@ -43,7 +43,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: broker}
       containers:
         - name: broker
-          image: ottla:0.1.0
+          image: ottla:0.2.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: OTTLA_PROCESS_ROLES, value: broker}

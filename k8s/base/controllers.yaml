@@ -44,7 +44,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: controller}
       containers:
         - name: controller
-          image: ottla:0.1.0
+          image: ottla:0.2.0
           imagePullPolicy: IfNotPresent
           env:
             - {name: OTTLA_PROCESS_ROLES, value: controller}

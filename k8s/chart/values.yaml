@@ -2,7 +2,7 @@
 # are fixed, as volumes belong to them.
 image:
   repository: ottla
-  tag: 0.1.0
+  tag: 0.2.0
   # sha256:...; used instead of the tag
   digest: ""
   pullPolicy: IfNotPresent

@@ -49,12 +49,22 @@ class LauncherTest {
 
   private String run(Path launcher) throws IOException, InterruptedException {
     ProcessBuilder command = new ProcessBuilder("bash", launcher.toString(), "status").redirectErrorStream(true);
+    command.environment().put("OTTLA_NO_BUILD", "1");
     command.environment().put("HOME", place.toString());
     command.environment().put("OTTLA_JAVA_HOME", place.resolve("jdk").toString());
     Process process = command.start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor()).as(output).isZero();
     return output;
+  }
+
+  @Test
+  void aCheckoutRunsTheJarOfItsVersionEvenIfAnotherVersionsJarIsNewer() throws IOException, InterruptedException {
+    Path target = Files.createDirectories(place.resolve("checkout/cli/target"));
+    Files.writeString(place.resolve("checkout/pom.xml"), "    <version>3.5.0</version>\n  <version>0.2.0</version>\n");
+    Files.setLastModifiedTime(Files.writeString(target.resolve("cli-0.2.0-exec.jar"), "v2"), FileTime.fromMillis(0));
+    Files.writeString(target.resolve("cli-0.1.0-SNAPSHOT-exec.jar"), "v1");
+    assertThat(run(Files.copy(Path.of("..", "ottla"), place.resolve("checkout/ottla")))).isEqualTo("v2v2");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.cli.local.Ports;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.FreePorts;
+import io.ottla.cluster.kit.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,10 +41,7 @@ class FirstCommandsIT {
   void unpack() throws Exception {
     archive = place.resolve("ottla");
     Files.createDirectories(archive);
-    try (Stream<Path> built = Files.list(ClusterHarness.projectRoot().resolve("distribution/target"))) {
-      Path file = built.filter(one -> one.toString().endsWith(".tar.gz")).findFirst().orElseThrow();
-      run(List.of("tar", "xzf", file.toString(), "--strip-components=1", "-C", archive.toString()));
-    }
+    run(List.of("tar", "xzf", Release.archive().toString(), "--strip-components=1", "-C", archive.toString()));
     basePort = freeHundred();
   }
 

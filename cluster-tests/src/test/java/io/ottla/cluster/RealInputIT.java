@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cluster.RepositoryHistory.Line;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
+import io.ottla.cluster.kit.Release;
 import io.ottla.cluster.kit.StoredRecord;
 import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.common.wire.WireJson;
@@ -70,7 +71,7 @@ class RealInputIT {
 
   private void produceWithOttla(String topic) throws IOException, InterruptedException {
     Path file = Files.write(directory.resolve("history.ndjson"), input.stream().map(Line::json).toList());
-    Path jar = ClusterHarness.projectRoot().resolve("cli/target/cli-0.1.0-SNAPSHOT-exec.jar");
+    Path jar = Release.executableJar("cli");
     String servers = String.join(",", cluster.brokers().stream().map(Node::clientUrl).toList());
     String summary = run(new ProcessBuilder(ProcessHandle.current().info().command().orElseThrow(), "-jar",
         jar.toString(), "produce", topic, "--server", servers, "--key-field", "file", "--json")

@@ -2,7 +2,7 @@ package io.ottla.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.cluster.kit.ClusterHarness;
+import io.ottla.cluster.kit.Release;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -46,8 +46,7 @@ class RefusedStartIT {
 
   /** What a controller says that does not start, but for its log. */
   private String refusal(String... arguments) throws IOException, InterruptedException {
-    Path jar = ClusterHarness.projectRoot()
-        .resolve("controller-service/target/controller-service-0.1.0-SNAPSHOT-exec.jar");
+    Path jar = Release.executableJar("controller-service");
     List<String> command = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(),
         "-XX:TieredStopAtLevel=1", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow",
         "-jar", jar.toString(), "--process.roles=controller", "--node.id=1", "--log.dir=" + directory.resolve("data"),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.ottla.cluster.kit.Release;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ class KubernetesManualTest {
     String overlay = example("Your own overlay").replace("../../base", "../../" + base).replace("../..", "PATH");
     Rendering rendering = Rendering.of(base, Rendering.overlay(overlay + example("Growing a volume")));
     assertThat(rendering.set("controller").getSpec().getReplicas()).isEqualTo(5);
-    assertThat(rendering.container("broker").getImage()).isEqualTo("registry.example.com/ottla:0.1.0");
+    assertThat(rendering.container("broker").getImage()).isEqualTo("registry.example.com/ottla:" + Release.VERSION);
     assertThat(rendering.variables("broker")).containsKeys("OTTLA_HTTP_MAX_POLL_WAIT_MS",
         "OTTLA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS");
     assertThat(rendering.set("broker").getSpec().getTemplate().getSpec().getTopologySpreadConstraints()).singleElement()

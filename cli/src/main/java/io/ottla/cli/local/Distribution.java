@@ -89,8 +89,10 @@ public final class Distribution {
     Path target = installation.home().resolve(app.module()).resolve("target");
     if (Files.isDirectory(target)) {
       try (Stream<Path> files = Files.list(target)) {
+        // Jars of other versions may be here too. Executable jars have a fixed date, so the plain jars are compared.
         Optional<Path> jar = files.filter(file -> file.getFileName().toString().endsWith("-exec.jar"))
-            .max(Comparator.comparingLong(Distribution::modified));
+            .max(Comparator
+                .comparingLong(file -> modified(Path.of(file.toString().replaceFirst("-exec\\.jar$", ".jar")))));
         if (jar.isPresent())
           return jar.get();
       } catch (IOException e) {

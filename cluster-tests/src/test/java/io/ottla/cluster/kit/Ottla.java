@@ -19,7 +19,7 @@ public final class Ottla {
 
   /** A command that is yet to be started. */
   public static ProcessBuilder command(List<String> arguments) {
-    Path jar = ClusterHarness.projectRoot().resolve("cli/target/cli-0.1.0-SNAPSHOT-exec.jar");
+    Path jar = Release.executableJar("cli");
     List<String> command = new ArrayList<>(
         List.of(ProcessHandle.current().info().command().orElseThrow(), "-jar", jar.toString()));
     command.addAll(arguments);
