@@ -4,7 +4,7 @@ import io.ottla.benchmarks.Api;
 import io.ottla.benchmarks.BenchmarkFailure;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
+import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.wire.MetadataFetchResponse;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;

@@ -1,20 +1,18 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.json.MetadataJson;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.common.metadata.ImageSnapshot;
-import io.ottla.common.metadata.MetadataDelta;
-import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
-import io.ottla.common.metadata.MetadataReplayException;
 
 /**
  * Follows the committed metadata by long poll from any controller, from the first entry on, or from a snapshot where

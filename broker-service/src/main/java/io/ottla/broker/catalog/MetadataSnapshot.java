@@ -9,8 +9,8 @@ import java.io.InputStream;
  * @param clusterId the controller's cluster
  * @param index index of the last entry in it
  * @param term that entry's term
- * @param state its state, for {@link io.ottla.common.metadata.ImageSnapshot}; reads fail when the controller breaks off
- *     or takes too long
+ * @param state its state, for {@link io.ottla.common.metadata.json.ImageSnapshot}; reads fail when the controller
+ *     breaks off or takes too long
  */
 public record MetadataSnapshot(String clusterId, long index, long term, InputStream state) implements AutoCloseable {
   @Override

@@ -2,7 +2,7 @@ package io.ottla.broker.gateway;
 
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.TopicSettings;
+import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.Compression;
 
 /**

@@ -1,18 +1,17 @@
 package io.ottla.broker.runtime;
 
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.Retention;
-import io.ottla.common.metadata.ConfigValue;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.metadata.TopicSettings;
+import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.TimestampRules;
+import org.jspecify.annotations.Nullable;
 
 /** What a topic's settings mean for its logs. Safe for concurrent use. */
 final class TopicLogConfigs {

@@ -1,10 +1,8 @@
 package io.ottla.broker.catalog;
 
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.metadata.ImageSnapshot;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
@@ -13,6 +11,8 @@ import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.MetadataRecord.RemoveTopic;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.json.MetadataJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,8 +3,8 @@ package io.ottla.broker.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.common.metadata.ImageSnapshot;
-import io.ottla.common.metadata.MetadataJson;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.json.MetadataJson;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -23,7 +23,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.process.Turns;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Murmur2;

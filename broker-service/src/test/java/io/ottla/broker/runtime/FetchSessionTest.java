@@ -15,7 +15,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.process.Cork;
 import io.ottla.common.process.LoopTurns;
 import io.ottla.common.process.Turns;

@@ -22,7 +22,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.wire.LostReplica;

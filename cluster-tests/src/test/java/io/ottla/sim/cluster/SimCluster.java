@@ -1,6 +1,6 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.common.metadata.ClusterConfigs;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.controller.control.ControlSettings;
 import io.ottla.controller.raft.RaftIdentity;
 import io.ottla.controller.raft.ReplicaKey;

@@ -1,6 +1,6 @@
 package io.ottla.common.config;
 
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.AssertTrue;
 import jakarta.validation.constraints.Max;

@@ -1,7 +1,7 @@
 package io.ottla.common.config;
 
-import io.ottla.common.metadata.ClusterConfigs;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.text.NearestName;
 import java.util.List;
 import java.util.Optional;

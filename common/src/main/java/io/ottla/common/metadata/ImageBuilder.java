@@ -12,7 +12,7 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
 /** Makes an image of the parts of a snapshot. Parts that do not fit together are illegal arguments. */
-final class ImageBuilder {
+public final class ImageBuilder {
   private final long index;
   private final long term;
   private TreePMap<Integer, BrokerRegistration> brokers = TreePMap.empty();
@@ -27,26 +27,26 @@ final class ImageBuilder {
   /** The topic whose partitions are being added. */
   private record OpenTopic(UUID id, String name, int count, List<PartitionState> partitions) {}
 
-  ImageBuilder(long index, long term) {
+  public ImageBuilder(long index, long term) {
     this.index = index;
     this.term = term;
   }
 
-  long index() {
+  public long index() {
     return index;
   }
 
-  long term() {
+  public long term() {
     return term;
   }
 
-  void add(BrokerRegistration broker) {
+  public void add(BrokerRegistration broker) {
     require(!brokers.containsKey(broker.brokerId()), "broker " + broker.brokerId() + " occurs twice");
     require(broker.brokerEpoch() <= index, "broker " + broker.brokerId() + " was registered after the snapshot");
     brokers = brokers.plus(broker.brokerId(), broker);
   }
 
-  void beginTopic(UUID id, String name, int partitions) {
+  public void beginTopic(UUID id, String name, int partitions) {
     closeTopic();
     require(!topicsById.containsKey(id) && !topicIdsByName.containsKey(name), "topic " + name + " occurs twice");
     require(partitions > 0, "topic " + name + " has no partitions");
@@ -54,7 +54,7 @@ final class ImageBuilder {
   }
 
   /** The next partition of the topic begun last. */
-  void add(int number, PartitionState state) {
+  public void add(int number, PartitionState state) {
     OpenTopic topic = open;
     if (topic == null || number != topic.partitions.size() || number >= topic.count) {
       throw new IllegalArgumentException("partition " + number + " is not the next one");
@@ -62,29 +62,29 @@ final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  void add(ConfigResource resource, String key, String value) {
+  public void add(ConfigResource resource, String key, String value) {
     TreePMap<String, String> values = configs.get(resource);
     TreePMap<String, String> all = values == null ? TreePMap.empty() : values;
     require(!all.containsKey(key), "setting " + key + " of " + resource + " occurs twice");
     configs = configs.plus(resource, all.plus(key, value));
   }
 
-  void producerIds(long next) {
+  public void producerIds(long next) {
     require(next > 0 && nextProducerId == 0, "producer ids up to " + next + " after those up to " + nextProducerId);
     nextProducerId = next;
   }
 
-  void level(int known) {
+  public void level(int known) {
     require(level == MetadataLevel.FIRST, "level " + known + " after level " + level);
     level = MetadataLevel.known(known);
   }
 
-  void add(SecurityRecord part) {
+  public void add(SecurityRecord part) {
     security = SecurityRecords.apply(security, part, index);
   }
 
   /** A directory of a broker, by its place in the broker's list. */
-  UUID directory(int brokerId, int number) {
+  public UUID directory(int brokerId, int number) {
     BrokerRegistration broker = brokers.get(brokerId);
     if (broker == null || number < 0 || number >= broker.directoryIds().size()) {
       throw new IllegalArgumentException("broker " + brokerId + " has no directory " + number);
@@ -109,7 +109,7 @@ final class ImageBuilder {
    * @throws IOException when it has another one
    * @throws MetadataReplayException when it breaks an invariant
    */
-  MetadataImage build(String digest) throws IOException {
+  public MetadataImage build(String digest) throws IOException {
     closeTopic();
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
         nextProducerId, level, security);

@@ -1,5 +1,6 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.json.MetadataJson;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

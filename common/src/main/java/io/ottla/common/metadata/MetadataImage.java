@@ -1,5 +1,11 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.settings.BrokerConfigs;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.security.SecurityImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +23,7 @@ import org.pcollections.TreePMap;
 /**
  * The whole metadata after one entry. Immutable and shared freely between threads; successive images share all that did
  * not change, so changing one partition among 100,000 costs microseconds. Only {@link MetadataDelta} and
- * {@link ImageSnapshot} make new ones.
+ * {@link ImageBuilder} make new ones.
  */
 public final class MetadataImage {
   /** Nothing yet: before the first entry. */
@@ -256,7 +262,8 @@ public final class MetadataImage {
     return ImageDigest.of(this);
   }
 
-  TreePMap<ConfigResource, TreePMap<String, String>> allConfigs() {
+  /** The stored settings of all resources. */
+  public TreePMap<ConfigResource, TreePMap<String, String>> allConfigs() {
     return configs;
   }
 

@@ -39,7 +39,7 @@ public final class MetadataLevel {
    *
    * @throws UnsupportedLevelException when this version does not know it
    */
-  static int known(int level) {
+  public static int known(int level) {
     if (!SUPPORTED.includes(level)) {
       throw new UnsupportedLevelException(level);
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.pcollections.TreePMap;
 
 /** What records of security do to their part of the image, and which records make it. */
-final class SecurityRecords {
+public final class SecurityRecords {
   private SecurityRecords() {
   }
 
@@ -52,7 +52,7 @@ final class SecurityRecords {
   }
 
   /** Records that make an image of an empty one, in one order. */
-  static List<SecurityRecord> of(SecurityImage image) {
+  public static List<SecurityRecord> of(SecurityImage image) {
     List<SecurityRecord> records = new ArrayList<>();
     image.users().values().forEach(user -> records.add(new UserRecord(user)));
     image.keys().values().forEach(key -> records.add(new ApiKeyRecord(key)));

@@ -2,8 +2,8 @@ package io.ottla.common.wire;
 
 /**
  * {@code GET /cluster/v1/snapshot} of a controller: the state in its newest snapshot, as written by
- * {@link io.ottla.common.metadata.ImageSnapshot}, streamed. What it is of is said in headers, since it is known before
- * the body is.
+ * {@link io.ottla.common.metadata.json.ImageSnapshot}, streamed. What it is of is said in headers, since it is known
+ * before the body is.
  */
 public final class MetadataSnapshotCall {
   /** Path of the call. */

@@ -23,7 +23,7 @@ class MetadataArchitectureTest {
       "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio.charset",
       "java.security",
       "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
-      "io.ottla.common.metadata", "io.ottla.common.security", "io.ottla.common.text");
+      "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text");
 
   @ArchTest
   static final ArchRule touchesNoClockChanceOrThread = noClasses().should().dependOnClassesThat()
@@ -32,8 +32,12 @@ class MetadataArchitectureTest {
       .callMethod(Math.class, "random").orShould().callMethod(UUID.class, "randomUUID");
 
   @ArchTest
-  static final ArchRule onlyTheCodecKnowsJson = classes().that().haveSimpleNameNotContaining("Json").should()
+  static final ArchRule onlyTheCodecKnowsJson = classes().that().resideOutsideOfPackage("..metadata.json").should()
       .onlyDependOnClassesThat().resideOutsideOfPackage("com.fasterxml..");
+
+  @ArchTest
+  static final ArchRule settingsKnowNoImage = noClasses().that().resideInAPackage("..metadata.settings").should()
+      .dependOnClassesThat().resideInAPackage("io.ottla.common.metadata");
 
   @ArchTest
   static final ArchRule onlyApplyingMakesImages = noClasses().that()

@@ -27,26 +27,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Small images and records for the tests of this package. */
-final class MetadataFixtures {
-  static final UUID TOPIC = new UUID(7, 1);
+public final class MetadataFixtures {
+  public static final UUID TOPIC = new UUID(7, 1);
 
   private MetadataFixtures() {
   }
 
-  static RegisterBroker register(int brokerId) {
+  public static RegisterBroker register(int brokerId) {
     return new RegisterBroker(brokerId, new UUID(1, brokerId), List.of(new UUID(2, brokerId)),
         List.of(new Endpoint(Endpoint.INTERNAL, "host" + brokerId, 19_000 + brokerId)),
         brokerId % 2 == 0 ? "even" : null,
         new TreeMap<>());
   }
 
-  static PartitionRecord partition(UUID topicId, int number, List<Integer> replicas) {
+  public static PartitionRecord partition(UUID topicId, int number, List<Integer> replicas) {
     List<UUID> directories = replicas.stream().map(id -> new UUID(2, id)).toList();
     return new PartitionRecord(topicId, number, PartitionState.created(replicas, replicas, directories));
   }
 
   /** Brokers 1 to 3, unfenced, at indexes 1 to 3; topic "orders" with two partitions on all of them at index 4. */
-  static MetadataImage threeBrokersOneTopic() {
+  public static MetadataImage threeBrokersOneTopic() {
     MetadataImage image = MetadataImage.EMPTY;
     for (int id = 1; id <= 3; id++) {
       image = MetadataDelta.apply(image, id, 1, List.of(register(id), BrokerChange.unfence(id, id)));
@@ -55,19 +55,19 @@ final class MetadataFixtures {
         partition(TOPIC, 0, List.of(1, 2, 3)), partition(TOPIC, 1, List.of(2, 3, 1))));
   }
 
-  static MetadataImage next(MetadataImage image, MetadataRecord... records) {
+  public static MetadataImage next(MetadataImage image, MetadataRecord... records) {
     return MetadataDelta.apply(image, image.index() + 1, image.term(), List.of(records));
   }
 
-  static PartitionChange isr(int partition, List<Integer> isr, @Nullable Integer leader) {
+  public static PartitionChange isr(int partition, List<Integer> isr, @Nullable Integer leader) {
     return new PartitionChange(TOPIC, partition, null, isr, null, null, null, null, leader, null, null);
   }
 
-  static PartitionState state(MetadataImage image, int partition) {
+  public static PartitionState state(MetadataImage image, int partition) {
     return image.partition(TOPIC, partition).orElseThrow();
   }
 
-  static List<MetadataRecord> oneOfEach() {
+  public static List<MetadataRecord> oneOfEach() {
     List<MetadataRecord> records = new ArrayList<>();
     TreeMap<String, FeatureRange> features = new TreeMap<>();
     features.put("metadata.version", new FeatureRange(1, 3));
@@ -91,7 +91,7 @@ final class MetadataFixtures {
     return records;
   }
 
-  static List<MetadataRecord.SecurityRecord> oneOfEachOfSecurity() {
+  public static List<MetadataRecord.SecurityRecord> oneOfEachOfSecurity() {
     Acl acl = new Acl(ResourceType.TOPIC, "a-", PatternType.PREFIXED, "User:älice", Acl.ANY, AclOperation.WRITE,
         Permission.ALLOW);
     return List.of(new UserRecord(new User("älice", "pbkdf2-sha256$1$c2FsdA==$aGFzaA==", true)),

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  * are deleted and created anew under their old names, ISRs shrink and grow, settings come and go. Every entry is valid
  * after the ones before it.
  */
-final class RandomHistory {
+public final class RandomHistory {
   private static final int BROKERS = 5;
   private static final List<String> TOPICS = List.of("a", "b.c", "b-d", "orders", "Zeitung");
   private static final List<String> KEYS = List.of("retention.ms", "segment.bytes", "cleanup.policy");
 
   /** The image after each entry; the first is the empty one. */
-  final List<MetadataImage> images = new ArrayList<>(List.of(MetadataImage.EMPTY));
-  final List<List<MetadataRecord>> entries = new ArrayList<>();
+  public final List<MetadataImage> images = new ArrayList<>(List.of(MetadataImage.EMPTY));
+  public final List<List<MetadataRecord>> entries = new ArrayList<>();
   private final Random random;
   private long term = 1;
 
-  RandomHistory(long seed, int length) {
+  public RandomHistory(long seed, int length) {
     random = new Random(seed);
     while (entries.size() < length) {
       add(next());
@@ -42,7 +42,7 @@ final class RandomHistory {
   }
 
   /** Term of the entry at an index. */
-  long term(int index) {
+  public long term(int index) {
     return images.get(index).term();
   }
 

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;

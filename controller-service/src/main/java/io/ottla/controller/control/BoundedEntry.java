@@ -1,7 +1,7 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.json.MetadataJson;
 import java.util.ArrayList;
 import java.util.List;
 

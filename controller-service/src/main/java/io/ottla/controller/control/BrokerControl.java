@@ -2,12 +2,12 @@ package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.RestartClass;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.LeaderAndIsrUpdates.Shutdown;

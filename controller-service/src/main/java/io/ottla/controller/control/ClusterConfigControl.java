@@ -2,12 +2,12 @@ package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.AlterClusterConfigsRequest;
 import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
 import io.ottla.common.wire.AlterTopicConfigsResponse;

@@ -2,7 +2,6 @@ package io.ottla.controller.control;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.BrokerConfigs;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
@@ -12,6 +11,7 @@ import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.BrokerConfigs;
 import io.ottla.common.wire.DecommissionBrokerRequest;
 import io.ottla.common.wire.DecommissionBrokerResponse;
 import io.ottla.common.wire.UnregisterBrokerRequest;

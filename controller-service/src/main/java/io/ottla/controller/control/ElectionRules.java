@@ -1,10 +1,10 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.function.IntPredicate;
 
 /**

@@ -7,7 +7,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
-import io.ottla.common.metadata.TopicConfigs;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.ottla.controller.runtime;
 
-import io.ottla.common.metadata.ImageSnapshot;
 import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.controller.raft.Snapshot;
 import io.ottla.controller.raft.SnapshotId;

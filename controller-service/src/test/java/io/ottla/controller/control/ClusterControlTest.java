@@ -1,19 +1,19 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.DeleteTopicRequest;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.ImageSnapshot;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.json.ImageSnapshot;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.wire.CreateTopicRequest;
 import io.ottla.common.wire.CreateTopicResponse;
+import io.ottla.common.wire.DeleteTopicRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.CreatePartitionsRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.metadata.BrokerConfigs;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.settings.BrokerConfigs;
+import io.ottla.common.wire.CreatePartitionsRequest;
 import io.ottla.common.wire.CreatePartitionsResponse;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.LeaderRecoveryState;
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.wire.CreateTopicRequest;
 import io.ottla.common.wire.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand.Answer;
 import io.ottla.controller.control.AlterPartitionCommand.Member;

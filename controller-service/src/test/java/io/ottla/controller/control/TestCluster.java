@@ -1,21 +1,21 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.AlterTopicConfigsRequest;
-import io.ottla.common.wire.CreateTopicResponse;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.wire.AlterTopicConfigsRequest;
+import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.CreateTopicResponse;
 import io.ottla.common.wire.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand.Answer;
 import io.ottla.controller.control.AlterPartitionCommand.Member;

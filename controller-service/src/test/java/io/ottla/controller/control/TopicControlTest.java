@@ -1,17 +1,17 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.DeleteTopicRequest;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.wire.CreateTopicRequest;
 import io.ottla.common.wire.CreateTopicResponse;
+import io.ottla.common.wire.DeleteTopicRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

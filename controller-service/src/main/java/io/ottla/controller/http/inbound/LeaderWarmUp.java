@@ -1,11 +1,11 @@
 package io.ottla.controller.http.inbound;
 
-import io.ottla.common.metadata.ClusterConfigs;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.MetadataJson;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.json.MetadataJson;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.wire.AdminClients;
 import io.ottla.common.wire.CreateTopicRequest;

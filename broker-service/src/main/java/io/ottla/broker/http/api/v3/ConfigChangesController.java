@@ -10,7 +10,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.metadata.ClusterConfigs;
+import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.wire.AlterClusterConfigsRequest;
 import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
 import io.swagger.v3.oas.annotations.Hidden;

@@ -1,13 +1,13 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.metadata.ClusterConfigs;
-import io.ottla.common.metadata.ConfigKey;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.metadata.ConfigValue;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.metadata.TopicConfigs;
 import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
@@ -8,6 +8,7 @@ import io.ottla.common.metadata.MetadataRecord.RemoveApiKey;
 import io.ottla.common.metadata.MetadataRecord.RemoveUser;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;

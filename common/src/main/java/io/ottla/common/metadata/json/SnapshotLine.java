@@ -1,4 +1,6 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
+
+import io.ottla.common.metadata.PartitionState;
 
 /**
  * The lines of a snapshot's state, one JSON object each, in this order: one head; brokers by id; topics by name, each

@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,15 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataFixtures;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.RandomHistory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,17 +1,17 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.settings;
 
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /**
  * The settings in force for a topic, as what they mean: the only place where a setting's text becomes a number. Reading
- * cannot fail, since {@link MetadataImage} puts no value in force that the catalogue does not accept.
+ * cannot fail, since the metadata image puts no value in force that the catalogue does not accept.
  */
 public final class TopicSettings {
   private final UnaryOperator<String> values;
 
   /** @param values the value in force by name, in its usual spelling */
-  TopicSettings(UnaryOperator<String> values) {
+  public TopicSettings(UnaryOperator<String> values) {
     this.values = values;
   }
 

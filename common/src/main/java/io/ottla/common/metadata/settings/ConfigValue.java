@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.settings;
 
 /**
  * An effective setting and where it comes from.

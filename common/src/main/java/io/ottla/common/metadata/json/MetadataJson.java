@@ -1,9 +1,11 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataReplayException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,8 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.FeatureRange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

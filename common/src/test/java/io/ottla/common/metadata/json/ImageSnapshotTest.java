@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import static io.ottla.common.metadata.MetadataFixtures.TOPIC;
 import static io.ottla.common.metadata.MetadataFixtures.next;
@@ -10,10 +10,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataDelta;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
+import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.RandomHistory;
+import io.ottla.common.metadata.TopicImage;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterOutputStream;

@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;

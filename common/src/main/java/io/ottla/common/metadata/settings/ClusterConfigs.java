@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.settings;
 
 import java.util.Optional;
 

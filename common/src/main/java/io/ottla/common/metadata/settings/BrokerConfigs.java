@@ -1,4 +1,4 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.settings;
 
 /**
  * Names of the settings of single brokers that live in the metadata log. They outlive registrations, and go when the

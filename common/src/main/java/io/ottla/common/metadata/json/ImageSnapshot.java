@@ -1,5 +1,7 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataReplayException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,7 +1,15 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.SecurityRecords;
+import io.ottla.common.metadata.TopicImage;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,11 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ottla.common.metadata.JsonField.Kind;
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.FeatureRange;
+import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.json.JsonField.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,8 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.FeatureRange;
+import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.AclRecord;
 import io.ottla.common.metadata.MetadataRecord.ApiKeyRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
@@ -18,6 +21,7 @@ import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.metadata.MetadataRecord.TopicRecord;
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import io.ottla.common.metadata.MetadataRecord.UserRecord;
+import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.QuotaEntity;

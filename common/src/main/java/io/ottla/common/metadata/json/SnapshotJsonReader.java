@@ -1,6 +1,13 @@
-package io.ottla.common.metadata;
+package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.ImageBuilder;
+import io.ottla.common.metadata.LeaderRecoveryState;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.PartitionState;
 import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
