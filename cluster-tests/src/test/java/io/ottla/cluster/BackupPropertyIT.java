@@ -105,7 +105,10 @@ class BackupPropertyIT {
   }
 
   private static void assertSame(Map<String, Object> actual, Map<String, Object> expected, String when) {
-    assertThat(actual.keySet()).as("seed %d, %s", SEED, when).isEqualTo(expected.keySet());
+    assertThat(actual.keySet().stream().filter(key -> !expected.containsKey(key)))
+        .as("seed %d, %s: entries that the source lacks", SEED, when).isEmpty();
+    assertThat(expected.keySet().stream().filter(key -> !actual.containsKey(key)))
+        .as("seed %d, %s: missing entries", SEED, when).isEmpty();
     expected
         .forEach((key, value) -> assertThat(actual.get(key)).as("seed %d, %s: %s", SEED, when, key).isEqualTo(value));
   }

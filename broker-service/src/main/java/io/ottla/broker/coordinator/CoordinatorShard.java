@@ -385,7 +385,8 @@ final class CoordinatorShard {
       case Commit of -> groups.offsets().commit(of.group(), of.member(), OptionalLong.empty(), of.offsets(), now);
       case CommitDelivered of -> groups.offsets().commitDelivered(of.group(), of.member(), OptionalLong.empty(), now);
       case CommitForGroup of -> groups.offsets().commitForGroup(of.group(), of.offsets(), of.user(), now);
-      case Committed of -> committed(groups.offsets().committed(of.group(), of.withStarts()));
+      case Committed of -> committed(
+          of.withStarts() ? groups.offsets().positions(of.group(), now) : groups.offsets().committed(of.group()));
       case DeleteOffsets of -> groups.offsets().deleteInTopic(of.group(), of.topic());
       case ListGroups _ -> groups.groups(now);
       case DescribeGroup of -> groups.describe(of.group(), now);

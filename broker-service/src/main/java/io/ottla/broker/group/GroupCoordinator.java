@@ -61,8 +61,8 @@ public final class GroupCoordinator {
     this.context = context;
     this.ownership = new Ownership(context);
     this.sessions = new MemberSessions(context, ownership);
-    this.offsets = new GroupOffsets(context, ownership, sessions);
     this.newPartitions = new NewPartitions(context);
+    this.offsets = new GroupOffsets(context, ownership, sessions, newPartitions);
     this.members = new GroupMembers(context, ownership, offsets, newPartitions);
     this.polls = new MemberPolls(context, ownership, offsets, newPartitions, sessions);
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
@@ -116,6 +116,9 @@ public final class GroupCoordinator {
    */
   public void updateTopics(Topics topics, long metadataIndex) {
     context.updateTopics(topics, metadataIndex);
+    if (isServing()) {
+      newPartitions.noticeChanges();
+    }
   }
 
   /**

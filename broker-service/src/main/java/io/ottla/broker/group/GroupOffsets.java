@@ -18,11 +18,13 @@ public final class GroupOffsets {
   private final CoordinatorContext context;
   private final Ownership ownership;
   private final MemberSessions sessions;
+  private final NewPartitions newPartitions;
 
-  GroupOffsets(CoordinatorContext context, Ownership ownership, MemberSessions sessions) {
+  GroupOffsets(CoordinatorContext context, Ownership ownership, MemberSessions sessions, NewPartitions newPartitions) {
     this.context = context;
     this.ownership = ownership;
     this.sessions = sessions;
+    this.newPartitions = newPartitions;
   }
 
   /**
@@ -118,28 +120,34 @@ public final class GroupOffsets {
 
   /** What a group has committed in topics that exist; empty for an unknown group. */
   public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
-    return committed(groupId, false);
+    return context.answer(() -> offsets(context.store().group(groupId), false));
   }
 
   /**
-   * Returns a group's offsets in topics that exist, or none for an unknown group.
-   *
-   * @param withStarts whether to include the start positions of partitions that have no commit
+   * Returns a group's commits and, for partitions without a commit, its start positions. A backup stores this result,
+   * so the start positions of partitions that were just added are written first.
    */
-  public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId, boolean withStarts) {
+  public Answer<SortedMap<TopicPartition, CommittedOffset>> positions(String groupId, Now now) {
     return context.answer(() -> {
-      SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
       Group group = context.store().group(groupId);
-      if (group != null) {
-        group.offsets().forEach((partition, offset) -> {
-          if (withStarts || !offset.isStart()) {
-            context.topics().topic(partition.topicId())
-                .ifPresent(topic -> found.put(new TopicPartition(topic.name(), partition.partition()), offset));
-          }
-        });
+      if (group != null && newPartitions.isDue(group)) {
+        newPartitions.tryRecord(group, now);
       }
-      return found;
+      return offsets(group, true);
     });
+  }
+
+  private SortedMap<TopicPartition, CommittedOffset> offsets(@Nullable Group group, boolean withStarts) {
+    SortedMap<TopicPartition, CommittedOffset> found = new TreeMap<>();
+    if (group != null) {
+      group.offsets().forEach((partition, offset) -> {
+        if (withStarts || !offset.isStart()) {
+          context.topics().topic(partition.topicId())
+              .ifPresent(topic -> found.put(new TopicPartition(topic.name(), partition.partition()), offset));
+        }
+      });
+    }
+    return found;
   }
 
   /** What a member that has worked through all it got commits of itself. */

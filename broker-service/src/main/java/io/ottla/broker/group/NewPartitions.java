@@ -117,7 +117,8 @@ final class NewPartitions {
     }
   }
 
-  private void noticeChanges() {
+  /** Compares the topics with those seen last. It runs at each change, before later commits alter the groups. */
+  void noticeChanges() {
     Topics before = seen;
     Topics current = context.topics();
     if (current.equals(before)) {

@@ -78,7 +78,7 @@ class NewPartitionsTest extends GroupFixture {
     joined("a", partitions(new TopicPartition("later", 1)));
     change(topics.with("later", 2, 3), true);
     assertThat(polled("a")).isEqualTo(Map.of("later-1", 0L));
-    assertThat(accepted(coordinator.offsets().committed(GROUP, true))).hasSize(1);
+    assertThat(accepted(coordinator.offsets().positions(GROUP, now()))).hasSize(1);
   }
 
   @Test
@@ -105,6 +105,25 @@ class NewPartitionsTest extends GroupFixture {
     pass(1_000);
     failOver();
     assertThat(joined("b", names("orders"))).containsEntry("orders-3", END).containsEntry("orders-4", 0L);
+  }
+
+  @Test
+  void aReadOfTheOffsetsIncludesTheStartOfAPartitionThatWasJustAdded() {
+    topicsAre(topics.with("small", 2, 1));
+    accepted(commitForGroup(new TopicPartition("small", 0), 7));
+    pass(1_000);
+    topicsAre(topics.with("small", 2, 2));
+    assertThat(accepted(coordinator.offsets().positions(GROUP, now()))).containsKey(new TopicPartition("small", 1));
+  }
+
+  @Test
+  void aTopicThatIsCreatedCommittedAndGrownBetweenTwoTicksIsReadFromTheStartOfItsNewPartition() {
+    pass(1_000);
+    topicsAre(topics.with("small", 2, 1));
+    accepted(commitForGroup(new TopicPartition("small", 0), 7));
+    topicsAre(topics.with("small", 2, 2));
+    pass(1_000);
+    assertThat(joined("a", names("small"))).isEqualTo(Map.of("small-0", 7L, "small-1", 0L));
   }
 
   @Test

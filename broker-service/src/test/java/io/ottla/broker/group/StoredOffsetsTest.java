@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** How an administrator reads, restores and deletes the commits and start positions of a group. */
 class StoredOffsetsTest extends GroupFixture {
   private SortedMap<TopicPartition, CommittedOffset> stored() {
-    return accepted(coordinator.offsets().committed(GROUP, true));
+    return accepted(coordinator.offsets().positions(GROUP, now()));
   }
 
   @Test
