@@ -9,8 +9,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import io.ottla.broker.access.RequestContext;
-import io.ottla.common.access.Clients;
 import java.util.Set;
 
 /** The rooms of the broker and the arrows between them. */
@@ -79,17 +77,18 @@ final class ArchitectureTest {
           "io.ottla.broker.metrics..", "io.ottla.broker.boot..", "org.springframework..");
 
   @ArchTest
-  static final ArchRule ACCESS_CONTROL_DOES_NOT_DEPEND_ON_HTTP = noClasses().that()
-      .resideInAnyPackage("io.ottla.broker.access..", "io.ottla.broker.security..").should().dependOnClassesThat()
+  static final ArchRule THE_APPLICATION_LAYER_DOES_NOT_DEPEND_ON_HTTP = noClasses().that()
+      .resideInAnyPackage("io.ottla.broker.access..", "io.ottla.broker.security..", "io.ottla.broker.gateway..")
+      .should().dependOnClassesThat()
       .resideInAnyPackage("jakarta.servlet..", "org.apache.catalina..", "org.apache.coyote..", "org.apache.tomcat..",
           "org.springframework.web.servlet..", "org.springframework.web.context..", "io.ottla.broker.http..",
           "io.ottla.common.http..");
 
-  /** The thread-local only carries the caller to the code that forwards a request to another node. */
+  /** Otherwise a client could bypass ACLs, quotas, or the ban on writing to internal topics. */
   @ArchTest
-  static final ArchRule ACCESS_CONTROL_DOES_NOT_READ_THE_CALLER_FROM_THE_THREAD = noClasses().that()
-      .resideInAnyPackage("io.ottla.broker.access..", "io.ottla.broker.security..", "io.ottla.broker.http.api..").and()
-      .doNotBelongToAnyOf(RequestContext.class).should().dependOnClassesThat().belongToAnyOf(Clients.class);
+  static final ArchRule PROTOCOL_ADAPTERS_REACH_THE_CLUSTER_ONLY_THROUGH_CLIENT_GATEWAYS = noClasses().that()
+      .resideInAPackage("io.ottla.broker.http.api..").should().dependOnClassesThat()
+      .haveNameMatching(".*\\.(GatewayFactory|Cluster\\w+Gateway|PartitionService|GroupCalls|ControllerCalls)");
 
   @ArchTest
   static final ArchRule NOBODY_KNOWS_BOOT = noClasses().that().resideOutsideOfPackage("io.ottla.broker.boot..").should()

@@ -16,7 +16,6 @@ import io.ottla.broker.gateway.RecordResult;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.partition.OffsetSpec;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
@@ -67,8 +66,7 @@ class ForwardedRightsTest {
   }
 
   @AfterEach
-  void workForNobody() {
-    Clients.workFor(List.of());
+  void stopListening() {
     AUDIT.detachAppender(noted);
     AUDIT.setLevel(null);
   }
@@ -89,16 +87,13 @@ class ForwardedRightsTest {
   }
 
   private static RecordResult produce(BrokerFront front, int partition, Caller client) {
-    Clients.workFor(List.of(client));
-    return front.records().produce(new ProduceCommand("orders",
+    return front.as(client).records().produce(new ProduceCommand("orders",
         List.of(new ProducerRecord(partition, null, null, new byte[1], List.of())), Acks.ALL, 60_000)).getFirst();
   }
 
-  private static void refuses(Caller client, ThrowingCallable call) {
-    Clients.workFor(List.of(client));
+  private static void refuses(ThrowingCallable call) {
     assertThatThrownBy(call).isInstanceOfSatisfying(OttlaException.class,
         refusal -> assertThat(refusal.code()).as(refusal.getMessage()).isEqualTo(ErrorCode.NOT_AUTHORIZED));
-    Clients.workFor(List.of());
   }
 
   private void noted(String principal, String operation, String resource) {
@@ -123,23 +118,22 @@ class ForwardedRightsTest {
       assertThat(produce(front, 0, BOB)).isInstanceOfSatisfying(RecordResult.Failed.class,
           failed -> assertThat(failed.code()).isEqualTo(ErrorCode.NOT_AUTHORIZED));
       noted("User:bob", "WRITE", "TOPIC:orders");
-      Clients.workFor(List.of(ALICE));
-      assertThat(front.records().offsets("orders", 0).end()).as("she may see it, and nothing of his is there").isOne();
-      refuses(ALICE, () -> front.records()
+      assertThat(front.as(ALICE).records().offsets("orders", 0).end()).as("she may see it, and nothing of his is "
+          + "there").isOne();
+      refuses(() -> front.as(ALICE).records()
           .read(new ReadCommand("orders", 0, OffsetSpec.earliest(), 1_000, 1, 10, 0, null)));
-      refuses(ALICE, () -> front.records().deleteRecords("orders", 0, 1));
+      refuses(() -> front.as(ALICE).records().deleteRecords("orders", 0, 1));
       noted("User:alice", "DELETE", "TOPIC:orders");
 
-      refuses(ALICE, () -> front.admin().administer(new DeleteTopicRequest("orders")));
-      refuses(BOB, () -> front.admin().administer(new CreateTopicRequest("more", 1, 1, null, Map.of(), false)));
+      refuses(() -> front.as(ALICE).admin().administer(new DeleteTopicRequest("orders")));
+      refuses(() -> front.as(BOB).admin().administer(new CreateTopicRequest("more", 1, 1, null, Map.of(), false)));
       noted("User:bob", "CREATE", "TOPIC:more");
 
-      Clients.workFor(List.of(ALICE));
       GroupCall.CreateMember joins = new GroupCall.CreateMember("ga", "one", new MemberSettings(true, new TreeMap<>()));
-      front.groups().call(joins);
+      front.as(ALICE).groups().call(joins);
       int coordinator = coordinator(cluster.broker(101).view().image());
       BrokerFront other = BrokerFront.of(cluster.broker(coordinator == 101 ? 102 : 101), peers);
-      refuses(BOB, () -> other.groups().call(joins));
+      refuses(() -> other.as(BOB).groups().call(joins));
       noted("User:bob", "READ", "GROUP:ga");
       assertThat(cluster.failures()).isEmpty();
     }

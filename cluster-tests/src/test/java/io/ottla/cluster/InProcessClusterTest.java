@@ -132,7 +132,7 @@ class InProcessClusterTest {
   private static TopicIdPartition createTopic(InProcessCluster cluster, String name, Map<String, String> configs)
       throws InterruptedException {
     CreateTopicResponse created = cluster.broker(101).controllers()
-        .administer(new CreateTopicRequest(name, 1, 3, null, configs, false));
+        .administer(new CreateTopicRequest(name, 1, 3, null, configs, false), null);
     for (int id : cluster.brokerIds()) {
       assertThat(cluster.broker(id).view().awaitIndex(created.metadataIndex(), Duration.ofSeconds(30))).isTrue();
     }

@@ -54,11 +54,11 @@ class InvisibleFailoverTest {
       BrokerNode node = cluster.broker(GATEWAY);
       node.controllers()
           .administer(new CreateTopicRequest("t", null, null, Map.of(0, List.of(101, 102, 103)), Map.of(),
-              false));
+              false), null);
       Waiting.until("the topic is known", InProcessCluster.PATIENCE, () -> node.view().image().topic("t").isPresent());
       try (StreamLoop peers = new StreamLoop(NodeFaults.OFF, cluster.credentials())) {
         ClusterRecordGateway gateway = new ClusterRecordGateway(node.view(), node::partitions,
-            at -> new PeerPartitionService(peers.to(at), GATEWAY, node.view()::clusterId, () -> null),
+            (at, _) -> new PeerPartitionService(peers.to(at), GATEWAY, node.view().clusterId(), null),
             MonotonicClock.system(), GatewayLimits.standard(1 << 20),
             new ProducerIdManager(node.controllers(), node.view(), MonotonicClock.system()), _ -> {}, peers.turns());
         Map<Long, String> acknowledged = new ConcurrentSkipListMap<>();

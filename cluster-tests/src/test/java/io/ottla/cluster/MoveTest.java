@@ -46,7 +46,7 @@ class MoveTest {
       produce(cluster, partition, acknowledged, 100);
 
       assertThat(cluster.broker(101).controllers()
-          .administer(new ReassignPartitionsRequest(List.of(new Target("t", 0, List.of(103, 102)))))
+          .administer(new ReassignPartitionsRequest(List.of(new Target("t", 0, List.of(103, 102)))), null)
           .answers()).allMatch(answer -> answer.error() == null);
       produce(cluster, partition, acknowledged, 100);
       Waiting.until("the move is complete everywhere", InProcessCluster.PATIENCE,
@@ -57,7 +57,7 @@ class MoveTest {
           () -> cluster.status(101).replicas().isEmpty() && directories("broker-101").isEmpty());
       assertThat(read(cluster, partition)).containsAll(acknowledged);
 
-      cluster.broker(101).controllers().administer(new DecommissionBrokerRequest(102, false));
+      cluster.broker(101).controllers().administer(new DecommissionBrokerRequest(102, false), null);
       Waiting.until("broker 102 is empty", InProcessCluster.PATIENCE,
           () -> cluster.status(102).replicas().isEmpty() && state(cluster, partition, 101).replicas()
               .equals(List.of(103, 101)));
@@ -82,7 +82,7 @@ class MoveTest {
 
   private static TopicIdPartition createTopic(InProcessCluster cluster) {
     CreateTopicResponse created = cluster.broker(101).controllers()
-        .administer(new CreateTopicRequest("t", null, null, Map.of(0, List.of(101, 102)), Map.of(), false));
+        .administer(new CreateTopicRequest("t", null, null, Map.of(0, List.of(101, 102)), Map.of(), false), null);
     return new TopicIdPartition(Objects.requireNonNull(created.topicId()), 0);
   }
 

@@ -20,6 +20,6 @@ final class AuthorizedAdmin implements AdminGateway {
   @Override
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
     access.require(context, request);
-    return AuditedChanges.run(context.caller(), request, () -> context.forwarding(() -> admin.administer(request)));
+    return AuditedChanges.run(context.caller(), request, () -> admin.administer(request));
   }
 }

@@ -48,14 +48,14 @@ final class AuthorizedGroups implements GroupGateway {
 
   @SuppressWarnings("unchecked") // each answer is of the type that its call declares
   private <A> A forward(GroupCall<A> call) {
-    return context.forwarding(() -> switch (call) {
+    return switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
       case GroupCall.CommitForGroup commit -> groups.call((GroupCall<A>) commit.by(limitedUser()));
       case GroupCall.DescribeMember _ -> (A) own((MemberDescription) groups.call(call));
       case GroupCall.Committed _ -> (A) visible((List<OffsetCommit>) groups.call(call));
       case GroupCall.DescribeGroup _ -> (A) visible((GroupDescription) groups.call(call));
       default -> groups.call(call);
-    });
+    };
   }
 
   private void require(GroupCall<?> call) {
@@ -158,7 +158,7 @@ final class AuthorizedGroups implements GroupGateway {
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     try {
       require(call);
-      return context.forwarding(() -> groups.begin(call));
+      return groups.begin(call);
     } catch (OttlaException e) {
       return CompletableFuture.failedFuture(e);
     }

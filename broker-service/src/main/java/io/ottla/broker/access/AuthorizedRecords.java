@@ -75,7 +75,7 @@ final class AuthorizedRecords implements RecordGateway {
     admitProduce();
     context.usage().charge();
     require(WRITE, command.topic());
-    return context.forwarding(() -> records.produce(command, memory));
+    return records.produce(command, memory);
   }
 
   @Override
@@ -101,7 +101,7 @@ final class AuthorizedRecords implements RecordGateway {
     if (timeoutMs > 0) {
       context.usage().markLongLived();
     }
-    A found = context.forwarding(() -> read.apply(check));
+    A found = read.apply(check);
     check.run();
     return found;
   }
@@ -132,20 +132,19 @@ final class AuthorizedRecords implements RecordGateway {
   @Override
   public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
     require(READ, command.topic());
-    return context.forwarding(() -> records.look(command, memory));
+    return records.look(command, memory);
   }
 
   @Override
   public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return context.forwarding(
-        () -> records.awaitNews(command,
-            access.isLimited() ? Math.min(maxWaitMs, AccessCheck.INTERVAL_MS) : maxWaitMs));
+    return records.awaitNews(command,
+        access.isLimited() ? Math.min(maxWaitMs, AccessCheck.INTERVAL_MS) : maxWaitMs);
   }
 
   @Override
   public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory) {
     require(DESCRIBE, topic);
-    return context.forwarding(() -> records.ranges(topic, partitions, memory));
+    return records.ranges(topic, partitions, memory);
   }
 
   @Override
@@ -156,13 +155,13 @@ final class AuthorizedRecords implements RecordGateway {
   @Override
   public PartitionOffsets offsets(String topic, int partition) {
     require(DESCRIBE, topic);
-    return context.forwarding(() -> records.offsets(topic, partition));
+    return records.offsets(topic, partition);
   }
 
   @Override
   public OffsetLookup offsetAt(String topic, int partition, long timestamp) {
     require(DESCRIBE, topic);
-    return context.forwarding(() -> records.offsetAt(topic, partition, timestamp));
+    return records.offsetAt(topic, partition, timestamp);
   }
 
   @Override
@@ -170,6 +169,6 @@ final class AuthorizedRecords implements RecordGateway {
     require(DELETE, topic);
     return AuditedChanges.run(context.caller(),
         List.of("delete the records of " + topic + "-" + partition + " before offset " + offset),
-        () -> context.forwarding(() -> records.deleteRecords(topic, partition, offset)));
+        () -> records.deleteRecords(topic, partition, offset));
   }
 }

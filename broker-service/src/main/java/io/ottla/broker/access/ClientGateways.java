@@ -1,29 +1,26 @@
 package io.ottla.broker.access;
 
 import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.runtime.BrokerView;
+import java.util.List;
 
 /**
- * The operations that protocol adapters call. Each gateway is bound to one {@link RequestContext} and authorizes every
- * operation for it. Thread-safe.
+ * The entry point of the application layer. A protocol adapter authenticates a client, gets a {@link RequestContext}
+ * from {@link Admission}, and calls the gateways of this class, which enforce ACLs and quotas for that context.
+ * Thread-safe.
  */
 public final class ClientGateways {
   private final Access access;
   private final BrokerView view;
-  private final RecordGateway records;
-  private final GroupGateway groups;
-  private final AdminGateway admin;
+  private final GatewayFactory gateways;
 
-  /** Wraps gateways that perform no checks of their own. */
-  public ClientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
-      AdminGateway admin) {
+  public ClientGateways(Access access, BrokerView view, GatewayFactory gateways) {
     this.access = access;
     this.view = view;
-    this.records = records;
-    this.groups = groups;
-    this.admin = admin;
+    this.gateways = gateways;
   }
 
   /** Returns the metadata with only the topics that the caller may describe. */
@@ -33,16 +30,17 @@ public final class ClientGateways {
 
   /** Returns the produce and fetch operations. */
   public RecordGateway records(RequestContext context) {
-    return new AuthorizedRecords(records, access, context);
+    return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
   }
 
   /** Returns the consumer group operations. */
   public GroupGateway groups(RequestContext context) {
-    return new AuthorizedGroups(groups, access, context);
+    return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
+        access, context);
   }
 
   /** Returns the operations that change metadata. */
   public AdminGateway admin(RequestContext context) {
-    return new AuthorizedAdmin(admin, access, context);
+    return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), access, context);
   }
 }

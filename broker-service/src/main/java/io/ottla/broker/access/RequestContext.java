@@ -1,9 +1,6 @@
 package io.ottla.broker.access;
 
-import io.ottla.common.access.Clients;
 import io.ottla.common.security.Caller;
-import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * The input of every authorization and quota decision about a request. A protocol adapter gets the context from
@@ -19,19 +16,5 @@ public record RequestContext(Authentication authentication, String listener, Cli
   /** Returns the principal, its groups and the client's address. */
   public Caller caller() {
     return authentication.caller();
-  }
-
-  /**
-   * Runs an operation so that the requests it forwards to other nodes name this caller. Those nodes authorize the
-   * operation again.
-   */
-  <A> A forwarding(Supplier<A> operation) {
-    List<Caller> before = Clients.current();
-    Clients.workFor(List.of(caller()));
-    try {
-      return operation.get();
-    } finally {
-      Clients.workFor(before);
-    }
   }
 }

@@ -126,7 +126,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.rights = new Rights(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);
     this.controllers = new ControllerClient(config.bootstrapServers(), config.broker().sessionMs(), clock,
-        activeController, faults, server.credentials(), rights::clients, resilience);
+        activeController, faults, server.credentials(), resilience);
     this.peers = peers;
     this.observer = observer;
     this.metadataSource = new HttpMetadataSource(config.bootstrapServers(), config.nodeId(), activeController, faults,

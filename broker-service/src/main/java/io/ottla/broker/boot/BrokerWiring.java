@@ -2,18 +2,14 @@ package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
-import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.AppliedEverywhere;
-import io.ottla.broker.gateway.ClusterGroupGateway;
 import io.ottla.broker.gateway.ClusterRecordGateway;
-import io.ottla.broker.gateway.ControllerAdminGateway;
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
-import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.ProducerIdManager;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;
-import io.ottla.broker.http.outbound.PeerGroupCalls;
 import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.metrics.GroupMemoryMetrics;
 import io.ottla.broker.metrics.GroupMetrics;
@@ -23,7 +19,6 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.http.FaultEndpoints;
 import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
@@ -41,8 +36,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * A broker process: the node, the gateways over it, and the client API over these. Needs {@link NodeConfig} in the
@@ -112,17 +105,19 @@ public class BrokerWiring {
       MonotonicClock clock,
       NodeConfig config, PartitionMetrics metrics) {
     return new ClusterRecordGateway(view, node::partitions,
-        at -> new PeerPartitionService(peers.to(at), config.nodeId(), view::clusterId, node.rights()::clients), clock,
+        (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
+            node.rights().toForward(callers)),
+        clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
         new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.turns());
   }
 
   @Bean
-  GroupGateway groupGateway(BrokerNode node, BrokerView view, StreamLoop peers, AdminGateway admin,
-      MonotonicClock clock, MemoryBudget memory) {
-    return new ClusterGroupGateway(view, node::groups,
-        at -> new PeerGroupCalls(peers.to(at), view::clusterId, node.rights()::clients, memory), admin, clock,
-        BrokerWiring::clientWaits);
+  GatewayFactory gatewayFactory(BrokerNode node, StreamLoop peers, ClusterRecordGateway records,
+      HttpAppliedCalls applied,
+      MemoryBudget memory, MonotonicClock clock, RandomSource random) {
+    return new NodeGateways(node, peers, records, new AppliedEverywhere(node.view(), applied, clock), memory, clock,
+        random);
   }
 
   @Bean(initMethod = "start")
@@ -139,24 +134,9 @@ public class BrokerWiring {
     return metrics;
   }
 
-  private static boolean clientWaits() {
-    return !(RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current)
-        || AnyHostProtocol.isConnected(current.getRequest());
-  }
-
   @Bean
   HttpAppliedCalls appliedCalls(NodeFaults faults, InternalServer server) {
     return new HttpAppliedCalls(faults, server.credentials());
-  }
-
-  @Bean
-  AppliedEverywhere appliedEverywhere(BrokerView view, HttpAppliedCalls peers, MonotonicClock clock) {
-    return new AppliedEverywhere(view, peers, clock);
-  }
-
-  @Bean
-  AdminGateway adminGateway(BrokerNode node, BrokerView view, AppliedEverywhere applied, RandomSource random) {
-    return new ControllerAdminGateway(node.controllers(), view, applied, random);
   }
 
   @Bean

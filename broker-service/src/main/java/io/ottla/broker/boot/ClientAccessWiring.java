@@ -9,9 +9,7 @@ import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.SecurityWarnings;
 import io.ottla.broker.access.Throttle;
 import io.ottla.broker.access.UserLimits;
-import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.Entrance;
 import io.ottla.broker.runtime.BrokerView;
@@ -54,9 +52,8 @@ class ClientAccessWiring {
 
   /** The only way from the controllers to the cluster. */
   @Bean
-  ClientGateways clientGateways(Access access, BrokerView view, RecordGateway records, GroupGateway groups,
-      AdminGateway admin) {
-    return new ClientGateways(access, view, records, groups, admin);
+  ClientGateways clientGateways(Access access, BrokerView view, GatewayFactory gateways) {
+    return new ClientGateways(access, view, gateways);
   }
 
   @Bean

@@ -51,7 +51,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   /**
    * @param local the coordinators on this broker, null while it starts
    * @param peers a peer's coordinators by its INTERNAL endpoint
-   * @param clientWaits whether the client for whom this thread works is still there. One that has gone may have asked
+   * @param clientWaits whether the client is still connected. One that has gone may have asked
    *     for something else meanwhile, and what it asked for before must not come after that
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,

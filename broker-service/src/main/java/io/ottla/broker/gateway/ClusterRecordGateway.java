@@ -17,6 +17,7 @@ import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -42,32 +43,53 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   private final BrokerView view;
   private final LeaderRouter router;
-  private final LeaderNews news = new LeaderNews();
+  private final LeaderNews news;
   private final BatchSender sender;
-  private final Map<UUID, ProduceRules> rules = new ConcurrentHashMap<>();
+  private final Map<UUID, ProduceRules> rules;
   private final MonotonicClock clock;
   private final GatewayLimits limits;
   private final ProducerIdSource producerIds;
   private final LongConsumer queued;
-  private final Map<TopicIdPartition, PartitionBatcher> batchers = new ConcurrentHashMap<>();
+  private final Map<TopicIdPartition, PartitionBatcher> batchers;
 
   /**
    * @param local the partitions this broker leads, null while it starts
-   * @param peers a peer's partitions by its INTERNAL endpoint
+   * @param peers a peer's partitions by its INTERNAL endpoint and the callers that requests to it must name
    * @param producerIds under which batches are sent, so that they can be sent again
    * @param queued told how many nanoseconds each batch has waited for its turn
    * @param turns for sending small batches
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
-      Function<Endpoint, PartitionService> peers,
+      BiFunction<Endpoint, List<Caller>, PartitionService> peers,
       MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, Turns turns) {
     this.sender = new BatchSender(turns);
     this.view = view;
-    this.router = new LeaderRouter(view, local, peers, clock);
+    this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
+    this.news = new LeaderNews();
+    this.rules = new ConcurrentHashMap<>();
+    this.batchers = new ConcurrentHashMap<>();
     this.clock = clock;
     this.limits = limits;
     this.producerIds = producerIds;
     this.queued = queued;
+  }
+
+  private ClusterRecordGateway(ClusterRecordGateway shared, List<Caller> callers) {
+    this.sender = shared.sender;
+    this.view = shared.view;
+    this.router = shared.router.forCallers(callers);
+    this.news = shared.news;
+    this.rules = shared.rules;
+    this.batchers = shared.batchers;
+    this.clock = shared.clock;
+    this.limits = shared.limits;
+    this.producerIds = shared.producerIds;
+    this.queued = shared.queued;
+  }
+
+  /** Returns a gateway that shares this one's batches, and names these callers in the requests that it forwards. */
+  public RecordGateway forCallers(List<Caller> callers) {
+    return new ClusterRecordGateway(this, callers);
   }
 
   /** This broker is about to stop: clients that wait for records get an empty answer now, and can wait elsewhere. */
@@ -80,7 +102,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     MetadataImage image = view.image();
     TopicImage topic = image.topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
     requireOwn(image, topic);
-    return new ProduceRequest(command, topic, rules(image, topic), clock, this::batcher).run(memory);
+    return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher).run(memory);
   }
 
   private ProduceRules rules(MetadataImage image, TopicImage topic) {

@@ -8,6 +8,7 @@ import io.ottla.common.error.Outcome;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
+import io.ottla.common.security.Caller;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 import io.ottla.common.wire.AlterClusterConfigsRequest;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Administration carried to the active controller. A topic's id is chosen here, so that the controllers recognise a
@@ -44,18 +46,21 @@ public final class ControllerAdminGateway implements AdminGateway {
   private final BrokerView view;
   private final AppliedEverywhere applied;
   private final RandomSource random;
+  private final @Nullable List<Caller> clients;
 
   /**
    * Uses the broker's own way to the active controller.
    *
    * @param random chooses topic ids; used by many threads at once
+   * @param clients the callers that the controller must authorize, or null if there are none
    */
   public ControllerAdminGateway(ControllerCalls controllers, BrokerView view, AppliedEverywhere applied,
-      RandomSource random) {
+      RandomSource random, @Nullable List<Caller> clients) {
     this.controllers = controllers;
     this.view = view;
     this.applied = applied;
     this.random = random;
+    this.clients = clients;
   }
 
   @Override
@@ -67,7 +72,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
       case CreateTopicRequest _,CreateOffsetsTopicRequest _,DeleteTopicRequest _,AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,DecommissionBrokerRequest _,UnregisterBrokerRequest _,AlterSecurityRequest _,UpdateFeaturesRequest _ ->
-          controllers.administer(request);
+          controllers.administer(request, clients);
     };
     if (response.metadataIndex() > 0) {
       applied.await(response.metadataIndex());
@@ -84,7 +89,7 @@ public final class ControllerAdminGateway implements AdminGateway {
       MetadataImage image = view.image();
       UUID id = random.nextUuid();
       try {
-        return controllers.administer(request.withId(id, image.index()));
+        return controllers.administer(request.withId(id, image.index()), clients);
       } catch (OttlaException e) {
         boolean mayChooseAgain = e.code() == ErrorCode.STALE_TOPIC_ID && ids < MAX_IDS && waitForChange(image);
         if (!mayChooseAgain) {
@@ -117,7 +122,7 @@ public final class ControllerAdminGateway implements AdminGateway {
   /** After an unknown outcome the topic may have as many partitions as were asked for. */
   private CreatePartitionsResponse createPartitions(CreatePartitionsRequest request) {
     try {
-      return controllers.administer(request);
+      return controllers.administer(request, clients);
     } catch (OttlaException e) {
       MetadataImage image = view.image();
       TopicImage topic = e.code().outcome() == Outcome.UNKNOWN ? image.topic(request.topic()).orElse(null) : null;
@@ -134,7 +139,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     List<ElectLeadersResponse.Elected> elected = new ArrayList<>();
     ElectLeadersResponse some;
     do {
-      some = controllers.administer(request);
+      some = controllers.administer(request, clients);
       elected.addAll(some.elected());
     } while (some.more() && !some.elected().isEmpty());
     return new ElectLeadersResponse(List.copyOf(elected), some.failures(), some.more(), some.metadataIndex());
@@ -142,12 +147,12 @@ public final class ControllerAdminGateway implements AdminGateway {
 
   /** The controller refuses as BUSY what does not fit an entry: asks for those again. */
   private ReassignPartitionsResponse reassignAll(ReassignPartitionsRequest request) {
-    ReassignPartitionsResponse response = controllers.administer(request);
+    ReassignPartitionsResponse response = controllers.administer(request, clients);
     List<ReassignPartitionsResponse.Answer> answers = new ArrayList<>(response.answers());
     List<Integer> left = busy(answers);
     while (!left.isEmpty()) {
       response = controllers
-          .administer(new ReassignPartitionsRequest(left.stream().map(request.targets()::get).toList()));
+          .administer(new ReassignPartitionsRequest(left.stream().map(request.targets()::get).toList()), clients);
       for (int at = 0; at < left.size(); at++) {
         answers.set(left.get(at), response.answers().get(at));
       }

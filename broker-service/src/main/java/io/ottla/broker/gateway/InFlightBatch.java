@@ -1,7 +1,6 @@
 package io.ottla.broker.gateway;
 
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.id.TopicIdPartition;
@@ -104,14 +103,8 @@ final class InFlightBatch {
   }
 
   private AppendAttempt attempt(SharedBatch records, ByteBuffer bytes, boolean idempotent, List<Caller> clients) {
-    AppendAttempt next = new AppendAttempt(router, partition, idempotent, records.deadlineMs());
-    List<Caller> own = Clients.current();
-    Clients.workFor(clients);
-    try {
-      next.send(bytes, records.acks());
-    } finally {
-      Clients.workFor(own);
-    }
+    AppendAttempt next = new AppendAttempt(router.forCallers(clients), partition, idempotent, records.deadlineMs());
+    next.send(bytes, records.acks());
     attempt = next;
     return next;
   }

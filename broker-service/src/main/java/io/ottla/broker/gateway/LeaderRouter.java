@@ -13,6 +13,7 @@ import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,16 +35,29 @@ final class LeaderRouter {
 
   private final BrokerView view;
   private final Supplier<@Nullable PartitionService> local;
-  private final Function<Endpoint, PartitionService> peers;
+  private final BiFunction<Endpoint, List<Caller>, PartitionService> peers;
   private final MonotonicClock clock;
-  private final PollWaits polls = new PollWaits();
+  private final PollWaits polls;
+  private final List<Caller> callers;
 
-  LeaderRouter(BrokerView view, Supplier<@Nullable PartitionService> local, Function<Endpoint, PartitionService> peers,
-      MonotonicClock clock) {
+  LeaderRouter(BrokerView view, Supplier<@Nullable PartitionService> local,
+      BiFunction<Endpoint, List<Caller>, PartitionService> peers,
+      MonotonicClock clock, PollWaits polls, List<Caller> callers) {
     this.view = view;
     this.local = local;
     this.peers = peers;
     this.clock = clock;
+    this.polls = polls;
+    this.callers = callers;
+  }
+
+  /** Returns a router that names these callers in the requests that it forwards. */
+  LeaderRouter forCallers(List<Caller> others) {
+    return new LeaderRouter(view, local, peers, clock, polls, others);
+  }
+
+  List<Caller> callers() {
+    return callers;
   }
 
   /** Reads wait for records no longer, from now on and those that do so now. */
@@ -181,7 +195,7 @@ final class LeaderRouter {
     Optional<Endpoint> endpoint = leader == PartitionState.NO_LEADER
         ? Optional.empty()
         : image.broker(leader).flatMap((BrokerRegistration broker) -> broker.endpoint("INTERNAL"));
-    return endpoint.<Target>map(at -> new Target.At(leader, peers.apply(at)))
+    return endpoint.<Target>map(at -> new Target.At(leader, peers.apply(at, callers)))
         .orElseGet(() -> new Target.None(ErrorCode.LEADER_NOT_AVAILABLE, "The partition has no leader at the moment."));
   }
 

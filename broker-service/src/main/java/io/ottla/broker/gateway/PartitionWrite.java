@@ -5,6 +5,7 @@ import io.ottla.broker.partition.GivenTime;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.record.TimestampRules;
+import io.ottla.common.security.Caller;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,7 @@ final class PartitionWrite {
 
   /** The records to send next; null when all have their results. */
   @Nullable
-  PendingProduce next() {
+  PendingProduce next(List<Caller> callers) {
     if (from == count) {
       return null;
     }
@@ -76,7 +77,7 @@ final class PartitionWrite {
     return records == 0 ? null
         : new PendingProduce(
             new PendingProduce.Part(all, records == taken.length ? taken : Arrays.copyOf(taken, records)),
-            size, rules.maxBatchBytes(), rules.compression(), acks, deadlineMs);
+            size, rules.maxBatchBytes(), rules.compression(), acks, deadlineMs, callers);
   }
 
   /** Whether an outcome of what is on its way leaves nothing more to send. */

@@ -1,7 +1,6 @@
 package io.ottla.broker.gateway;
 
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.common.access.Clients;
 import io.ottla.common.record.Compression;
 import io.ottla.common.security.Caller;
 import java.util.Arrays;
@@ -19,7 +18,7 @@ final class PendingProduce {
   private final Acks acks;
   private final long deadlineMs;
   private final long sinceNanos = System.nanoTime();
-  private final List<Caller> clients = Clients.current();
+  private final List<Caller> clients;
   private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
 
   /** Some of a request's records. */
@@ -35,13 +34,14 @@ final class PendingProduce {
    * @param compression how the topic wants batches stored
    */
   PendingProduce(Part records, long size, long batchLimit, Compression compression,
-      Acks acks, long deadlineMs) {
+      Acks acks, long deadlineMs, List<Caller> clients) {
     this.records = records;
     this.size = size;
     this.batchLimit = batchLimit;
     this.compression = compression;
     this.acks = acks;
     this.deadlineMs = deadlineMs;
+    this.clients = clients;
   }
 
   Part records() {

@@ -6,6 +6,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.process.Cork;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -32,6 +33,7 @@ final class ProduceRequest {
   private static final int COPIES = 4;
 
   private final ProduceCommand command;
+  private final List<Caller> callers;
   private final TopicImage topic;
   private final ProduceRules rules;
   private final Function<TopicIdPartition, PartitionBatcher> batchers;
@@ -46,9 +48,11 @@ final class ProduceRequest {
 
   private record Answered(PartitionWrite write, AppendOutcome outcome) {}
 
-  ProduceRequest(ProduceCommand command, TopicImage topic, ProduceRules rules, MonotonicClock clock,
+  ProduceRequest(ProduceCommand command, List<Caller> callers, TopicImage topic, ProduceRules rules,
+      MonotonicClock clock,
       Function<TopicIdPartition, PartitionBatcher> batchers) {
     this.command = command;
+    this.callers = callers;
     this.topic = topic;
     this.rules = rules;
     this.batchers = batchers;
@@ -82,7 +86,7 @@ final class ProduceRequest {
   }
 
   private void sendNext(PartitionWrite write) {
-    PendingProduce produce = write.next();
+    PendingProduce produce = write.next(callers);
     if (produce == null) {
       return;
     }

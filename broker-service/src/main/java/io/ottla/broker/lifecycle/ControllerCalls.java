@@ -1,5 +1,6 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.security.Caller;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 import io.ottla.common.wire.AllocateProducerIdsRequest;
@@ -10,6 +11,8 @@ import io.ottla.common.wire.HeartbeatRequest;
 import io.ottla.common.wire.HeartbeatResponse;
 import io.ottla.common.wire.RegisterBrokerRequest;
 import io.ottla.common.wire.RegisterBrokerResponse;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls to the active controller, whichever node that is. They block; callers run on threads of their own or on virtual
@@ -26,8 +29,12 @@ public interface ControllerCalls {
   /** Proposes ISR changes. */
   AlterPartitionsResponse alterPartitions(AlterPartitionsRequest request);
 
-  /** Carries an administrator's request; returns when the change is committed. */
-  <R extends AdminResponse> R administer(AdminRequest<R> request);
+  /**
+   * Forwards an administrative request, and returns when the change is committed.
+   *
+   * @param clients the callers that the controller must authorize, or null if there are none
+   */
+  <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients);
 
   /** Gets a block of producer ids, committed when this returns. Asked again, it gets another. */
   AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request);

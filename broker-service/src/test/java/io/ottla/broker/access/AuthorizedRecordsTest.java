@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.Acks;
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.ProduceCommand;
 import io.ottla.broker.gateway.ReadCommand;
 import io.ottla.broker.gateway.ReadResult;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.security.Quotas;
-import io.ottla.common.access.Clients;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -53,7 +55,6 @@ class AuthorizedRecordsTest {
   private long aclRemovedMs = Long.MAX_VALUE;
   private long credentialRevokedMs = Long.MAX_VALUE;
   private String authorizer = "acl";
-  private List<Caller> forwardedFor = List.of();
   private final FakeTransport transport = new FakeTransport();
   private final RecordGateway cluster = mock(RecordGateway.class);
   private final Admission admission = new Admission(new Throttle(() -> ALLOWED, () -> nowMs, new SimpleMeterRegistry()),
@@ -62,7 +63,6 @@ class AuthorizedRecordsTest {
   AuthorizedRecordsTest() {
     when(cluster.read(any(), any())).thenAnswer(call -> {
       ReadCommand command = call.getArgument(0);
-      forwardedFor = Clients.current();
       for (long endMs = nowMs + command.timeoutMs(); nowMs < endMs; command.check().run()) {
         nowMs += command.check().untilNextMs(endMs - nowMs);
       }
@@ -80,7 +80,9 @@ class AuthorizedRecordsTest {
             "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
             "basic", "super.users", "User:admin", "authorizer", authorizer)).security(),
         () -> nowMs < aclRemovedMs ? ALLOWED : SecurityImage.EMPTY, new SimpleMeterRegistry());
-    return new AuthorizedRecords(cluster, access, context);
+    GatewayFactory gateways = mock(GatewayFactory.class);
+    when(gateways.records(List.of(ALICE))).thenReturn(cluster);
+    return new ClientGateways(access, mock(BrokerView.class), gateways).records(context);
   }
 
   private static ReadCommand waiting(int ms) {
@@ -132,8 +134,7 @@ class AuthorizedRecordsTest {
   @Test
   void forwardedRequestsNameTheCallerOfTheContext() {
     records(request()).read(waiting(0));
-    assertThat(forwardedFor).containsExactly(ALICE);
-    assertThat(Clients.current()).isEmpty();
+    verify(cluster).read(any(), any()); // the factory returns this gateway only for Alice
   }
 
   @Test

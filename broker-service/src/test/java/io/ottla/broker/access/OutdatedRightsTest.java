@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.common.access.Clients;
 import io.ottla.common.access.Rights;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -26,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Leaders and coordinators whose metadata or settings are older than those of the broker that a client talks to. */
@@ -72,11 +70,6 @@ class OutdatedRightsTest {
     forwarded.require(List.of(ALICE), AclOperation.WRITE, topic);
   }
 
-  @AfterEach
-  void workForNobody() {
-    Clients.workFor(List.of());
-  }
-
   @Test
   void aRightThatIsNewsHereIsLookedForBeforeAnythingIsDenied() {
     log.add(new MetadataRecord.FeatureLevel(MetadataLevel.FEATURE, MetadataLevel.SECURITY));
@@ -102,21 +95,17 @@ class OutdatedRightsTest {
   /** No list can take anything from them, and other nodes may not know them yet. */
   @Test
   void nobodyDecidesAgainAboutSuperUsers() {
-    Clients.workFor(List.of(ADMIN));
-    assertThat(rights.clients()).isNull();
-    Clients.workFor(List.of(ALICE));
-    assertThat(rights.clients()).containsExactly(ALICE);
+    assertThat(rights.toForward(List.of(ADMIN))).isNull();
+    assertThat(rights.toForward(List.of(ALICE))).containsExactly(ALICE);
   }
 
   /** Their records are in one batch: it is taken apart, and only hers is answered that nobody knows. */
   @Test
   void whoIsRefusedKeepsNoSuperUserWaiting() {
     cutOff = true;
-    Clients.workFor(List.of(ADMIN, ALICE));
-    refuses(ErrorCode.NOT_AUTHORIZED, () -> forwarded.require(rights.clients(), AclOperation.WRITE, topic));
-    Clients.workFor(List.of(ADMIN));
-    forwarded.require(rights.clients(), AclOperation.WRITE, topic);
-    Clients.workFor(List.of(ALICE));
-    refuses(ErrorCode.BUSY, () -> forwarded.require(rights.clients(), AclOperation.WRITE, topic));
+    refuses(ErrorCode.NOT_AUTHORIZED,
+        () -> forwarded.require(rights.toForward(List.of(ADMIN, ALICE)), AclOperation.WRITE, topic));
+    forwarded.require(rights.toForward(List.of(ADMIN)), AclOperation.WRITE, topic);
+    refuses(ErrorCode.BUSY, () -> forwarded.require(rights.toForward(List.of(ALICE)), AclOperation.WRITE, topic));
   }
 }

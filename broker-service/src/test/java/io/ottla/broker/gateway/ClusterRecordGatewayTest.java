@@ -10,7 +10,6 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -64,9 +63,12 @@ class ClusterRecordGatewayTest {
 
   private final FakePartitions local = new FakePartitions();
   private final FakePartitions peer = new FakePartitions();
+  /** The callers of each request that was forwarded to the peer. */
+  private final ConcurrentLinkedQueue<Set<Caller>> forwardedFor = new ConcurrentLinkedQueue<>();
   private final View view = new View();
-  private final ClusterRecordGateway gateway = new ClusterRecordGateway(view, () -> local, endpoint -> {
+  private final ClusterRecordGateway gateway = new ClusterRecordGateway(view, () -> local, (endpoint, callers) -> {
     assertThat(endpoint.port()).isEqualTo(PEER);
+    forwardedFor.add(Set.copyOf(callers));
     return peer;
   }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
   private final AtomicLong producerIds = new AtomicLong(1_000);
@@ -495,33 +497,33 @@ class ClusterRecordGatewayTest {
   }
 
   private List<RecordResult> produceAs(Caller client, String value) {
-    Clients.workFor(List.of(client));
-    return produce(10_000, record(0, null, value));
+    return gateway.forCallers(List.of(client))
+        .produce(new ProduceCommand("orders", List.of(record(1, null, value)), Acks.ALL, 10_000));
   }
 
   @Test
   void oneBadRequestInASharedBatchFailsAlone() throws Exception {
     Caller alice = Caller.user("alice", "10.0.0.1");
     Caller bob = Caller.user("bob", "10.0.0.1");
-    local.hold = true;
-    local.poison = "bad";
+    peer.hold = true;
+    peer.poison = "bad";
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      Future<List<RecordResult>> a = threads.submit(() -> produce(10_000, record(0, null, "a")));
-      local.awaitHeld(1);
-      Future<List<RecordResult>> b = threads.submit(() -> produce(10_000, record(0, null, "b")));
-      local.awaitHeld(2);
+      Future<List<RecordResult>> a = threads.submit(() -> produce(10_000, record(1, null, "a")));
+      peer.awaitHeld(1);
+      Future<List<RecordResult>> b = threads.submit(() -> produce(10_000, record(1, null, "b")));
+      peer.awaitHeld(2);
       Future<List<RecordResult>> good = threads.submit(() -> produceAs(alice, "good"));
       Future<List<RecordResult>> bad = threads.submit(() -> produceAs(bob, "bad"));
-      while (!gateway.waiting(new TopicIdPartition(TOPIC, 0), 2)) {
+      while (!gateway.waiting(new TopicIdPartition(TOPIC, 1), 2)) {
         Thread.onSpinWait();
       }
-      local.release();
+      peer.release();
       assertThat(good.get().getFirst()).isInstanceOf(RecordResult.Written.class);
       assertThat(bad.get().getFirst()).isInstanceOf(RecordResult.Failed.class);
       assertThat(List.of(a.get(), b.get())).hasSize(2);
     }
-    assertThat(values(local, 0)).containsExactly("a", "b", "good");
-    assertThat(local.clients).as("the leader learns whose records it gets").containsExactlyInAnyOrder(Set.of(),
+    assertThat(values(peer, 1)).containsExactly("a", "b", "good");
+    assertThat(forwardedFor).as("the leader learns whose records it gets").containsExactlyInAnyOrder(Set.of(),
         Set.of(), Set.of(alice, bob), Set.of(alice), Set.of(bob));
   }
 
@@ -530,34 +532,34 @@ class ClusterRecordGatewayTest {
   void whatMayBeWrittenForSeveralIsSentAgainInNobodysName() throws Exception {
     Caller alice = Caller.user("alice", "10.0.0.1");
     Caller bob = Caller.user("bob", "10.0.0.1");
-    local.hold = true;
+    peer.hold = true;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<List<RecordResult>> a = threads.submit(() -> produceAs(alice, "a"));
-      local.awaitHeld(1);
+      peer.awaitHeld(1);
       Future<List<RecordResult>> b = threads.submit(() -> produceAs(alice, "b"));
-      local.awaitHeld(2);
+      peer.awaitHeld(2);
       Future<List<RecordResult>> c = threads.submit(() -> produceAs(alice, "c"));
       Future<List<RecordResult>> d = threads.submit(() -> produceAs(bob, "d"));
-      while (!gateway.waiting(new TopicIdPartition(TOPIC, 0), 2)) {
+      while (!gateway.waiting(new TopicIdPartition(TOPIC, 1), 2)) {
         Thread.onSpinWait();
       }
-      local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
-      local.release();
+      peer.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
+      peer.release();
       for (Future<List<RecordResult>> one : List.of(a, b, c, d)) {
         assertThat(one.get().getFirst()).isInstanceOf(RecordResult.Written.class);
       }
     }
-    assertThat(local.clients).containsExactly(Set.of(alice), Set.of(alice), Set.of(alice, bob), Set.of());
+    assertThat(forwardedFor).containsExactly(Set.of(alice), Set.of(alice), Set.of(alice, bob), Set.of());
   }
 
   @Test
   void whatMayBeWrittenForOneIsSentAgainInItsName() {
     Caller alice = Caller.user("alice", "10.0.0.1");
-    local.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "not yet"));
-    local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
+    peer.refusals.add(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "not yet"));
+    peer.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
     assertThat(produceAs(alice, "a").getFirst()).isInstanceOf(RecordResult.Written.class);
-    assertThat(local.clients).containsExactly(Set.of(alice), Set.of(alice), Set.of(alice));
-    assertThat(values(local, 0)).containsExactly("a");
+    assertThat(forwardedFor).containsExactly(Set.of(alice), Set.of(alice), Set.of(alice));
+    assertThat(values(peer, 1)).containsExactly("a");
   }
 
   @Test
@@ -716,7 +718,7 @@ class ClusterRecordGatewayTest {
         throw new AssertionError("nothing is deleted");
       }
     };
-    stopping = new ClusterRecordGateway(view, () -> parking, _ -> parking, MonotonicClock.system(),
+    stopping = new ClusterRecordGateway(view, () -> parking, (_, _) -> parking, MonotonicClock.system(),
         new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
     assertThat(stopping.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 600_000, null)).records())
         .isEmpty();
@@ -746,7 +748,7 @@ class ClusterRecordGatewayTest {
       local.awaitHeld(1);
       local.held.getFirst().run();
       local.awaitHeld(2);
-      assertThat(peer.clients).as("attempts at the other partition").hasSize(1);
+      assertThat(forwardedFor).as("attempts at the other partition").hasSize(1);
       local.release();
       peer.release();
       assertThat(request.get()).containsExactly(new RecordResult.Written(1, 0, 1_000_000L),

@@ -11,6 +11,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.Caller;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 import io.ottla.common.wire.AllocateProducerIdsRequest;
@@ -43,6 +44,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -57,7 +59,7 @@ class ControllerAdminGatewayTest {
   private final FakeControllers controllers = new FakeControllers();
   private final ControllerAdminGateway gateway = new ControllerAdminGateway(controllers, view,
       new AppliedEverywhere(view, (at, index, maxWaitMs) -> CompletableFuture.completedFuture(true), () -> 0),
-      new SecureRandomSource());
+      new SecureRandomSource(), null);
 
   @Test
   void everyCreationHasAnIdOfItsOwnAndSaysWhenItWasChosen() {
@@ -240,7 +242,7 @@ class ControllerAdminGatewayTest {
 
     @Override
     @SuppressWarnings("unchecked") // each test answers what it asks for
-    public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+    public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
       requests.add(request);
       return (R) answer.apply(request);
     }

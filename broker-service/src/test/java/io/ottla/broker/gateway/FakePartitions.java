@@ -7,12 +7,13 @@ import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
-import io.ottla.common.access.Clients;
+import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.BatchCleaning;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
@@ -22,21 +23,17 @@ import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordsRefusedException;
-import java.nio.ByteBuffer;
 import java.io.ByteArrayOutputStream;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.UUID;
-import io.ottla.broker.partition.ReadPosition;
-import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.security.Caller;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Partition logs in memory behind the port: appends are counted, held back, refused or lost as a test asks. */
@@ -65,13 +62,10 @@ class FakePartitions implements PartitionService {
   final AtomicInteger calls = new AtomicInteger();
   @Nullable
   String poison;
-  /** In whose names appends came. */
-  final List<Set<Caller>> clients = new ArrayList<>();
 
   @Override
   public synchronized CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
       long timeoutMs) {
-    clients.add(Set.copyOf(Clients.current()));
     AppendOutcome.Failed refusal = down
         ? new AppendOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "down")
         : refusals.poll();

@@ -21,7 +21,7 @@ final class PendingProduceTest {
           new ProducerRecords.Bytes().set(body, 4 * i + 2, 4 * i + 4), List.of(new Header("h", null)));
     }
     PendingProduce produce = new PendingProduce(new PendingProduce.Part(all, new int[] {0, 2}), 100, 1_000,
-        Compression.NONE, Acks.ALL, 0);
+        Compression.NONE, Acks.ALL, 0, List.of());
     SharedBatch batch = new SharedBatch(List.of(produce));
     ByteBuffer before = batch.encode(null);
     produce.outliveRequest();

@@ -39,7 +39,7 @@ class TopicReadTest {
   private final FakePartitions local = new FakePartitions();
   private final FakePartitions peer = new FakePartitions();
   private final ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(SELF, 1, metadata()), () -> local,
-      endpoint -> peer,
+      (_, _) -> peer,
       MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {}, Turns.NONE);
 
   private static MetadataImage metadata() {

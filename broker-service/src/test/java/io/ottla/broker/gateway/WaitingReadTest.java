@@ -47,7 +47,7 @@ class WaitingReadTest {
       clockMs += timeout.toMillis();
       return false;
     }
-  }, () -> leaderless ? null : leader, _ -> leader, () -> clockMs, new GatewayLimits(2, 100_000, 100),
+  }, () -> leaderless ? null : leader, (_, _) -> leader, () -> clockMs, new GatewayLimits(2, 100_000, 100),
       OptionalLong::empty, _ -> {}, Turns.NONE);
   private final AccessCheck check = () -> {
     if (clockMs >= revokedMs) {

@@ -198,7 +198,7 @@ class FailoverTest {
       learn(1, 2);
       AtomicLong ids = new AtomicLong();
       Unreliable own = new Unreliable(1);
-      ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> own, peer -> new Unreliable(2),
+      ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> own, (_, _) -> new Unreliable(2),
           MonotonicClock.system(), new GatewayLimits(2, 100_000, 5_000),
           () -> OptionalLong.of(ids.getAndIncrement()), _ -> {}, Turns.NONE);
       List<Future<List<Long>>> clients = new ArrayList<>();

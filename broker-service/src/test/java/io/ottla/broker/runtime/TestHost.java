@@ -26,6 +26,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.Turns;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A broker with real logs and threads, registered under a given epoch; no controller answers it, nor any other broker
@@ -169,7 +171,7 @@ final class TestHost implements AutoCloseable {
     }
 
     @Override
-    public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+    public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
       throw absent();
     }
 

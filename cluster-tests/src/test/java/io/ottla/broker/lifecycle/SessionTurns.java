@@ -4,6 +4,7 @@ import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Caller;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 import io.ottla.common.wire.AllocateProducerIdsRequest;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A broker's registration and heartbeats, production code, without the threads that would wait for answers. */
 public final class SessionTurns {
@@ -40,7 +42,7 @@ public final class SessionTurns {
     }
 
     @Override
-    public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+    public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
       throw nobody();
     }
 

@@ -70,16 +70,16 @@ public final class Rights {
   }
 
   /**
-   * For whom this thread works, as other nodes are told so that they decide again; null where there is nothing to
-   * decide. Super users are not among them: other nodes may have other settings while they are restarted one by one.
-   * One that shares a batch with these is named twice: two entries tell the leader that the batch can be taken apart.
+   * Returns the callers that a forwarded request must name, so that the receiving node authorizes it again, or null if
+   * there is nothing to authorize. Super users are left out, because nodes may have different settings during a rolling
+   * restart. A caller that shares a batch with super users is named twice: two entries tell the leader that the batch
+   * can be split.
    */
-  public @Nullable List<Caller> clients() {
+  public @Nullable List<Caller> toForward(List<Caller> all) {
     if (!areLimited()) {
       return null;
     }
     Authorizer authorizer = made.authorizer;
-    List<Caller> all = Clients.current();
     List<Caller> clients = all.stream().filter(one -> !authorizer.isSuperUser(one)).toList();
     if (clients.size() == 1 && all.size() > 1) {
       return List.of(clients.getFirst(), clients.getFirst());

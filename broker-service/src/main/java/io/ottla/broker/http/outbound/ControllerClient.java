@@ -54,7 +54,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +92,6 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private final NodeCredentials credentials;
   private final Map<Address, Controller> controllers = new ConcurrentHashMap<>();
   private final ActiveController active;
-  private final Supplier<@Nullable List<Caller>> clients;
   private volatile boolean closed;
 
   /**
@@ -103,13 +101,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
    * @param active what is known of the active controller, shared with others who hear of it
    * @param faults what is done to calls in tests
    * @param credentials of this node
-   * @param clients for whom the calling thread works, as controllers are told
    * @param resilience the circuit breakers and the retry policy
    */
   public ControllerClient(List<Listener> bootstrap, int sessionMs, MonotonicClock clock, ActiveController active,
-      NodeFaults faults, NodeCredentials credentials, Supplier<@Nullable List<Caller>> clients,
-      ControllerResilience resilience) {
-    this.clients = clients;
+      NodeFaults faults, NodeCredentials credentials, ControllerResilience resilience) {
     this.credentials = credentials;
     this.faults = faults;
     this.active = active;
@@ -143,10 +138,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   @Override
   @SuppressWarnings("unchecked") // the call names the answer that the request declares
-  public <R extends AdminResponse> R administer(AdminRequest<R> request) {
+  public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
     AdminCall call = AdminCall.of(request);
     boolean repeatable = isRepeatable(request);
-    return call(new Call<>(call.path(), new AdminClients(clients.get()).with(request), (Class<R>) call.response(),
+    return call(new Call<>(call.path(), new AdminClients(clients).with(request), (Class<R>) call.response(),
         ADMIN_LIMIT,
         repeatable ? attemptLimit : ADMIN_LIMIT, repeatable));
   }

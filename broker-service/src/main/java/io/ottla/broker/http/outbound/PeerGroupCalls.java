@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,16 +38,15 @@ public final class PeerGroupCalls implements GroupCalls {
   private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private final StreamClient peer;
-  private final Supplier<String> clusterId;
-  private final Supplier<@Nullable List<Caller>> clients;
+  private final String clusterId;
+  private final @Nullable List<Caller> clients;
   private final MemoryBudget memory;
 
   /**
-   * @param clusterId asked at each call, as it is unknown before registration
-   * @param clients for whom the calling thread works, as the peer is told
+   * @param clients the callers that the peer must authorize, or null if there are none
    * @param memory is charged with large responses while they are received and parsed
    */
-  public PeerGroupCalls(StreamClient peer, Supplier<String> clusterId, Supplier<@Nullable List<Caller>> clients,
+  public PeerGroupCalls(StreamClient peer, String clusterId, @Nullable List<Caller> clients,
       MemoryBudget memory) {
     this.memory = memory;
     this.peer = peer;
@@ -58,8 +56,8 @@ public final class PeerGroupCalls implements GroupCalls {
 
   @Override
   public <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs) {
-    ForwardReadRequest request = new ForwardReadRequest(clusterId.get(), NO_TOPIC, 0, ForwardReadRequest.LATEST, 1, 0,
-        0, null, GroupCallJson.write(call), clients.get());
+    ForwardReadRequest request = new ForwardReadRequest(clusterId, NO_TOPIC, 0, ForwardReadRequest.LATEST, 1, 0,
+        0, null, GroupCallJson.write(call), clients);
     HeldMemory held = call.hasLargeResponse() ? memory.open(MemoryUse.READ) : HeldMemory.unlimited();
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(timeoutMs), held, ByteBuffer.wrap(WireJson.write(request)))
         .handle((response, failure) -> {

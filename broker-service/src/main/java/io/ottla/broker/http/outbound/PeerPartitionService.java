@@ -6,7 +6,6 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PeerException;
@@ -37,7 +36,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,16 +49,15 @@ public final class PeerPartitionService implements PartitionService {
 
   private final StreamClient peer;
   private final int fromBroker;
-  private final Supplier<String> clusterId;
-  private final Supplier<@Nullable List<Caller>> clients;
+  private final String clusterId;
+  private final @Nullable List<Caller> clients;
 
   /**
    * @param fromBroker this broker
-   * @param clusterId asked at each call, as it is unknown before registration
-   * @param clients for whom the calling thread works, as the peer is told
+   * @param clients the callers that the peer must authorize, or null if there are none
    */
-  public PeerPartitionService(StreamClient peer, int fromBroker, Supplier<String> clusterId,
-      Supplier<@Nullable List<Caller>> clients) {
+  public PeerPartitionService(StreamClient peer, int fromBroker, String clusterId,
+      @Nullable List<Caller> clients) {
     this.peer = peer;
     this.fromBroker = fromBroker;
     this.clusterId = clusterId;
@@ -70,9 +67,9 @@ public final class PeerPartitionService implements PartitionService {
   @Override
   public CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
       long timeoutMs) {
-    ForwardAppendRequest request = new ForwardAppendRequest(clusterId.get(), fromBroker, acks, bounded(timeoutMs),
+    ForwardAppendRequest request = new ForwardAppendRequest(clusterId, fromBroker, acks, bounded(timeoutMs),
         List.of(new ForwardAppendRequest.Item(partition.topicId(), partition.partition(), batch.remaining())),
-        clients.get());
+        clients);
     return peer.call(ReplicaCalls.APPEND, Duration.ofMillis(timeoutMs + GRACE_MS), HeldMemory.unlimited(),
         binary -> new ByteBuffer[] {BinaryHeaders.write(request, binary), batch})
         .handle(PeerPartitionService::appendOutcome);
@@ -121,8 +118,8 @@ public final class PeerPartitionService implements PartitionService {
   public CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
       long maxWaitMs, HeldMemory memory) {
     int page = memory.page(maxBytes);
-    ForwardReadRequest request = new ForwardReadRequest(clusterId.get(), partition.topicId(), partition.partition(),
-        from.wire(), page, Math.min(minBytes, page), bounded(maxWaitMs), null, null, clients.get());
+    ForwardReadRequest request = new ForwardReadRequest(clusterId, partition.topicId(), partition.partition(),
+        from.wire(), page, Math.min(minBytes, page), bounded(maxWaitMs), null, null, clients);
     return peer
         .call(ReplicaCalls.READ, Duration.ofMillis(maxWaitMs + READ_GRACE_MS), memory,
             ByteBuffer.wrap(WireJson.write(request)))
@@ -171,27 +168,15 @@ public final class PeerPartitionService implements PartitionService {
   @Override
   public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
       HeldMemory memory) {
-    List<Caller> readers = Clients.current();
     return many(topicId, positions, memory.page(maxBytes), 0, memory).handle((response, failure) -> {
       if (response == null || (!response.ok() && isForAll(response.error().code()))) {
         return CompletableFuture.completedFuture(Collections.nCopies(positions.size(), readOutcome(response, failure)));
       }
       List<ReadOutcome> outcomes = response.ok() ? outcomes(response) : null;
       return outcomes == null
-          ? workingFor(readers, () -> PartitionService.super.readMany(topicId, positions, maxBytes, memory))
+          ? PartitionService.super.readMany(topicId, positions, maxBytes, memory)
           : CompletableFuture.completedFuture(outcomes);
     }).thenCompose(outcomes -> outcomes);
-  }
-
-  /** The thread that gets an answer works for no client, and the peer would decide nothing. */
-  private static <T> T workingFor(List<Caller> clients, Supplier<T> work) {
-    List<Caller> before = Clients.current();
-    Clients.workFor(clients);
-    try {
-      return work.get();
-    } finally {
-      Clients.workFor(before);
-    }
   }
 
   /** Other refusals may be for the first partition only, from a peer from before such reads. */
@@ -212,17 +197,17 @@ public final class PeerPartitionService implements PartitionService {
       int newsWithinMs, HeldMemory memory) {
     List<ForwardReadRequest.Position> wire = positions.stream()
         .map(one -> new ForwardReadRequest.Position(one.partition(), one.from().wire())).toList();
-    ForwardReadRequest request = new ForwardReadRequest(clusterId.get(), topicId, wire.getFirst().partition(),
+    ForwardReadRequest request = new ForwardReadRequest(clusterId, topicId, wire.getFirst().partition(),
         wire.getFirst().offset(), 1, 1, 0, new ForwardReadRequest.Many(wire, maxBytes, newsWithinMs), null,
-        newsWithinMs > 0 ? null : clients.get()); // readers share their waits
+        newsWithinMs > 0 ? null : clients); // readers share their waits
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(newsWithinMs + READ_GRACE_MS), memory,
         ByteBuffer.wrap(WireJson.write(request)));
   }
 
   @Override
   public long deleteRecords(TopicIdPartition partition, long offset) {
-    DeleteRecordsRequest request = new DeleteRecordsRequest(clusterId.get(), partition.topicId(), partition.partition(),
-        offset, clients.get());
+    DeleteRecordsRequest request = new DeleteRecordsRequest(clusterId, partition.topicId(), partition.partition(),
+        offset, clients);
     try {
       PeerResponse response = peer.call(ReplicaCalls.DELETE_RECORDS, DELETE_TIMEOUT, HeldMemory.unlimited(),
           ByteBuffer.wrap(WireJson.write(request))).get();

@@ -6,6 +6,7 @@ import io.ottla.broker.coordinator.ReadRights;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.BatchPage;
+import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetLookup;
 import io.ottla.broker.gateway.PartitionOffsets;
@@ -40,6 +41,7 @@ import io.ottla.common.record.Record;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
@@ -77,6 +79,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +87,7 @@ import org.jspecify.annotations.Nullable;
  * partitions 0 (led by 1, replica 3 out of sync) and 1 (without a leader), topic {@code __internal} whose partition
  * moves from broker 3 to 1. Records are kept in one list, whatever the topic.
  */
-final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, GroupGateway {
+final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, GroupGateway, GatewayFactory {
   static final String CLUSTER_ID = "c1";
   static final long ARRIVAL = 1_700_000_000_000L;
 
@@ -341,6 +344,21 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   @Override
   public <A> CompletableFuture<A> begin(GroupCall<A> call) {
     return groups.begin(call);
+  }
+
+  @Override
+  public RecordGateway records(List<Caller> callers) {
+    return this;
+  }
+
+  @Override
+  public GroupGateway groups(List<Caller> callers, BooleanSupplier connected) {
+    return this;
+  }
+
+  @Override
+  public AdminGateway admin(List<Caller> callers) {
+    return this;
   }
 
   @Override

@@ -80,7 +80,7 @@ class ControllerClientTest {
     List<Listener> bootstrap = java.util.Arrays.stream(ports)
         .mapToObj(port -> new Listener(Listener.INTERNAL, "127.0.0.1", port)).toList();
     return new ControllerClient(bootstrap, SESSION_MS, MonotonicClock.system(), active, NodeFaults.OFF,
-        NodeCredentials.NONE, () -> null, DefaultResilience.create(MonotonicClock.system()));
+        NodeCredentials.NONE, DefaultResilience.create(MonotonicClock.system()));
   }
 
   @AfterEach
@@ -160,7 +160,7 @@ class ControllerClientTest {
   @Test
   void aLostAnswerToADeletionIsUnknownAndNotRepeated() {
     first.stubFor(post(DELETE).willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
-    assertThat(failure(() -> client.administer(new DeleteTopicRequest("t")))).isEqualTo(ErrorCode.INDETERMINATE);
+    assertThat(failure(() -> client.administer(new DeleteTopicRequest("t"), null))).isEqualTo(ErrorCode.INDETERMINATE);
     first.verify(1, postRequestedFor(urlEqualTo(DELETE)));
   }
 
@@ -204,7 +204,7 @@ class ControllerClientTest {
     first.stubFor(post(CREATE).willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
     second.stubFor(post(CREATE).willReturn(created()));
     try (ControllerClient both = client(first.port(), second.port())) {
-      assertThat(both.administer(creationWithId()).metadataIndex()).isEqualTo(8);
+      assertThat(both.administer(creationWithId(), null).metadataIndex()).isEqualTo(8);
     }
     first.verify(1, postRequestedFor(urlEqualTo(CREATE)));
     second.verify(1, postRequestedFor(urlEqualTo(CREATE))
@@ -217,7 +217,7 @@ class ControllerClientTest {
     first.stubFor(post(CREATE).willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
     second.stubFor(post(CREATE).willReturn(created()));
     try (ControllerClient both = client(first.port(), second.port())) {
-      assertThat(failure(() -> both.administer(creation()))).isEqualTo(ErrorCode.INDETERMINATE);
+      assertThat(failure(() -> both.administer(creation(), null))).isEqualTo(ErrorCode.INDETERMINATE);
     }
     second.verify(0, postRequestedFor(urlEqualTo(CREATE)));
   }
@@ -231,11 +231,11 @@ class ControllerClientTest {
   void aRefusalIsNoneWhenAnAnswerWasLostBefore(ErrorCode code) {
     second.stubFor(post(CREATE).willReturn(refusal(code)));
     try (ControllerClient alone = client(second.port())) {
-      assertThat(failure(() -> alone.administer(creationWithId()))).isEqualTo(code);
+      assertThat(failure(() -> alone.administer(creationWithId(), null))).isEqualTo(code);
     }
     first.stubFor(post(CREATE).willReturn(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER)));
     try (ControllerClient both = client(first.port(), second.port())) {
-      assertThat(failure(() -> both.administer(creationWithId()))).isEqualTo(ErrorCode.INDETERMINATE);
+      assertThat(failure(() -> both.administer(creationWithId(), null))).isEqualTo(ErrorCode.INDETERMINATE);
     }
   }
 
@@ -247,12 +247,12 @@ class ControllerClientTest {
         .willReturn(refusal(ErrorCode.BUSY)).willSetStateTo("free"));
     second.stubFor(post(CREATE).inScenario("busy").whenScenarioStateIs("free").willReturn(created()));
     try (ControllerClient both = client(first.port(), second.port())) {
-      assertThat(both.administer(creationWithId()).metadataIndex()).isEqualTo(8);
+      assertThat(both.administer(creationWithId(), null).metadataIndex()).isEqualTo(8);
     }
     second.resetAll();
     second.stubFor(post(CREATE).willReturn(refusal(ErrorCode.BUSY)));
     try (ControllerClient alone = client(second.port())) {
-      assertThat(failure(() -> alone.administer(creationWithId()))).isEqualTo(ErrorCode.BUSY);
+      assertThat(failure(() -> alone.administer(creationWithId(), null))).isEqualTo(ErrorCode.BUSY);
     }
   }
 
@@ -262,7 +262,7 @@ class ControllerClientTest {
     second.stubFor(post(CREATE).willReturn(refusal(ErrorCode.NOT_CONTROLLER)));
     try (ControllerClient orphaned = client(NOBODY, second.port())) {
       CompletableFuture<Long> done = CompletableFuture.supplyAsync(() -> {
-        orphaned.administer(creationWithId());
+        orphaned.administer(creationWithId(), null);
         return System.nanoTime();
       }, Thread::startVirtualThread);
       await().atMost(PATIENCE).until(() -> creations() >= 5);
@@ -283,7 +283,7 @@ class ControllerClientTest {
       List<CompletableFuture<CreateTopicResponse>> calls = new ArrayList<>();
       long startNanos = System.nanoTime();
       for (int i = 0; i < callers; i++) {
-        calls.add(CompletableFuture.supplyAsync(() -> orphaned.administer(creationWithId()),
+        calls.add(CompletableFuture.supplyAsync(() -> orphaned.administer(creationWithId(), null),
             Thread::startVirtualThread));
       }
       await().atMost(PATIENCE).until(() -> creations() >= callers + 15);
@@ -308,7 +308,7 @@ class ControllerClientTest {
     try (ControllerClient both = client(active, first.port(), second.port())) {
       active.heard(new LeaderAddress(1, 4, "127.0.0.1", first.port()));
       CompletableFuture<CreateTopicResponse> call = CompletableFuture.supplyAsync(
-          () -> both.administer(creationWithId()), Thread::startVirtualThread);
+          () -> both.administer(creationWithId(), null), Thread::startVirtualThread);
       await().atMost(PATIENCE).until(() -> first.countRequestsMatching(
           postRequestedFor(urlEqualTo(CREATE)).build()).getCount() == 1);
       active.heard(new LeaderAddress(2, 5, "127.0.0.1", second.port()));

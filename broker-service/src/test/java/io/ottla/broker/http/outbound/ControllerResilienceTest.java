@@ -104,7 +104,7 @@ class ControllerResilienceTest {
   /** The client's clock stands still, so only the retry policy can end a request. */
   private ControllerClient client(ApplicationContext context) {
     return new ControllerClient(List.of(new Listener(Listener.INTERNAL, "127.0.0.1", controller.port())), 3_000,
-        () -> 0, new ActiveController(), NodeFaults.OFF, NodeCredentials.NONE, () -> null,
+        () -> 0, new ActiveController(), NodeFaults.OFF, NodeCredentials.NONE,
         context.getBean(ControllerResilience.class));
   }
 

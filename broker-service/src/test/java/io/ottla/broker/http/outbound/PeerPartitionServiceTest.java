@@ -8,7 +8,6 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
-import io.ottla.common.access.Clients;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -33,7 +32,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Forwarded calls against peers that are slow, gone, or talk nonsense. */
@@ -43,16 +41,10 @@ class PeerPartitionServiceTest {
 
   private final StreamPeer peer = new StreamPeer();
   private final PartitionService service = new PeerPartitionService(peer.streams.to(peer.endpoint()), 101,
-      () -> "cluster-1", Clients::current);
-
-  @BeforeEach
-  void workForAlice() {
-    Clients.workFor(ALICE);
-  }
+      "cluster-1", ALICE);
 
   @AfterEach
   void stop() {
-    Clients.workFor(List.of());
     peer.close();
   }
 

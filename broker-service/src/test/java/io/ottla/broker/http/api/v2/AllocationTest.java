@@ -128,7 +128,7 @@ class AllocationTest {
       }
     };
     ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(1, 1, oneTopic()), () -> leader,
-        peer -> leader,
+        (_, _) -> leader,
         MonotonicClock.system(), GatewayLimits.standard(1 << 20), () -> OptionalLong.of(7), _ -> {}, Turns.NONE);
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
         EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());

@@ -1,0 +1,40 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.gateway.AppliedEverywhere;
+import io.ottla.broker.gateway.ClusterGroupGateway;
+import io.ottla.broker.gateway.ClusterRecordGateway;
+import io.ottla.broker.gateway.ControllerAdminGateway;
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.http.outbound.PeerGroupCalls;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.random.RandomSource;
+import io.ottla.common.security.Caller;
+import io.ottla.common.stream.StreamLoop;
+import io.ottla.common.time.MonotonicClock;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Connects the gateways to a running broker, its peers and the controllers. */
+public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGateway records, AppliedEverywhere applied,
+    MemoryBudget memory, MonotonicClock clock, RandomSource random) implements GatewayFactory {
+  @Override
+  public RecordGateway records(List<Caller> callers) {
+    return records.forCallers(callers);
+  }
+
+  @Override
+  public GroupGateway groups(List<Caller> callers, BooleanSupplier connected) {
+    return new ClusterGroupGateway(node.view(), node::groups,
+        at -> new PeerGroupCalls(peers.to(at), node.view().clusterId(), node.rights().toForward(callers), memory),
+        admin(callers), clock, connected);
+  }
+
+  @Override
+  public AdminGateway admin(List<Caller> callers) {
+    return new ControllerAdminGateway(node.controllers(), node.view(), applied, random,
+        node.rights().toForward(callers));
+  }
+}
