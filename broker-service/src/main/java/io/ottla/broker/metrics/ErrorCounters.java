@@ -3,6 +3,7 @@ package io.ottla.broker.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.HttpError;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
@@ -16,7 +17,7 @@ public final class ErrorCounters implements IntConsumer {
   public ErrorCounters(MeterRegistry registry) {
     this.registry = registry;
     for (ErrorCode code : ErrorCode.values()) {
-      counters.computeIfAbsent(code.number(), this::counter);
+      counters.computeIfAbsent(HttpError.of(code).errorCode(), this::counter);
     }
   }
 

@@ -1,23 +1,34 @@
 package io.ottla.common.error;
 
+import java.util.Map;
+
 /**
- * An expected failure that is answered to the caller. Carries no stack trace: it is an answer, not a bug. The message
- * is shown to people and says what to do.
+ * An expected failure that is returned to the caller. It has no stack trace, because it does not indicate a bug. Users
+ * read the message, so it must state what to do and must not contain internals.
  */
 public class OttlaException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
+  private final transient Map<String, Object> details;
 
-  /** An answer with a code from the catalogue and a message a person can act on. */
   public OttlaException(ErrorCode code, String message) {
-    super(message, null, false, false);
-    this.code = code;
+    this(code, message, Map.of());
   }
 
-  /** The code. */
+  /** @param details strings and integers that a program can use to recover, such as the offset of a record */
+  public OttlaException(ErrorCode code, String message, Map<String, Object> details) {
+    super(message, null, false, false);
+    this.code = code;
+    this.details = details;
+  }
+
   public final ErrorCode code() {
     return code;
+  }
+
+  public final Map<String, Object> details() {
+    return details;
   }
 
   @Override

@@ -100,7 +100,7 @@ public final class InternalExchange {
       @Nullable LeaderAddress leader)
       throws IOException {
     // 401 and 403 are said of the calling node, not of the client for whom it calls.
-    int status = code == ErrorCode.NOT_AUTHORIZED ? 409 : code.httpStatus();
+    int status = code == ErrorCode.NOT_AUTHORIZED ? 409 : HttpError.of(code).status();
     write(response, status, "application/json", WireJson.write(new ErrorReply(code, message, leader)));
   }
 

@@ -4,7 +4,7 @@ import io.ottla.common.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of every refused internal call; its HTTP status is {@link ErrorCode#httpStatus()}.
+ * The body of every refused internal call; {@code HttpError} defines its HTTP status.
  *
  * @param code the catalogue's code
  * @param message what went wrong and what to do

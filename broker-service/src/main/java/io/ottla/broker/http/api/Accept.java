@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +37,7 @@ public final class Accept {
   /**
    * Refuses a client that cannot read the one type an endpoint gives.
    *
-   * @throws ApiException 406
+   * @throws OttlaException 406
    */
   public static void requireJson(HttpServletRequest request) {
     String header = header(request);
@@ -44,7 +46,7 @@ public final class Accept {
     }
     String natural = MediaTypes.natural(request.getRequestURI());
     if (quality(natural, ranges(header)) == 0) {
-      throw new ApiException(406, 406, "This path answers with " + natural
+      throw ErrorCode.NOT_ACCEPTABLE.exception("This path answers with " + natural
           + ", which the Accept header does not allow.");
     }
   }
@@ -52,7 +54,7 @@ public final class Accept {
   /**
    * The format for the records of an answer: the one the client prefers, {@code natural} when it leaves the choice.
    *
-   * @throws ApiException 406 when it allows none of them
+   * @throws OttlaException 406 when it allows none of them
    */
   public static EmbeddedFormat embedded(HttpServletRequest request, EmbeddedFormat natural) {
     String header = header(request);
@@ -74,7 +76,7 @@ public final class Accept {
       }
     }
     if (highest == 0) {
-      throw new ApiException(406, 406, "Records can be read as " + ALL.stream().map(EmbeddedFormat::mediaType)
+      throw ErrorCode.NOT_ACCEPTABLE.exception("Records can be read as " + ALL.stream().map(EmbeddedFormat::mediaType)
           .collect(Collectors.joining(", ")) + ", none of which the Accept header allows.");
     }
     return best;

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.netty.util.NetUtil;
+import io.ottla.common.error.ErrorCode;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpFilter;
@@ -48,7 +49,8 @@ public final class AllowedHostsFilter extends HttpFilter {
       throws IOException, ServletException {
     if (isBrowser(request) && isChecked(request) && !isAllowed(normalize(request.getServerName()))
         && !isFromAllowedOrigin(request)) {
-      ErrorAnswer.write(request, response, new ApiException(403, 403, "Browsers may not use this broker under the"
+      ErrorAnswer.write(request, response, ErrorCode.HOST_NOT_ALLOWED.exception("Browsers may not use this broker "
+          + "under the"
           + " host name '" + request.getServerName() + "'. Add the name to the setting http.allowed.hosts."));
     } else {
       chain.doFilter(request, response);

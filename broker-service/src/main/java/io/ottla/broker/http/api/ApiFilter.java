@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
@@ -116,10 +117,10 @@ public final class ApiFilter implements Filter {
       } else if (RequestQueue.waitedTooLong()) {
         refuseAsOverloaded(request, response);
       } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {
-        ErrorAnswer.write(request, response, refusal(ErrorCode.BUSY, HeldMemory.busy().getMessage()));
+        ErrorAnswer.write(request, response, HeldMemory.busy());
       } else if (ApiPath.hasForeignSlash(path)) {
         ErrorAnswer.write(request, response,
-            new ApiException(400, 400, "Only names of consumers and their groups may have a slash (%2F)."));
+            ErrorCode.INVALID_REQUEST.exception("Only names of consumers and their groups may have a slash (%2F)."));
       } else {
         RequestGate.admitted();
         passOn(request, response, path, chain);
@@ -141,7 +142,7 @@ public final class ApiFilter implements Filter {
       AnyHostProtocol.mute(request, mute.end());
     }
     response.setHeader("Retry-After", Integer.toString(mute.seconds()));
-    ErrorAnswer.write(request, response, refusal(ErrorCode.OVERLOADED,
+    ErrorAnswer.write(request, response, ErrorCode.OVERLOADED.exception(
         "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
   }
 
@@ -151,10 +152,6 @@ public final class ApiFilter implements Filter {
 
   private static boolean isProduce(HttpServletRequest request, String path) {
     return request.getMethod().equals("POST") && path.startsWith("/topics/");
-  }
-
-  private static ApiException refusal(ErrorCode code, String message) {
-    return new ApiException(code.httpStatus(), code.number(), message);
   }
 
   private void passOn(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
@@ -196,8 +193,8 @@ public final class ApiFilter implements Filter {
     }
   }
 
-  static ApiException tooLarge(long maxBodyBytes) {
-    return ApiException.tooLarge("The request body is larger than " + maxBodyBytes + " bytes.");
+  static OttlaException tooLarge(long maxBodyBytes) {
+    return ErrorCode.REQUEST_TOO_LARGE.exception("The request body is larger than " + maxBodyBytes + " bytes.");
   }
 
   /** The same request under the path it is served at. */

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.formats.text.TextEncoding;
 import io.ottla.formats.text.UnreadableText;
 import io.ottla.formats.text.Utf8;
@@ -32,14 +34,14 @@ final class BodyEncoding {
   /**
    * The body in UTF-8: the array itself when it is that already, else a copy.
    *
-   * @throws ApiException 415 for an unknown charset, 400 for a body that is in none that can be told
+   * @throws OttlaException 415 for an unknown charset, 400 for a body that is in none that can be told
    */
   static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying) throws IOException {
     Charset declared = declared(contentType);
     try {
       TextEncoding encoding = TextEncoding.of(body, Math.min(body.length, TextEncoding.HEAD_BYTES), declared);
       if (encoding.charset().equals(declared) && Utf8.isValid(body) && !isAscii(body)) {
-        throw ApiException.malformed("The body could be UTF-8 as well as " + declared
+        throw ErrorCode.MALFORMED_BODY.exception("The body could be UTF-8 as well as " + declared
             + ", which Content-Type declares; send it in UTF-8, and declare no other charset.");
       }
       boolean isPlain = encoding.mark() == 0 && encoding.charset().equals(StandardCharsets.UTF_8);
@@ -47,7 +49,7 @@ final class BodyEncoding {
       return TextEncoding.utf8(text, StandardCharsets.UTF_8);
     } catch (UnreadableText e) {
       String likely = e.likelyEncoding();
-      throw ApiException.malformed("The body cannot be read as text: " + e.text() + "."
+      throw ErrorCode.MALFORMED_BODY.exception("The body cannot be read as text: " + e.text() + "."
           + (likely == null ? "" : " Send it in UTF-8, or add ;charset=" + likely + " to Content-Type."));
     }
   }
@@ -58,7 +60,7 @@ final class BodyEncoding {
     if (name == null) {
       return null;
     }
-    Charset declared = TextEncoding.named(name).orElseThrow(() -> new ApiException(415, 415,
+    Charset declared = TextEncoding.named(name).orElseThrow(() -> ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
         "The charset '" + name + "' in Content-Type is not known here; send the body in UTF-8."));
     return UNICODE.contains(declared) ? null : declared;
   }

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.EOFException;
@@ -35,8 +37,8 @@ public final class BodyReader {
   /**
    * The whole body in UTF-8, empty when there is none, with memory for the objects that are made of it.
    *
-   * @throws ApiException 413 as soon as it is known to be too large; 400 when it ends before its announced length; 408
-   *     when it comes too slowly; 415 for an unknown encoding
+   * @throws OttlaException 413 as soon as it is known to be too large; 400 when it ends before its announced length;
+   *     408 when it comes too slowly; 415 for an unknown encoding
    * @throws io.ottla.common.error.OttlaException BUSY when this broker has no memory for it now
    */
   public byte[] read(HttpServletRequest request) throws IOException {
@@ -78,14 +80,14 @@ public final class BodyReader {
     if (!gzip) {
       byte[] body = readAll(request.getInputStream(), memory, announced, limit, objects);
       if (body.length < announced) {
-        throw ApiException.malformed("The request body is shorter than its Content-Length.");
+        throw ErrorCode.MALFORMED_BODY.exception("The request body is shorter than its Content-Length.");
       }
       return body;
     }
     try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
       return readAll(inflated, memory, -1, limit, objects);
     } catch (ZipException | EOFException e) {
-      throw ApiException.malformed("The request body is not whole gzip, as its Content-Encoding says.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request body is not whole gzip, as its Content-Encoding says.");
     }
   }
 
@@ -115,8 +117,8 @@ public final class BodyReader {
     return gzip;
   }
 
-  private static ApiException unsupported(@Nullable String header) {
-    return new ApiException(415, 415,
+  private static OttlaException unsupported(@Nullable String header) {
+    return ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
         "Content-Encoding '" + header + "' is not supported; send the body as gzip, or as it is.");
   }
 
@@ -146,8 +148,9 @@ public final class BodyReader {
       }
       length += read;
       if (pace.isTooSlow(length)) {
-        throw new ApiException(408, 408, "The request body came too slowly: " + length + " bytes in " + pace.seconds()
-            + " seconds.");
+        throw ErrorCode.CLIENT_TOO_SLOW
+            .exception("The request body came too slowly: " + length + " bytes in " + pace.seconds()
+                + " seconds.");
       }
     }
     if (length > limit) {

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.Collections;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +57,6 @@ public final class ClientEntrance implements Entrance {
           certificate(request),
           request.getServletConnection());
       context = admission.admit(authentication, listeners.apply(request.getLocalPort()), HttpTransport.of(request));
-    } catch (ApiException e) {
-      ErrorAnswer.write(request, response, e);
-      return;
     } catch (OttlaException e) {
       refuse(request, response, e);
       return;
@@ -86,7 +82,7 @@ public final class ClientEntrance implements Entrance {
     String credentials = request.getHeader("Authorization");
     if (credentials != null && !mechanisms.isEmpty()
         && Collections.list(request.getHeaders("Authorization")).size() > 1) {
-      throw new ApiException(400, 400, "There is more than one header Authorization.");
+      throw ErrorCode.INVALID_REQUEST.exception("There is more than one header Authorization.");
     }
     return credentials;
   }
@@ -112,9 +108,7 @@ public final class ClientEntrance implements Entrance {
     if (refusal instanceof TooManyConnectionsException) {
       response.setHeader("Connection", "close");
     }
-    ErrorCode code = refusal.code();
-    ErrorAnswer.write(request, response, code.httpStatus(), code.number(), refusal.getMessage(), code.outcome(),
-        Map.of());
+    ErrorAnswer.write(request, response, refusal);
   }
 
   private static String challenge(Mechanism mechanism, @Nullable String given) {

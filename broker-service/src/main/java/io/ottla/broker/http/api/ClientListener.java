@@ -2,8 +2,9 @@ package io.ottla.broker.http.api;
 
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,11 +21,6 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
   static final String ATTRIBUTE = "io.ottla.listener";
 
   private static final ClientListener STANDARD = new ClientListener(Dialect.CONFLUENT, null);
-  /** As {@code error_code}, whose first three digits are the status. */
-  private static final Map<Disputed, Integer> STRIMZI = Map.of(Disputed.NOT_BASE64, 422, Disputed.CONTENT_TYPE, 400,
-      Disputed.PARTITION_NUMBER, 400, Disputed.NOTHING_TO_READ, 500, Disputed.NOT_ASSIGNED, 404);
-  private static final Map<Disputed, Integer> REDPANDA = Map.of(Disputed.BODY_SHAPE, 422, Disputed.NOT_BASE64, 422,
-      Disputed.QUERY, 40002, Disputed.OUT_OF_RANGE, 40002);
 
   /** What is said of consumers by {@code error_code}: some clients compare it. */
   private static final Map<Integer, String> WORDS_OF_STRIMZI = Map.of(40403,
@@ -66,21 +62,16 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
         : message;
   }
 
-  /** A refusal with the numbers and members that clients of this listener know. */
-  ApiException told(ApiException refusal) {
-    Map<Disputed, Integer> numbers = switch (dialect) {
-      case CONFLUENT -> Map.of();
-      case STRIMZI -> STRIMZI;
-      case REDPANDA -> REDPANDA;
-    };
-    Disputed disputed = refusal.disputed();
-    int number = disputed == null ? refusal.errorCode() : numbers.getOrDefault(disputed, refusal.errorCode());
-    int status = number == refusal.errorCode() ? refusal.status() : number < 1000 ? number : number / 100;
-    Map<String, Object> details = new LinkedHashMap<>(refusal.details());
-    if (dialect == Dialect.STRIMZI && disputed == Disputed.BODY_SHAPE) {
-      details.put("validation_errors", List.of(refusal.getMessage()));
-    }
-    return new ApiException(status, number, refusal.getMessage(), details);
+  /** Returns the additional fields of an error response. */
+  Map<String, Object> details(OttlaException failure) {
+    return dialect == Dialect.STRIMZI && failure.code() == ErrorCode.MALFORMED_BODY
+        ? Map.of("validation_errors", List.of(failure.getMessage()))
+        : failure.details();
+  }
+
+  /** Returns whether a read of one partition outside its log fails as an invalid query parameter. */
+  public boolean treatsOutOfRangeAsBadQuery() {
+    return dialect == Dialect.REDPANDA;
   }
 
   /** Whether {@code GET /} reports a version, which clients of Strimzi's bridge read. */

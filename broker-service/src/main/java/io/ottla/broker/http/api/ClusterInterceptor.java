@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.util.Map;
@@ -25,7 +26,7 @@ public final class ClusterInterceptor implements HandlerInterceptor {
     if (request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE) instanceof Map<?, ?> variables
         && variables.get("cluster") instanceof String cluster && !cluster.equals(view.clusterId())
         && !(cluster.equals("-") && PRODUCE.matcher(request.getRequestURI()).matches())) {
-      throw ApiException.notFound("Cluster " + cluster + " cannot be found.");
+      throw ErrorCode.NOT_FOUND.exception("Cluster " + cluster + " cannot be found.");
     }
     return true;
   }

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -53,7 +54,7 @@ public final class CrossOriginFilter extends CorsFilter {
       throws ServletException, IOException {
     if (CorsUtils.isPreFlightRequest(request)) {
       if (origins.apply(request.getLocalPort()).isEmpty()) {
-        ErrorAnswer.write(request, response, new ApiException(405, 405, "HTTP 405 Method Not Allowed"));
+        ErrorAnswer.write(request, response, ErrorCode.METHOD_NOT_ALLOWED.exception("HTTP 405 Method Not Allowed"));
         return;
       }
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);

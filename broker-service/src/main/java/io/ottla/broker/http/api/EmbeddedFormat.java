@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -43,13 +45,13 @@ public enum EmbeddedFormat {
   /**
    * The format of a produce request. Plain {@code application/json} means JSON.
    *
-   * @throws ApiException 415 for a missing or other type
+   * @throws OttlaException 415 for a missing or other type
    */
   public static EmbeddedFormat ofContentType(@Nullable String header) {
     String essence = MediaTypes.essence(header);
     EmbeddedFormat format = essence.equals(MediaTypes.JSON) ? JSON : named(essence);
     if (format == null || format == AUTO) {
-      throw new ApiException(Disputed.CONTENT_TYPE, 415, 415,
+      throw ErrorCode.UNSUPPORTED_V2_MEDIA_TYPE.exception(
           "Content-Type is " + (header == null ? "missing" : "'" + header + "'")
               + ", but must be one of " + MediaTypes.JSON + ", " + JSON.mediaType + ", " + BINARY.mediaType + ", "
               + TEXT.mediaType + (essence.matches(".*(avro|protobuf|jsonschema|\\.v1\\+).*")

@@ -36,7 +36,6 @@ public final class ErrorAdvice {
   /** Answers as Spring MVC does with the methods below, for handlers that it does not call. */
   public void answer(Exception failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     switch (failure) {
-      case ApiException refusal -> refused(refusal, request, response);
       case OttlaException refusal -> refused(refusal, request, response);
       case IOException broken -> unreadable(broken, request, response);
       default -> unexpected(failure, request, response);
@@ -44,15 +43,10 @@ public final class ErrorAdvice {
   }
 
   @ExceptionHandler
-  void refused(ApiException refusal, HttpServletRequest request, HttpServletResponse response) throws IOException {
-    ErrorAnswer.write(request, response, refusal);
-  }
-
-  @ExceptionHandler
   void refused(OttlaException failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     ErrorCode code = failure.code();
     if (code == ErrorCode.UNKNOWN_TOPIC && ApiPath.isV3(request.getRequestURI())) {
-      ErrorAnswer.write(request, response, ApiException.unhosted());
+      ErrorAnswer.write(request, response, PathParameters.unhosted());
       return;
     }
     ClientEntrance.refuse(request, response, failure);
@@ -66,7 +60,8 @@ public final class ErrorAdvice {
     String message = String.valueOf(first.getDefaultMessage());
     boolean incomplete = first.unwrap(ConstraintViolation.class).getConstraintDescriptor().getPayload()
         .contains(Incomplete.class);
-    refused(incomplete ? ApiException.incomplete(message) : ApiException.malformed(message), request, response);
+    refused(incomplete ? ErrorCode.INCOMPLETE_REQUEST.exception(message) : ErrorCode.MALFORMED_BODY.exception(message),
+        request, response);
   }
 
   @ExceptionHandler

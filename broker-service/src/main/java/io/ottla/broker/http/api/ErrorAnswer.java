@@ -1,6 +1,8 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
+import io.ottla.common.http.HttpError;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -85,11 +87,13 @@ public final class ErrorAnswer {
     response.flushBuffer();
   }
 
-  /** Answers with a refusal. */
-  public static void write(HttpServletRequest request, HttpServletResponse response, ApiException refusal)
+  /** Writes the error response for a failure, in the dialect of the request's listener. */
+  public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
       throws IOException {
-    ApiException told = ClientListener.of(request).told(refusal);
-    write(request, response, told.status(), told.errorCode(), told.getMessage(), Outcome.REFUSED, told.details());
+    ClientListener listener = ClientListener.of(request);
+    HttpError error = HttpError.of(failure.code(), listener.dialect());
+    write(request, response, error.status(), error.errorCode(), failure.getMessage(), failure.code().outcome(),
+        listener.details(failure));
   }
 
   private static String type(HttpServletRequest request, int status) {

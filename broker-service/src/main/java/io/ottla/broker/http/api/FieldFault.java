@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +30,13 @@ public final class FieldFault {
   private FieldFault() {
   }
 
-  /** @throws ApiException if null means nothing for a field of the body itself */
+  /** @throws OttlaException if null means nothing for a field of the body itself */
   static void refuseNull(@Nullable String field) {
     switch (field) {
       case "data", "reassignments" ->
-          throw ApiException.malformed("'" + field + "' must be " + COMPOSED.get(field) + ".");
-      case "replicas" -> throw ApiException.malformed(NO_BROKERS);
-      case "election_type" -> throw ApiException.malformed("'election_type' must be PREFERRED or UNCLEAN.");
+          throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be " + COMPOSED.get(field) + ".");
+      case "replicas" -> throw ErrorCode.MALFORMED_BODY.exception(NO_BROKERS);
+      case "election_type" -> throw ErrorCode.MALFORMED_BODY.exception("'election_type' must be PREFERRED or UNCLEAN.");
       case null, default -> {
         // as if it were absent
       }

@@ -12,6 +12,8 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.Objects;
@@ -74,7 +76,7 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
             : STRICT.readValue(new NullIsNotAbsent(json), parameter.getParameterType()));
     if (value == null) {
       if (required) {
-        throw new ApiException(422, 42206, "The request body is empty.");
+        throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
       }
       return null;
     }
@@ -102,15 +104,15 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     }
   }
 
-  /** @throws ApiException 415 when the body is not what this path takes */
+  /** @throws OttlaException 415 when the body is not what this path takes */
   public static void requireJson(HttpServletRequest request) {
     String type = MediaTypes.essence(request.getContentType());
     if (ApiPath.isV3(request.getRequestURI())) {
       if (!type.equals(MediaTypes.JSON)) {
-        throw new ApiException(415, 415, "Content-Type must be " + MediaTypes.JSON + ".");
+        throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception("Content-Type must be " + MediaTypes.JSON + ".");
       }
     } else if (!SHORT_PATH_TYPES.contains(type)) {
-      throw new ApiException(415, 415, "Content-Type must be one of " + SHORT_PATH_TYPES + ".");
+      throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception("Content-Type must be one of " + SHORT_PATH_TYPES + ".");
     }
   }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,7 +25,7 @@ final class JsonFault {
     if (e instanceof JsonMappingException field) {
       return switch (e.getCause()) {
         case JsonProcessingException cause -> describe(cause);
-        case ApiException cause -> String.valueOf(cause.getMessage());
+        case OttlaException cause -> String.valueOf(cause.getMessage());
         case null, default -> FieldFault.describe(field);
       };
     }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.json.DupDetector;
 import com.fasterxml.jackson.core.json.JsonReadContext;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.json.JsonSyntax;
 import io.ottla.formats.text.Utf8;
@@ -41,23 +43,23 @@ public final class JsonInput {
   /**
    * Reads a request body.
    *
-   * @throws ApiException 400 for what is not JSON, or breaks a limit
+   * @throws OttlaException 400 for what is not JSON, or breaks a limit
    */
   public static <T extends @Nullable Object> T read(byte[] body, Reading<T> reading) {
     if (!Utf8.isValid(body)) {
-      throw ApiException.malformed("The body is not valid UTF-8.");
+      throw ErrorCode.MALFORMED_BODY.exception("The body is not valid UTF-8.");
     }
     try (JsonParser parser = STRICT.createParser(body)) {
       T result = reading.read(parser);
       if (parser.nextToken() != null) {
-        throw ApiException.malformed("There is more after the end of the JSON body.");
+        throw ErrorCode.MALFORMED_BODY.exception("There is more after the end of the JSON body.");
       }
       return result;
     } catch (JsonProcessingException e) {
-      throw ApiException.malformed(JsonFault.describe(e));
+      throw ErrorCode.MALFORMED_BODY.exception(JsonFault.describe(e));
     } catch (IOException | IllegalStateException e) {
       // the parser reads an array: only its guard against colliding names is left
-      throw ApiException.malformed("Malformed JSON.");
+      throw ErrorCode.MALFORMED_BODY.exception("Malformed JSON.");
     }
   }
 

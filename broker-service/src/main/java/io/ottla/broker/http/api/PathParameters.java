@@ -1,5 +1,8 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+
 /** Numbers in paths. */
 public final class PathParameters {
   private PathParameters() {
@@ -8,26 +11,42 @@ public final class PathParameters {
   /**
    * The number of a partition; it may be negative or too large, which only the topic can tell.
    *
-   * @throws ApiException 404/404 for what is not a number
+   * @throws OttlaException 404/404 for what is not a number
    */
   public static int partition(String text) {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw new ApiException(Disputed.PARTITION_NUMBER, 404, 404, "'" + text + "' is not a partition number.");
+      throw ErrorCode.MALFORMED_PARTITION.exception("'" + text + "' is not a partition number.");
     }
   }
 
   /**
    * The id of a broker.
    *
-   * @throws ApiException 404/404 for what is not a number
+   * @throws OttlaException 404/404 for what is not a number
    */
   public static int broker(String text) {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw ApiException.notFound("'" + text + "' is not a broker id.");
+      throw ErrorCode.NOT_FOUND.exception("'" + text + "' is not a broker id.");
     }
+  }
+
+  /** Returns the error for an unknown topic in a path. */
+  public static OttlaException unknownTopic(String topic) {
+    return ErrorCode.UNKNOWN_TOPIC.exception("Topic " + topic + " not found.");
+  }
+
+  /** Returns the error for an unknown partition in a path. */
+  public static OttlaException unknownPartition(String partition) {
+    ErrorCode code = partition.startsWith("-") ? ErrorCode.NEGATIVE_PARTITION : ErrorCode.UNKNOWN_PARTITION;
+    return code.exception("Partition " + partition + " not found.");
+  }
+
+  /** Returns the error for an unknown topic in the v3 API and in {@code GET /topics/NAME}. */
+  public static OttlaException unhosted() {
+    return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION.exception("This server does not host this topic-partition.");
   }
 }

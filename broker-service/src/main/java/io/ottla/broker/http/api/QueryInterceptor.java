@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.net.URLDecoder;
@@ -20,18 +22,18 @@ public final class QueryInterceptor implements HandlerInterceptor {
     return true;
   }
 
-  /** @throws ApiException 400 when the server would drop some of these parameters */
+  /** @throws OttlaException 400 when the server would drop some of these parameters */
   public static void check(@Nullable String query) {
     if (query == null) {
       return;
     }
     String[] parameters = query.split("&", -1);
     if (parameters.length > MAX_PARAMETERS) {
-      throw ApiException.badQuery("There are more than " + MAX_PARAMETERS + " query parameters.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("There are more than " + MAX_PARAMETERS + " query parameters.");
     }
     for (String parameter : parameters) {
       if (parameter.indexOf('%') >= 0 && !decodes(parameter)) {
-        throw ApiException.badQuery("Query parameter '" + parameter.split("=", 2)[0]
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + parameter.split("=", 2)[0]
             + "' is not percent-encoded UTF-8; a percent sign itself is written %25.");
       }
     }

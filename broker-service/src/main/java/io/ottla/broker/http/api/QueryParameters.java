@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.UUID;
@@ -27,7 +28,8 @@ public final class QueryParameters {
     return switch (text) {
       case "true", "TRUE", "True" -> true;
       case "false", "FALSE", "False" -> false;
-      default -> throw ApiException.badQuery("Query parameter '" + name + "' must be true or false.");
+      default ->
+          throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be true or false.");
     };
   }
 
@@ -43,7 +45,7 @@ public final class QueryParameters {
     try {
       return Timestamps.parse(text);
     } catch (IllegalArgumentException e) {
-      throw ApiException.badQuery("Query parameter 'timestamp': " + e.getMessage() + ".");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'timestamp': " + e.getMessage() + ".");
     }
   }
 
@@ -53,7 +55,8 @@ public final class QueryParameters {
     try {
       return text == null ? null : UUID.fromString(text);
     } catch (IllegalArgumentException e) {
-      throw ApiException.badQuery("Query parameter '" + name + "' must be an id such as " + new UUID(0, 0) + ".");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be an id such "
+          + "as " + new UUID(0, 0) + ".");
     }
   }
 
@@ -71,6 +74,7 @@ public final class QueryParameters {
     } catch (NumberFormatException e) {
       // told below
     }
-    throw ApiException.badQuery("Query parameter '" + name + "' must be a whole number of at least " + min + ".");
+    throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be a whole number of at "
+        + "least " + min + ".");
   }
 }

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.common.error.OttlaException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -38,7 +39,7 @@ class BodyEncodingTest {
   @Test
   void anUndeclaredEncodingIsNamed() {
     byte[] body = TEXT.getBytes(Charset.forName("windows-1252"));
-    assertThatThrownBy(() -> read(body, "application/json")).isInstanceOf(ApiException.class)
+    assertThatThrownBy(() -> read(body, "application/json")).isInstanceOf(OttlaException.class)
         .hasMessageContaining("charset=windows-1252");
   }
 

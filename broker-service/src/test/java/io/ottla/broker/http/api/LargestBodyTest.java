@@ -3,6 +3,8 @@ package io.ottla.broker.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -19,8 +21,8 @@ class LargestBodyTest {
     int largest = (int) ((budget.largestHolding() - MemoryBudget.REQUEST_BYTES) / 2);
 
     assertThat(read(largest)).hasSize(largest);
-    assertThatThrownBy(() -> read(largest + 1)).isInstanceOfSatisfying(ApiException.class,
-        refusal -> assertThat(refusal.status()).isEqualTo(413));
+    assertThatThrownBy(() -> read(largest + 1)).isInstanceOfSatisfying(OttlaException.class,
+        refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.REQUEST_TOO_LARGE));
   }
 
   private byte[] read(int length) throws Exception {

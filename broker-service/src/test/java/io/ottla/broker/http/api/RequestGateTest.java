@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.config.Dialect;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.MemoryBudget;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletInputStream;
@@ -69,7 +70,7 @@ final class RequestGateTest {
   void refusedRequestsMakeRoomBeforeTheirBodiesCome() throws InterruptedException {
     CountDownLatch all = new CountDownLatch(50);
     ApiFilter filter = new ApiFilter(1_000, MemoryBudget.unlimited(),
-        () -> (request, response, way) -> ErrorAnswer.write(request, response, new ApiException(429, 42901, "wait")),
+        () -> (request, response, way) -> ErrorAnswer.write(request, response, ErrorCode.THROTTLED.exception("wait")),
         () -> (request, response) -> false, _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {});
     for (int i = 0; i < 50; i++) {
       int length = i % 2 == 0 ? 1_000 : 1_001;

@@ -21,6 +21,7 @@ import io.ottla.common.config.Listener;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.AllocateProducerIdsRequest;
@@ -99,7 +100,7 @@ class ControllerClientTest {
   }
 
   private static ResponseDefinitionBuilder refusal(ErrorCode code, LeaderAddress... leader) {
-    return aResponse().withStatus(code == ErrorCode.NOT_AUTHORIZED ? 409 : code.httpStatus())
+    return aResponse().withStatus(code == ErrorCode.NOT_AUTHORIZED ? 409 : HttpError.of(code).status())
         .withBody(WireJson.write(new ErrorReply(code, "no", leader.length == 0 ? null : leader[0])));
   }
 

@@ -6,12 +6,11 @@ import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -54,11 +53,11 @@ final class ConsumerBody {
     byte[] body = bodies.read(request);
     String type = request.getContentType();
     if (body.length > 0 && type != null && !TYPES.matcher(MediaTypes.essence(type)).matches()) {
-      throw new ApiException(Disputed.CONTENT_TYPE, 415, 415, "Content-Type must be " + MediaTypes.V2 + ".");
+      throw ErrorCode.UNSUPPORTED_V2_MEDIA_TYPE.exception("Content-Type must be " + MediaTypes.V2 + ".");
     }
     JsonNode json = body.length == 0 ? null : JsonInput.read(body, parser -> MAPPER.readTree(parser));
     if (json != null && !json.isObject()) {
-      throw ApiException.malformed("The request body must be an object.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object.");
     }
     return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json, ClientListener.of(request));
   }
@@ -85,18 +84,19 @@ final class ConsumerBody {
     boolean byName = !topics.isMissingNode() && !topics.isNull();
     boolean byPattern = !pattern.isMissingNode() && !pattern.isNull();
     if (byName && byPattern) {
-      throw new ApiException(409, 40903, "'topics' and 'topic_pattern' exclude each other.");
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("'topics' and 'topic_pattern' exclude each other.");
     }
     if (byPattern && pattern.isTextual()) {
       return new Subscription.Pattern(pattern.asText());
     }
     if (!byName || !topics.isArray()) {
-      throw ApiException.incomplete("A subscription needs 'topics', a list of names, or 'topic_pattern', a string.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("A subscription needs 'topics', a list of names, or "
+          + "'topic_pattern', a string.");
     }
     SortedSet<String> names = new TreeSet<>();
     for (JsonNode topic : topics) {
       if (!topic.isTextual()) {
-        throw ApiException.incomplete("'topics' must be a list of names.");
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'topics' must be a list of names.");
       }
       names.add(topic.asText());
     }
@@ -117,7 +117,8 @@ final class ConsumerBody {
   SortedSet<TopicPartition> requiredPartitions() {
     SortedSet<TopicPartition> partitions = partitions();
     if (partitions == null) {
-      throw ApiException.incomplete("'partitions' is missing: a list of objects with 'topic' and 'partition'.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'partitions' is missing: a list of objects with 'topic' and "
+          + "'partition'.");
     }
     return partitions;
   }
@@ -130,7 +131,7 @@ final class ConsumerBody {
     List<JsonNode> entries = new ArrayList<>();
     list.forEach(entries::add);
     if (!list.isArray() || !entries.stream().allMatch(JsonNode::isObject)) {
-      throw ApiException.malformed("'" + field + "' must be an array of objects.");
+      throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be an array of objects.");
     }
     return entries;
   }
@@ -138,7 +139,7 @@ final class ConsumerBody {
   private static TopicPartition partition(JsonNode entry) {
     JsonNode topic = entry.path("topic");
     if (!topic.isTextual()) {
-      throw ApiException.incomplete("'topic' is missing or not a string.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'topic' is missing or not a string.");
     }
     return new TopicPartition(topic.asText(), Math.toIntExact(wholeNumber(entry, "partition", Integer.MAX_VALUE)));
   }
@@ -146,7 +147,7 @@ final class ConsumerBody {
   private static long wholeNumber(JsonNode entry, String field, long max) {
     JsonNode value = entry.path(field);
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < 0 || value.asLong() > max) {
-      throw ApiException.incomplete("'" + field + "' is missing or not a whole number from 0 on.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is missing or not a whole number from 0 on.");
     }
     return value.asLong();
   }
@@ -170,7 +171,7 @@ final class ConsumerBody {
     List<JsonNode> offsets = list(OFFSETS);
     List<JsonNode> partitions = list(PARTITIONS);
     if (!offsets.isEmpty() && !partitions.isEmpty()) {
-      throw ApiException.malformed("A commit has either 'offsets' or 'partitions', not both.");
+      throw ErrorCode.MALFORMED_BODY.exception("A commit has either 'offsets' or 'partitions', not both.");
     }
     return offsets.isEmpty() ? partitions : offsets;
   }
@@ -220,7 +221,8 @@ final class ConsumerBody {
       return null;
     }
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < OffsetCommit.NONE) {
-      throw ApiException.incomplete("'expected_offset' must be the committed offset, or -1 if there is none.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'expected_offset' must be the committed offset, or -1 if there is "
+          + "none.");
     }
     return value.asLong();
   }
@@ -239,7 +241,7 @@ final class ConsumerBody {
       try {
         times.put(partition(entry), Timestamps.parse(entry.path("timestamp").asText()));
       } catch (IllegalArgumentException e) {
-        throw ApiException.incomplete("'timestamp': " + e.getMessage() + ".");
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("'timestamp': " + e.getMessage() + ".");
       }
     }
     return times;

@@ -3,10 +3,11 @@ package io.ottla.broker.http.api.v2;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.OffsetReset;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.common.config.NodeConfig.GroupDefaults;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +74,8 @@ final class ConsumerCreation {
     }
     int minBytes = number(MIN_BYTES, 1, listener.takesSettingsAsText());
     if (minBytes < -1 || minBytes > MAX_MIN_BYTES) {
-      throw new ApiException(422, 40001, "'fetch.min.bytes' must be a number from -1 to " + MAX_MIN_BYTES + ".");
+      throw ErrorCode.INVALID_FETCH_MIN_BYTES
+          .exception("'fetch.min.bytes' must be a number from -1 to " + MAX_MIN_BYTES + ".");
     }
     int timeoutMs = number(TIMEOUT, 1_000, listener.takesSettingsAsText());
     if (timeoutMs < 0) {
@@ -140,7 +142,7 @@ final class ConsumerCreation {
     try {
       return EmbeddedFormat.valueOf(name.toUpperCase(Locale.ROOT)).name();
     } catch (IllegalArgumentException e) {
-      throw ApiException.incomplete(
+      throw ErrorCode.INCOMPLETE_REQUEST.exception(
           "Invalid format type. Use binary, json, text or auto; formats that need a schema registry (avro, protobuf, "
               + "jsonschema) are not supported.");
     }
@@ -167,8 +169,8 @@ final class ConsumerCreation {
     }
   }
 
-  private static ApiException invalid(String message) {
-    return new ApiException(422, 42204, message);
+  private static OttlaException invalid(String message) {
+    return ErrorCode.INVALID_CONSUMER_CONFIG.exception(message);
   }
 
   // ---- values
@@ -186,7 +188,7 @@ final class ConsumerCreation {
       return null;
     }
     if (!value(field).isTextual()) {
-      throw ApiException.malformed("'" + field + "' must be a string.");
+      throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be a string.");
     }
     return value(field).asText();
   }
@@ -211,7 +213,7 @@ final class ConsumerCreation {
     } catch (NumberFormatException e) {
       // rejected below
     }
-    throw ApiException.malformed("'" + field + "' must be a whole number.");
+    throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be a whole number.");
   }
 
   private boolean flag(String field, boolean absent) {
@@ -223,7 +225,7 @@ final class ConsumerCreation {
     return switch (readable ? value.asText().toLowerCase(Locale.ROOT) : "") {
       case "true" -> true;
       case "false" -> false;
-      default -> throw ApiException.malformed("'" + field + "' must be true or false.");
+      default -> throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be true or false.");
     };
   }
 }

@@ -7,10 +7,8 @@ import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.GroupResponses;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
@@ -65,8 +63,9 @@ public final class ConsumerOffsetsController {
     ConsumerBody body = ConsumerBody.read(bodies, request);
     for (String name : List.of("topic", "partition", "offset", "next_offset")) {
       if (QueryParameters.text(request, name) != null) {
-        throw ApiException.badQuery("A commit does not take the query parameter '" + name + "'. Send the body "
-            + ConsumerBody.COMMIT_EXAMPLE + ".");
+        throw ErrorCode.INVALID_QUERY_PARAMETER
+            .exception("A commit does not take the query parameter '" + name + "'. Send the body "
+                + ConsumerBody.COMMIT_EXAMPLE + ".");
       }
     }
     groups.of(request).call(body.hasNoOffsets()
@@ -95,7 +94,7 @@ public final class ConsumerOffsetsController {
     String topic = request.getParameter("topic");
     String partition = request.getParameter("partition");
     if (partition != null && topic == null) {
-      throw ApiException.badQuery("Query parameter 'partition' needs 'topic'.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'partition' needs 'topic'.");
     }
     @Nullable
     Integer number = partition == null ? null : Integer.valueOf(PathParameters.partition(partition));
@@ -122,7 +121,7 @@ public final class ConsumerOffsetsController {
   public void commitForGroup(@PathVariable String group, HttpServletRequest request) throws IOException {
     List<OffsetCommit> commits = ConsumerBody.read(bodies, request).nextOffsets();
     if (commits.isEmpty()) {
-      throw ApiException.incomplete("'offsets' is missing or empty.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'offsets' is missing or empty.");
     }
     groups.of(request).call(new GroupCall.CommitForGroup(group, commits));
   }
@@ -140,7 +139,7 @@ public final class ConsumerOffsetsController {
     body.offsets().forEach((partition, offset) -> targets.add(target(partition, offset)));
     var times = body.timestamps();
     if (targets.isEmpty() && times.isEmpty()) {
-      throw ApiException.incomplete("'offsets' and 'timestamps' are missing or empty.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'offsets' and 'timestamps' are missing or empty.");
     }
     Set<TopicPartition> all = new TreeSet<>(times.keySet());
     targets.forEach(target -> all.add(target.partition()));
@@ -186,9 +185,7 @@ public final class ConsumerOffsetsController {
     Set<TopicPartition> assigned = assignment.parts().stream()
         .map(part -> new TopicPartition(part.topic(), part.id().partition())).collect(Collectors.toSet());
     partitions.stream().filter(partition -> !assigned.contains(partition)).findFirst().ifPresent(partition -> {
-      ErrorCode code = ErrorCode.ILLEGAL_GROUP_STATE;
-      throw new ApiException(Disputed.NOT_ASSIGNED, code.httpStatus(), code.number(),
-          "No current assignment for partition " + partition);
+      throw ErrorCode.PARTITION_NOT_ASSIGNED.exception("No current assignment for partition " + partition);
     });
   }
 }

@@ -12,16 +12,15 @@ import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.Accept;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.time.MonotonicClock;
@@ -68,7 +67,8 @@ public final class ConsumerRecordsController {
     if (request.getMethod().equals("HEAD")) {
       // Spring routes HEAD here. The response would have no body, but its records would count as delivered.
       response.setHeader("Allow", "GET");
-      throw new ApiException(405, 405, "Method HEAD is not allowed on this path, because a poll consumes records.");
+      throw ErrorCode.METHOD_NOT_ALLOWED.exception("Method HEAD is not allowed on this path, because a poll consumes "
+          + "records.");
     }
     ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
     ConsumerSettings settings = ClientListener.of(request).answersPollsSoon() ? stored.waiting(1, SOON_MS) : stored;
@@ -79,9 +79,7 @@ public final class ConsumerRecordsController {
     int maxBytes = limit(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
     int maxRecords = limit(request, "max_records", settings.maxRecords(), 1, Integer.MAX_VALUE);
     if (consumer.subscription() instanceof Subscription.None) {
-      ErrorCode code = ErrorCode.ILLEGAL_GROUP_STATE;
-      throw new ApiException(Disputed.NOTHING_TO_READ, code.httpStatus(), code.number(),
-          "Consumer is not subscribed to any topics or assigned any partitions");
+      throw ErrorCode.NOT_SUBSCRIBED.exception("Consumer is not subscribed to any topics or assigned any partitions");
     }
     HeldMemory memory = ApiFilter.memory(request);
     try (ConsumerPoll poll = new ConsumerPoll(groups.of(request), records.of(request), reset.of(request), clock,
@@ -96,7 +94,8 @@ public final class ConsumerRecordsController {
       }
       if (answer.shown() == 1 && answer.length() > maxBytes && isGiven(request, "max_bytes")
           && ClientListener.of(request).refusesLargeRecords()) {
-        throw ApiException.incomplete("Response exceeds the maximum number of bytes the consumer can receive");
+        throw ErrorCode.INCOMPLETE_REQUEST.exception("Response exceeds the maximum number of bytes the consumer can "
+            + "receive");
       }
       if (!poll.deliver(answer.shown())) {
         answer = RecordsAnswer.of(poll.given(), format, memory);
@@ -131,7 +130,8 @@ public final class ConsumerRecordsController {
     try {
       return text == null ? null : Long.parseUnsignedLong(text, 16);
     } catch (NumberFormatException e) {
-      throw ApiException.badQuery("Query parameter 'last_poll_id' must be the Poll-Id header of the last response "
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'last_poll_id' must be the Poll-Id header of "
+          + "the last response "
           + "that the client received, or 0 before the first one.");
     }
   }
@@ -162,11 +162,11 @@ public final class ConsumerRecordsController {
     if (preferred == EmbeddedFormat.AUTO || Accept.allows(request, own)) {
       return preferred == EmbeddedFormat.AUTO ? preferred : own;
     }
-    throw new ApiException(406, 40601, "This consumer was created to read records as " + own.mediaType()
+    throw ErrorCode.CONSUMER_FORMAT_MISMATCH.exception("This consumer was created to read records as " + own.mediaType()
         + ", which the Accept header does not allow.");
   }
 
-  private static ApiException undecodable(String problem, TopicRecords first) {
+  private static OttlaException undecodable(String problem, TopicRecords first) {
     PartitionRecords part = first.parts().getFirst();
     long offset = part.records().getFirst().offset();
     return RecordsController.undecodable(problem, first.topic(), part.partition(), offset,

@@ -2,7 +2,7 @@ package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ottla.broker.http.api.ApiException;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import io.ottla.formats.json.Utf8;
 import java.io.IOException;
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeaderFields {
   private final JsonParser json;
-  private final Function<String, ApiException> refusal;
+  private final Function<String, OttlaException> refusal;
 
   /** @param refusal what to throw, given what is wrong */
-  public HeaderFields(JsonParser json, Function<String, ApiException> refusal) {
+  public HeaderFields(JsonParser json, Function<String, OttlaException> refusal) {
     this.json = json;
     this.refusal = refusal;
   }

@@ -2,7 +2,6 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.access.Access;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
@@ -80,7 +79,7 @@ public final class MetadataController {
   @GetMapping(path = "/topics/{topic}", produces = MediaTypes.V2)
   public TopicView topic(@PathVariable String topic, HttpServletRequest request) {
     MetadataImage image = cluster.of(request).image();
-    TopicImage found = image.topic(topic).orElseThrow(ApiException::unhosted);
+    TopicImage found = image.topic(topic).orElseThrow(PathParameters::unhosted);
     return new TopicView(topic,
         access.allows(ClientEntrance.context(request), AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic)
             ? image.effectiveTopicConfigs(found.id())
@@ -118,11 +117,11 @@ public final class MetadataController {
   }
 
   private TopicImage requireTopic(String topic, HttpServletRequest request) {
-    return cluster.of(request).image().topic(topic).orElseThrow(() -> ApiException.unknownTopic(topic));
+    return cluster.of(request).image().topic(topic).orElseThrow(() -> PathParameters.unknownTopic(topic));
   }
 
   private PartitionState requirePartition(String topic, int partition, HttpServletRequest request) {
     return requireTopic(topic, request).partition(partition)
-        .orElseThrow(() -> ApiException.unknownPartition(Integer.toString(partition)));
+        .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(partition)));
   }
 }

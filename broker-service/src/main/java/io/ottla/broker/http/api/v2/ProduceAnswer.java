@@ -7,6 +7,7 @@ import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
+import io.ottla.common.http.HttpError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
   }
 
   private static int number(RecordResult.Failed failed, ClientListener listener) {
-    return listener.errorCode(failed.code().httpStatus(), failed.code().number());
+    return listener.errorCode(HttpError.of(failed.code()).status(), HttpError.of(failed.code()).errorCode());
   }
 
   private static boolean isRefused(RecordResult.Failed failed) {
@@ -89,7 +90,7 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
   }
 
   int status() {
-    return failure == null ? 200 : failure.code().httpStatus();
+    return failure == null ? 200 : HttpError.of(failure.code()).status();
   }
 
   /** Whether the same request may simply be sent again a little later. */

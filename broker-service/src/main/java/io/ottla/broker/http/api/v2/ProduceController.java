@@ -6,7 +6,6 @@ import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.RecordResult;
 import io.ottla.broker.gateway.RecordResults;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
@@ -19,6 +18,7 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -63,7 +63,7 @@ public final class ProduceController {
     int number = PathParameters.partition(partition);
     cluster.image().topic(topic).ifPresent(known -> {
       if (known.partition(number).isEmpty()) {
-        throw ApiException.unknownPartition(partition);
+        throw PathParameters.unknownPartition(partition);
       }
     });
     produce(topic, number, request, response);
@@ -85,7 +85,7 @@ public final class ProduceController {
     for (int i = 0; i < results.size(); i++) {
       RecordResult.Failed failed = results.failure(i);
       if (failed != null) {
-        ApiFilter.countError(request, failed.code().number());
+        ApiFilter.countError(request, HttpError.of(failed.code()).errorCode());
       }
     }
     ProduceAnswer answer = ProduceAnswer.of(results, listener);
@@ -130,7 +130,7 @@ public final class ProduceController {
       case "all", "-1" -> Acks.ALL;
       case "1" -> Acks.LEADER;
       case "0" -> Acks.NONE;
-      default -> throw ApiException.badQuery("Query parameter 'acks' must be all, 1 or 0.");
+      default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'acks' must be all, 1 or 0.");
     };
   }
 }

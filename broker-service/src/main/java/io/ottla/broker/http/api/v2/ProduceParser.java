@@ -5,11 +5,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.base.ParserBase;
 import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.ProducerRecords;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.Base64Range;
-import io.ottla.broker.http.api.Disputed;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonInput;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;
 import io.ottla.common.record.ObjectSize;
@@ -63,14 +63,14 @@ final class ProduceParser {
    * @param urlPartition partition named by the path, which the records may not contradict
    * @param takesPartitionTwice whether they may repeat it
    * @param memory holds afterwards what they take beside the body
-   * @throws ApiException 400, 413 or 422
+   * @throws OttlaException 400, 413 or 422
    * @throws io.ottla.common.error.OttlaException BUSY when there is no memory for them now
    */
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer urlPartition, boolean takesPartitionTwice, int maxRecords, HeldMemory memory) {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
-      throw ApiException.tooLarge("A record of the request is larger than this broker has memory for.");
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record of the request is larger than this broker has memory for.");
     }
     memory.add(parsing);
     List<ProducerRecord> records = JsonInput.read(body,
@@ -82,10 +82,10 @@ final class ProduceParser {
   private List<ProducerRecord> request(JsonParser json) throws IOException {
     JsonToken first = json.nextToken();
     if (first == null) {
-      throw ApiException.incomplete("The request body is empty; it must be an object with 'records'.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("The request body is empty; it must be an object with 'records'.");
     }
     if (first != JsonToken.START_OBJECT) {
-      throw ApiException.malformed("The request body must be an object with 'records'.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object with 'records'.");
     }
     List<ProducerRecord> records = List.of();
     String unknown = null;
@@ -101,10 +101,10 @@ final class ProduceParser {
       }
     }
     if (records.isEmpty()) {
-      throw ApiException.incomplete("'records' is missing or empty.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'records' is missing or empty.");
     }
     if (unknown != null) {
-      throw ApiException.malformed("Unknown field '" + unknown + "'.");
+      throw ErrorCode.MALFORMED_BODY.exception("Unknown field '" + unknown + "'.");
     }
     return records;
   }
@@ -112,21 +112,22 @@ final class ProduceParser {
   private static void requireNoSchema(JsonParser json, JsonToken token, String name) throws IOException {
     if (token != JsonToken.VALUE_NULL) {
       json.skipChildren();
-      throw ApiException.incomplete("'" + name + "' needs a schema registry, which does not exist here.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' needs a schema registry, which does not exist "
+          + "here.");
     }
   }
 
   private List<ProducerRecord> records(JsonParser json, JsonToken token) throws IOException {
     if (token != JsonToken.START_ARRAY) {
-      throw ApiException.malformed("'records' must be an array.");
+      throw ErrorCode.MALFORMED_BODY.exception("'records' must be an array.");
     }
     ProducerRecords records = new ProducerRecords(Math.min(FIRST_RECORDS, body.length / USUAL_RECORD_BYTES));
     for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
       if (element != JsonToken.START_OBJECT) {
-        throw ApiException.malformed("Element " + index + " of 'records' must be an object.");
+        throw ErrorCode.MALFORMED_BODY.exception("Element " + index + " of 'records' must be an object.");
       }
       if (index == maxRecords) {
-        throw ApiException.tooLarge(
+        throw ErrorCode.REQUEST_TOO_LARGE.exception(
             "A request may hold " + maxRecords + " records. Split the request, or raise the setting http.max.records.");
       }
       record(json, records);
@@ -156,7 +157,8 @@ final class ProduceParser {
         }
         case "partition" -> partition = partition(json, token);
         case "timestamp" -> timestamp = timestamp(json, token);
-        case "headers" -> headers = new HeaderFields(json, what -> ApiException.malformed(inRecord(what))).read(token);
+        case "headers" ->
+            headers = new HeaderFields(json, what -> ErrorCode.MALFORMED_BODY.exception(inRecord(what))).read(token);
         default -> {
           unknown = name;
           json.skipChildren();
@@ -165,8 +167,8 @@ final class ProduceParser {
     }
     if (unknown != null) {
       throw hasPayload
-          ? ApiException.malformed(inRecord("Unknown field '" + unknown + "'"))
-          : ApiException.incomplete(inRecord("Neither 'key' nor 'value'"));
+          ? ErrorCode.MALFORMED_BODY.exception(inRecord("Unknown field '" + unknown + "'"))
+          : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
     }
     memory.add(ObjectSize.of(0, headers));
     records.add(partition == null ? ProducerRecords.NONE : partition,
@@ -242,11 +244,12 @@ final class ProduceParser {
 
   private byte[] text(JsonParser json, JsonToken token, String what) throws IOException {
     if (token != JsonToken.VALUE_STRING) {
-      throw ApiException.incomplete("Because the embedded format is 'text', the " + what + " must be a string");
+      throw ErrorCode.INCOMPLETE_REQUEST
+          .exception("Because the embedded format is 'text', the " + what + " must be a string");
     }
     byte[] utf8 = Utf8.encode(json.getText());
     if (utf8 == null) {
-      throw ApiException.malformed(inRecord("The " + what + " contains half of a character"));
+      throw ErrorCode.MALFORMED_BODY.exception(inRecord("The " + what + " contains half of a character"));
     }
     return utf8;
   }
@@ -259,7 +262,7 @@ final class ProduceParser {
         // told below
       }
     }
-    throw new ApiException(Disputed.NOT_BASE64, 400, 400, inRecord("The " + what + " is not a base64 string"));
+    throw ErrorCode.INVALID_BASE64.exception(inRecord("The " + what + " is not a base64 string"));
   }
 
   private @Nullable Integer partition(JsonParser json, JsonToken token) throws IOException {
@@ -270,10 +273,10 @@ final class ProduceParser {
     try {
       partition = number(json, token).intValueExact();
     } catch (ArithmeticException | NumberFormatException e) {
-      throw ApiException.malformed(inRecord("'partition' must be an integer"));
+      throw ErrorCode.MALFORMED_BODY.exception(inRecord("'partition' must be an integer"));
     }
     if (urlPartition != null && (urlPartition != partition || !takesPartitionTwice)) {
-      throw ApiException.malformed(inRecord(takesPartitionTwice
+      throw ErrorCode.MALFORMED_BODY.exception(inRecord(takesPartitionTwice
           ? "'partition' differs from the partition in the path"
           : "'partition' is named by the path already"));
     }
@@ -297,9 +300,9 @@ final class ProduceParser {
     } catch (ArithmeticException | NumberFormatException e) {
       // told below
     } catch (IllegalArgumentException e) {
-      throw ApiException.malformed(inRecord("'timestamp': " + e.getMessage()));
+      throw ErrorCode.MALFORMED_BODY.exception(inRecord("'timestamp': " + e.getMessage()));
     }
-    throw ApiException.malformed(inRecord("'timestamp' must be milliseconds since 1970"));
+    throw ErrorCode.MALFORMED_BODY.exception(inRecord("'timestamp' must be milliseconds since 1970"));
   }
 
   /** A number, also with a fraction of zeros or in a string, as data frames and spreadsheets write whole numbers. */

@@ -7,9 +7,8 @@ import io.ottla.broker.gateway.ReadCommand;
 import io.ottla.broker.gateway.ReadResult;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.Accept;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
-import io.ottla.broker.http.api.Disputed;
+import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.MediaTypes;
@@ -102,7 +101,8 @@ public final class RecordsController {
     Long timestamp = QueryParameters.timestamp(request);
     String offset = request.getParameter("offset");
     if (timestamp != null && offset != null) {
-      throw ApiException.badQuery("Query parameters 'offset' and 'timestamp' exclude each other.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' exclude each "
+          + "other.");
     }
     return timestamp == null ? offset(offset) : new OffsetSpec.AtTime(timestamp);
   }
@@ -121,7 +121,8 @@ public final class RecordsController {
           ? new OffsetSpec.At(number)
           : new OffsetSpec.BeforeEnd(-Math.max(number, Integer.MIN_VALUE));
     } catch (NumberFormatException e) {
-      throw ApiException.badQuery("Query parameter 'offset' must be a number, earliest, latest, or -N.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'offset' must be a number, earliest, latest, "
+          + "or -N.");
     }
   }
 
@@ -133,22 +134,25 @@ public final class RecordsController {
         PartitionOffsets range = records.of(request).offsets(command.topic(), command.partition());
         response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
         response.setHeader("High-Watermark", Long.toString(range.end()));
-        throw new ApiException(Disputed.OUT_OF_RANGE, e.code().httpStatus(), e.code().number(),
-            "Offset " + command.from()
-                + (e.code() == ErrorCode.OFFSET_TRIMMED ? " was removed" : " is beyond the end") + "; read from "
-                + range.beginning() + " (offset=earliest) to " + range.end() + " (offset=latest).");
+        ErrorCode code =
+            ClientListener.of(request).treatsOutOfRangeAsBadQuery() ? ErrorCode.INVALID_QUERY_PARAMETER : e.code();
+        throw code.exception("Offset " + command.from()
+            + (e.code() == ErrorCode.OFFSET_TRIMMED ? " was removed" : " is beyond the end") + "; read from "
+            + range.beginning() + " (offset=earliest) to " + range.end() + " (offset=latest).");
       }
       throw e;
     }
   }
 
   /** @param past how to go on without this record */
-  static ApiException undecodable(String problem, String topic, int partition, long offset, String past) {
+  static OttlaException undecodable(String problem, String topic, int partition, long offset, String past) {
     Map<String, Object> where = new LinkedHashMap<>();
     where.put("topic", topic);
     where.put("partition", partition);
     where.put("offset", offset);
-    return new ApiException(422, 422, problem + " at offset " + offset + ". To see every record, ask for "
-        + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to go on without this one, " + past + ".", where);
+    return new OttlaException(ErrorCode.UNDECODABLE_RECORD,
+        problem + " at offset " + offset + ". To see every record, ask for "
+            + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to go on without this one, " + past + ".",
+        where);
   }
 }

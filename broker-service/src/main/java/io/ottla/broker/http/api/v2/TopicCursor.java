@@ -1,8 +1,9 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.wire.ForwardReadRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +22,7 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   /** What fits twice into an answer's head, which every request takes memory for. */
   private static final int LONGEST = 7_500;
 
-  /** @throws ApiException 400 when the text is no cursor */
+  /** @throws OttlaException 400 when the text is no cursor */
   static TopicCursor parse(String text) {
     int at = text.indexOf('@');
     List<ReadPosition> positions = new ArrayList<>();
@@ -52,8 +53,9 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
     return time ? new OffsetSpec.AtTime(number) : new OffsetSpec.At(number);
   }
 
-  private static ApiException malformed() {
-    return ApiException.badQuery("Query parameter 'cursor' must be what the header Next-Cursor of an answer said.");
+  private static OttlaException malformed() {
+    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'cursor' must be what the header Next-Cursor "
+        + "of an answer said.");
   }
 
   /**
@@ -82,7 +84,8 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
       }
     }
     if (text.length() > LONGEST) {
-      throw ApiException.badQuery("This topic has too many partitions to be read with one cursor; read each at "
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("This topic has too many partitions to be read with one "
+          + "cursor; read each at "
           + "/topics/{topic}/partitions/{partition}/records.");
     }
     return text.append('@').append(topicId).toString();

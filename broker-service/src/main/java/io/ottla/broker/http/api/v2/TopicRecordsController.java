@@ -5,7 +5,6 @@ import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.TopicReadCommand;
 import io.ottla.broker.gateway.TopicReadResult;
 import io.ottla.broker.http.api.Accept;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
@@ -14,6 +13,7 @@ import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Record;
 import jakarta.servlet.http.HttpServletRequest;
@@ -82,7 +82,8 @@ public final class TopicRecordsController {
     TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
     UUID topicId = QueryParameters.uuid(request, ReadOn.TOPIC_ID_PARAMETER);
     if (cursor != null && topicId != null && !topicId.equals(cursor.topicId())) {
-      throw ApiException.badQuery("Query parameters 'cursor' and 'topic_id' name different topics.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor' and 'topic_id' name different "
+          + "topics.");
     }
     OffsetSpec start = start(request, cursor);
     ReadLimits bounds = ReadLimits.of(request, limits);
@@ -97,7 +98,8 @@ public final class TopicRecordsController {
     Long timestamp = QueryParameters.timestamp(request);
     String offset = request.getParameter("offset");
     if ((cursor == null ? 0 : 1) + (timestamp == null ? 0 : 1) + (offset == null ? 0 : 1) > 1) {
-      throw ApiException.badQuery("Query parameters 'cursor', 'offset' and 'timestamp' exclude each other.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' exclude "
+          + "each other.");
     }
     if (timestamp != null) {
       return new OffsetSpec.AtTime(timestamp);
@@ -108,7 +110,7 @@ public final class TopicRecordsController {
     if (offset == null || offset.equals("latest")) {
       return OffsetSpec.latest();
     }
-    throw ApiException.badQuery(
+    throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
         "Query parameter 'offset' must be earliest or latest where all partitions are read; 'cursor' names offsets.");
   }
 

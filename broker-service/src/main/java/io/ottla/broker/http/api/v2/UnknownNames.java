@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.http.api.ApiException;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.text.NearestName;
 import java.util.Collection;
 import java.util.List;
@@ -29,8 +30,8 @@ final class UnknownNames {
   }
 
   /** The 400 response for an unknown field, with the intended name if the field looks like a misspelling. */
-  static ApiException rejected(String name, List<String> known, String advice) {
-    return ApiException.malformed("Unknown field " + quoted(List.of(name)) + ". "
+  static OttlaException rejected(String name, List<String> known, String advice) {
+    return ErrorCode.MALFORMED_BODY.exception("Unknown field " + quoted(List.of(name)) + ". "
         + misspellingOf(name, known).map(meant -> "Did you mean '" + meant + "'?").orElse(advice));
   }
 

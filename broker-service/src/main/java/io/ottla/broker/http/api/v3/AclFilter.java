@@ -1,6 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
-import io.ottla.broker.http.api.ApiException;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Addresses;
@@ -38,7 +38,7 @@ record AclFilter(@Nullable ResourceType type, @Nullable String name, @Nullable P
     try {
       return Enum.valueOf(type, text.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw ApiException.badQuery("Query parameter '" + parameter + "' must be ANY or one of "
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + parameter + "' must be ANY or one of "
           + Arrays.toString(type.getEnumConstants()) + ".");
     }
   }

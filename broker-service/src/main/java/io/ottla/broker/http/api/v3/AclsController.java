@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclMistakes;
 import io.ottla.common.wire.AlterSecurityRequest;
@@ -92,7 +92,8 @@ public final class AclsController {
   public DeletedAcls delete(@PathVariable String cluster, HttpServletRequest request) {
     for (String required : List.of("resource_type", "pattern_type", "operation", "permission")) {
       if (request.getParameter(required) == null) {
-        throw ApiException.badQuery("Query parameter '" + required + "' is missing; ANY fits all.");
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + required + "' is missing; ANY fits "
+            + "all.");
       }
     }
     List<Acl> found = find(request);

@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.wire.AlterSecurityRequest;
 import io.swagger.v3.oas.annotations.Operation;
@@ -104,6 +104,6 @@ public final class ApiKeysController {
 
   private ApiKey require(String id) {
     return view.image().security().key(id)
-        .orElseThrow(() -> ApiException.notFound("API key " + id + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("API key " + id + " cannot be found."));
   }
 }

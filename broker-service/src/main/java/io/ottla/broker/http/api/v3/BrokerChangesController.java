@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -135,13 +134,13 @@ public final class BrokerChangesController {
 
   private static BrokerRegistration require(MetadataImage image, String broker) {
     return image.broker(PathParameters.broker(broker))
-        .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Broker " + broker + " cannot be found."));
   }
 
   private static BrokerRegistration requireDraining(MetadataImage image, String broker) {
     BrokerRegistration found = require(image, broker);
     if (!image.isDecommissioning(found.brokerId())) {
-      throw ApiException.notFound("Broker " + broker + " is not being decommissioned.");
+      throw ErrorCode.NOT_FOUND.exception("Broker " + broker + " is not being decommissioned.");
     }
     return found;
   }

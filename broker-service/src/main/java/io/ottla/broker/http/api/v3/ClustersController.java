@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v3;
 
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
@@ -95,7 +95,7 @@ public final class ClustersController {
 
   private static BrokerRegistration require(MetadataImage image, String broker) {
     return image.broker(PathParameters.broker(broker))
-        .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Broker " + broker + " cannot be found."));
   }
 
   private ResourceMaker maker(String cluster, HttpServletRequest request) {

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -108,7 +107,7 @@ public final class ConfigChangesController {
 
   private BrokerRegistration require(String broker, HttpServletRequest request) {
     return view.of(request).image().broker(PathParameters.broker(broker))
-        .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Broker " + broker + " cannot be found."));
   }
 
   private static OttlaException withRestart() {
@@ -119,7 +118,7 @@ public final class ConfigChangesController {
 
   private static void requireKnown(List<Change> changes, Set<String> known) {
     changes.stream().filter(change -> !known.contains(change.name())).findFirst().ifPresent(change -> {
-      throw ApiException.notFound("Config " + change.name() + " cannot be found.");
+      throw ErrorCode.NOT_FOUND.exception("Config " + change.name() + " cannot be found.");
     });
   }
 }

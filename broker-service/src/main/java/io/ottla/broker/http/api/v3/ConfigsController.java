@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.v3;
 
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.swagger.v3.oas.annotations.Operation;
@@ -59,7 +59,7 @@ public final class ConfigsController {
     Resources at = Resources.of(request, cluster);
     MetadataImage image = view.of(request).image();
     BrokerRegistration found = image.broker(PathParameters.broker(broker))
-        .orElseThrow(() -> ApiException.notFound("Broker " + broker + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Broker " + broker + " cannot be found."));
     return Collection.of("KafkaBrokerConfigList", at.url("/brokers/" + found.brokerId() + "/configs"),
         new ConfigMaker(at, image).of(found));
   }
@@ -75,6 +75,6 @@ public final class ConfigsController {
 
   private static <T> T named(String name, List<T> configs, Function<T, String> nameOf) {
     return configs.stream().filter(config -> nameOf.apply(config).equals(name)).findFirst()
-        .orElseThrow(() -> ApiException.notFound("Config " + name + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Config " + name + " cannot be found."));
   }
 }

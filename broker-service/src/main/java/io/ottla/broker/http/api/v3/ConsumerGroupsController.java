@@ -6,7 +6,6 @@ import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.GroupResponses;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
@@ -165,7 +164,7 @@ public final class ConsumerGroupsController {
       HttpServletRequest request) {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     if (!member(group, consumer, request).assigned().contains(wanted)) {
-      throw ApiException.notFound("Consumer " + consumer + " does not read partition " + wanted + ".");
+      throw ErrorCode.NOT_FOUND.exception("Consumer " + consumer + " does not read partition " + wanted + ".");
     }
     return maker(cluster, group, request).assignment(consumer, wanted);
   }

@@ -7,7 +7,6 @@ import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
@@ -93,8 +92,8 @@ public final class ConsumerLagsController {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     ConsumerGroupMaker make = new ConsumerGroupMaker(Resources.of(request, cluster), group);
     return lags(group, wanted::equals, request).stream().findFirst().map(make::lag).orElseThrow(
-        () -> ApiException
-            .notFound("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
+        () -> ErrorCode.NOT_FOUND
+            .exception("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
   }
 
   /**

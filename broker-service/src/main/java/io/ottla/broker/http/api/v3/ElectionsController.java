@@ -1,13 +1,13 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.PartitionRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.ElectLeadersRequest;
 import io.ottla.common.wire.ElectLeadersResponse;
@@ -68,7 +68,7 @@ public final class ElectionsController {
       HttpServletRequest request) {
     int number = PathParameters.partition(partition);
     if (require(topic, request).partition(number).isEmpty()) {
-      throw ApiException.unknownPartition(partition);
+      throw PathParameters.unknownPartition(partition);
     }
     ElectLeadersResponse held = elect(body, topic, number, request);
     if (!held.failures().isEmpty()) {
@@ -85,7 +85,7 @@ public final class ElectionsController {
   }
 
   private TopicImage require(String topic, HttpServletRequest request) {
-    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
+    return view.of(request).image().topic(topic).orElseThrow(PathParameters::unhosted);
   }
 
   private static ElectionResults results(ElectLeadersResponse held) {
@@ -94,7 +94,8 @@ public final class ElectionsController {
             .map(one -> new ElectionResults.Elected(one.topic(), one.partition(), one.leader(), one.unclean()))
             .toList(),
         held.failures().stream()
-            .map(one -> new PartitionFailure(one.topic(), one.partition(), one.code().number(), one.message()))
+            .map(one -> new PartitionFailure(one.topic(), one.partition(), HttpError.of(one.code()).errorCode(),
+                one.message()))
             .toList());
   }
 }

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -89,7 +88,7 @@ public final class PartitionsController {
       return new DeletedRecordsResource(records.of(request).deleteRecords(topic, number, body.beforeOffset()));
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-        throw new ApiException(400, 40002,
+        throw ErrorCode.INVALID_OFFSET.exception(
             "Offset " + body.beforeOffset() + " lies beyond what is committed, which ends at "
                 + records.of(request).offsets(topic, number).end() + ".");
       }
@@ -125,7 +124,7 @@ public final class PartitionsController {
     int id = PathParameters.broker(broker);
     PartitionState state = requirePartition(topic, number, request);
     if (!state.isReplica(id)) {
-      throw ApiException.notFound("Broker " + id + " holds no replica of this partition.");
+      throw ErrorCode.NOT_FOUND.exception("Broker " + id + " holds no replica of this partition.");
     }
     return make.replica(topic, number, state, id);
   }
@@ -135,11 +134,11 @@ public final class PartitionsController {
   }
 
   private TopicImage requireTopic(String topic, HttpServletRequest request) {
-    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
+    return view.of(request).image().topic(topic).orElseThrow(PathParameters::unhosted);
   }
 
   private PartitionState requirePartition(String topic, int partition, HttpServletRequest request) {
     return requireTopic(topic, request).partition(partition)
-        .orElseThrow(() -> ApiException.unknownPartition(Integer.toString(partition)));
+        .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(partition)));
   }
 }

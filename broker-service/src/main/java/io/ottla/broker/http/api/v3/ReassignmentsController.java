@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -9,6 +8,7 @@ import io.ottla.broker.http.api.v3.request.PartitionRequests;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
@@ -70,7 +70,7 @@ public final class ReassignmentsController {
       if (error == null) {
         successes.add(new ReassignmentResults.Success(answer.topic(), answer.partition()));
       } else {
-        failures.add(new PartitionFailure(answer.topic(), answer.partition(), error.number(),
+        failures.add(new PartitionFailure(answer.topic(), answer.partition(), HttpError.of(error).errorCode(),
             message(answer, error)));
       }
     }
@@ -108,7 +108,7 @@ public final class ReassignmentsController {
     int number = PathParameters.partition(partition);
     PartitionState state = require(found, number);
     if (!state.reassigning()) {
-      throw ApiException.notFound("Partition " + number + " of topic " + topic + " is not being reassigned.");
+      throw ErrorCode.NOT_FOUND.exception("Partition " + number + " of topic " + topic + " is not being reassigned.");
     }
     return new MaintenanceMaker(at, image).reassignment(found, number, state);
   }
@@ -162,11 +162,11 @@ public final class ReassignmentsController {
   }
 
   private static TopicImage require(MetadataImage image, String topic) {
-    return image.topic(topic).orElseThrow(ApiException::unhosted);
+    return image.topic(topic).orElseThrow(PathParameters::unhosted);
   }
 
   private static PartitionState require(TopicImage topic, int partition) {
     return topic.partition(partition)
-        .orElseThrow(() -> ApiException.unknownPartition(Integer.toString(partition)));
+        .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(partition)));
   }
 }

@@ -1,11 +1,12 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.wire.AlterTopicConfigsRequest;
@@ -103,11 +104,11 @@ public final class TopicChangesController {
 
   private static void requireKnown(String config) {
     if (TopicConfigs.key(config).isEmpty()) {
-      throw ApiException.notFound("Config " + config + " cannot be found.");
+      throw ErrorCode.NOT_FOUND.exception("Config " + config + " cannot be found.");
     }
   }
 
   private TopicImage require(String topic, HttpServletRequest request) {
-    return view.of(request).image().topic(topic).orElseThrow(ApiException::unhosted);
+    return view.of(request).image().topic(topic).orElseThrow(PathParameters::unhosted);
   }
 }

@@ -1,11 +1,12 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.TopicRequests;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ConfigValue;
@@ -122,11 +123,11 @@ public final class TopicsController {
     MetadataImage image = view.of(request).image();
     TopicImage found = require(image, topic);
     ConfigValue value = TopicConfigs.key(name).map(key -> image.topicConfig(found, key.name()))
-        .orElseThrow(() -> ApiException.notFound("Config " + name + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Config " + name + " cannot be found."));
     return new ConfigMaker(at, image).topic(found, value);
   }
 
   private static TopicImage require(MetadataImage image, String topic) {
-    return image.topic(topic).orElseThrow(ApiException::unhosted);
+    return image.topic(topic).orElseThrow(PathParameters::unhosted);
   }
 }

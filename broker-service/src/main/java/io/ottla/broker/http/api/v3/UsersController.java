@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v3;
 
 import io.ottla.broker.gateway.AdminGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v3.request.SecurityRequests;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.User;
 import io.ottla.common.wire.AlterSecurityRequest;
 import io.ottla.common.wire.AlterSecurityRequest.UserAction;
@@ -122,13 +122,13 @@ public final class UsersController {
 
   private String verifier(String password) {
     PasswordRules.problem(password).ifPresent(problem -> {
-      throw ApiException.malformed("'password' " + problem + ".");
+      throw ErrorCode.MALFORMED_BODY.exception("'password' " + problem + ".");
     });
     return PasswordVerifier.of(password, random);
   }
 
   private User require(String name) {
     return view.image().security().user(name)
-        .orElseThrow(() -> ApiException.notFound("User " + name + " cannot be found."));
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("User " + name + " cannot be found."));
   }
 }

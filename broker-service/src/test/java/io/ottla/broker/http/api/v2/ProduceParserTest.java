@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.gateway.ProducerRecord;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.formats.json.JsonKey;
 import java.io.IOException;
@@ -64,7 +64,7 @@ final class ProduceParserTest {
   @ValueSource(strings = {"A", "A===", "====", "AA=A", "=AAA", "AA==AAAA", "AAA-", "AA A", "AAé", "AAA\\u0141", "AA="})
   void whatIsNoBase64IsRefused(String digits) {
     assertThatThrownBy(() -> parse("{\"records\":[{\"value\":\"" + digits + "\"}]}", EmbeddedFormat.BINARY))
-        .isInstanceOf(ApiException.class).hasMessageContaining("not a base64 string");
+        .isInstanceOf(OttlaException.class).hasMessageContaining("not a base64 string");
   }
 
   private String blank() {

@@ -3,9 +3,9 @@ package io.ottla.broker.http.api.v2;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.error.OttlaException;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -38,7 +38,7 @@ class TopicCursorTest {
   @Test
   void sixHundredPartitionsFitTwiceIntoAnAnswersHead() {
     assertThat(cursor(600).text(0)).hasSizeLessThan(7_500);
-    assertThatThrownBy(() -> cursor(3_000).text(0)).isInstanceOf(ApiException.class)
+    assertThatThrownBy(() -> cursor(3_000).text(0)).isInstanceOf(OttlaException.class)
         .hasMessageContaining("too many partitions");
   }
 

@@ -5,10 +5,10 @@ import io.ottla.broker.gateway.ProduceCommand;
 import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.gateway.RecordResult;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,10 +43,10 @@ final class DocumentProducer {
     Iterator<RecordResult> results = produce(good, memory).iterator();
     List<RecordReport> reports = new ArrayList<>();
     for (RecordDocument document : documents) {
-      ApiException refusal = document.refusal();
+      OttlaException refusal = document.refusal();
       reports.add(refusal == null
           ? report(document, results.next())
-          : failed(document.id(), refusal.errorCode(), refusal.getMessage(), Outcome.REFUSED));
+          : failed(document.id(), HttpError.of(refusal.code()).errorCode(), refusal.getMessage(), Outcome.REFUSED));
     }
     return reports;
   }
@@ -70,7 +70,7 @@ final class DocumentProducer {
   private RecordReport report(RecordDocument document, RecordResult result) {
     return switch (result) {
       case RecordResult.Failed(Integer _, ErrorCode code, String message) ->
-          failed(document.id(), code.number(), message, code.outcome());
+          failed(document.id(), HttpError.of(code).errorCode(), message, code.outcome());
       case RecordResult.Written(int partition, long offset, long timestamp) -> {
         ProducerRecord record = Objects.requireNonNull(document.record());
         yield new RecordReport.Written(document.id(), document.id() == null ? 200 : null, clusterId, topic, partition,

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v3.produce;
 
-import io.ottla.broker.http.api.ApiException;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,7 +29,7 @@ final class DocumentReader {
   /**
    * The next object, as soon as its last byte is there; null at the end.
    *
-   * @throws ApiException 400 or 413; where the next one begins is not known then
+   * @throws OttlaException 400 or 413; where the next one begins is not known then
    */
   byte @Nullable [] next() throws IOException {
     while (from == to || isBlank(buffer[from])) {
@@ -41,7 +42,7 @@ final class DocumentReader {
       }
     }
     if (buffer[from] != '{') {
-      throw ApiException.malformed("Records are JSON objects, one after the other and not in an array.");
+      throw ErrorCode.MALFORMED_BODY.exception("Records are JSON objects, one after the other and not in an array.");
     }
     int length = length();
     byte[] document = Arrays.copyOfRange(buffer, from, from + length);
@@ -80,7 +81,7 @@ final class DocumentReader {
   private byte at(int index) throws IOException {
     while (from + index >= to) {
       if (!fill()) {
-        throw ApiException.malformed("The last record breaks off.");
+        throw ErrorCode.MALFORMED_BODY.exception("The last record breaks off.");
       }
     }
     return buffer[from + index];
@@ -99,7 +100,7 @@ final class DocumentReader {
   private void makeRoom() {
     int kept = to - from;
     if (kept >= maxBytes) {
-      throw ApiException.tooLarge("A record of the request is larger than " + maxBytes + " bytes.");
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record of the request is larger than " + maxBytes + " bytes.");
     }
     int size = kept < FIRST_BYTES ? FIRST_BYTES : Math.min(2 * kept, maxBytes);
     memory.add(size - buffer.length);

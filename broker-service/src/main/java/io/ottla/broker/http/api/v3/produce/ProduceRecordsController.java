@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonBodyResolver;
@@ -15,6 +14,8 @@ import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.time.MonotonicClock;
 import jakarta.servlet.http.HttpServletRequest;
@@ -68,7 +69,7 @@ public final class ProduceRecordsController {
     JsonBodyResolver.requireJson(request);
     boolean chunked = request.getHeader("Transfer-Encoding") != null;
     if (!chunked && request.getContentLengthLong() <= 0) {
-      throw new ApiException(422, 42206, "The request body is empty.");
+      throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
     }
     AccessCheck check = chunked ? records.of(request).openStream(topic) : AccessCheck.NONE;
     InputStream body = chunked ? BodyReader.open(request) : whole(request);
@@ -123,13 +124,13 @@ public final class ProduceRecordsController {
   private List<RecordDocument> entries(JsonParser json, byte[] body) throws IOException {
     JsonToken first = json.nextToken();
     if (first != null && first != JsonToken.START_OBJECT) {
-      throw ApiException.malformed("The request body must be an object with 'entries'.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object with 'entries'.");
     }
     List<RecordDocument> entries = new ArrayList<>();
     for (String name = first == null ? null : json.nextFieldName(); name != null; name = json.nextFieldName()) {
       JsonToken token = json.nextToken();
       if (!name.equals("entries") || (token != JsonToken.START_ARRAY && token != JsonToken.VALUE_NULL)) {
-        throw ApiException.malformed("The request body has one member, the array 'entries'.");
+        throw ErrorCode.MALFORMED_BODY.exception("The request body has one member, the array 'entries'.");
       }
       while (token == JsonToken.START_ARRAY && json.nextToken() != JsonToken.END_ARRAY) {
         if (entries.size() == limits.maxRecords()) {
@@ -144,8 +145,8 @@ public final class ProduceRecordsController {
     return entries;
   }
 
-  private static ApiException notABatch(String message) {
-    return new ApiException(422, 42208, message);
+  private static OttlaException notABatch(String message) {
+    return ErrorCode.INVALID_PRODUCE_BATCH.exception(message);
   }
 
   private DocumentProducer producer(String topic, HttpServletRequest request) {

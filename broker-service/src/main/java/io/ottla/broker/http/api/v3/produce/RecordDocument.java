@@ -2,10 +2,11 @@ package io.ottla.broker.http.api.v3.produce;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.broker.gateway.ProducerRecord;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.http.api.v2.HeaderFields;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Header;
 import io.ottla.formats.Timestamps;
 import io.ottla.formats.json.JsonKey;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param refusal null when it is not
  */
 record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable String valueType,
-    @Nullable ProducerRecord record, @Nullable ApiException refusal) {
+    @Nullable ProducerRecord record, @Nullable OttlaException refusal) {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
   private static final int SHOWN = 40;
 
@@ -38,7 +39,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
    * Reads an object.
    *
    * @param inBatch whether it has an id
-   * @throws ApiException 400 when it is not JSON
+   * @throws OttlaException 400 when it is not JSON
    */
   static RecordDocument read(byte[] json, boolean inBatch) {
     Map<String, byte[]> members = members(json);
@@ -64,18 +65,18 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
       }
       return new RecordDocument(id, key.type(), value.type(),
           new ProducerRecord(partition, timestamp, key.bytes(), value.bytes(), headers), null);
-    } catch (ApiException e) {
+    } catch (OttlaException e) {
       return refused(id, e);
     }
   }
 
   /** One that is not written. */
-  static RecordDocument refused(@Nullable String id, ApiException refusal) {
+  static RecordDocument refused(@Nullable String id, OttlaException refusal) {
     return new RecordDocument(id, null, null, null, refusal);
   }
 
-  private static ApiException refused(String message) {
-    return ApiException.malformed("Bad Request: " + message);
+  private static OttlaException refused(String message) {
+    return ErrorCode.MALFORMED_BODY.exception("Bad Request: " + message);
   }
 
   /** The members of an object, each as its compact JSON text. */

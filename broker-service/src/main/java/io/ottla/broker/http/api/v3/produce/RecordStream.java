@@ -2,10 +2,10 @@ package io.ottla.broker.http.api.v3.produce;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.broker.gateway.AccessCheck;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
+import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
@@ -116,11 +116,8 @@ final class RecordStream {
         memory.add(held);
         arrivals.add(new Arrival(RecordDocument.read(json, false), bytes, held));
       }
-    } catch (ApiException e) {
-      arrivals.add(Arrival.of(RecordDocument.refused(null, e)));
     } catch (OttlaException e) {
-      arrivals.add(Arrival.of(RecordDocument.refused(null,
-          new ApiException(e.code().httpStatus(), e.code().number(), e.getMessage()))));
+      arrivals.add(Arrival.of(RecordDocument.refused(null, e)));
     } catch (IOException e) {
       LOG.debug("event=record_stream_broke_off", e);
     }
@@ -179,7 +176,7 @@ final class RecordStream {
     try {
       check.run();
     } catch (OttlaException e) {
-      say(List.of(new RecordReport.Failed(null, e.code().number(), e.getMessage(), "refused")));
+      say(List.of(new RecordReport.Failed(null, HttpError.of(e.code()).errorCode(), e.getMessage(), "refused")));
       return false;
     }
     if (producer.isStopping()) {

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v3.request;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import io.ottla.broker.http.api.ApiException;
 import io.ottla.broker.http.api.FieldFault;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -73,7 +72,8 @@ public final class TopicRequests {
       try {
         return Integer.parseInt(partition);
       } catch (NumberFormatException e) {
-        throw ApiException.malformed("'" + partition + "' in 'replicas_assignments' is not a partition number.");
+        throw ErrorCode.MALFORMED_BODY.exception("'" + partition + "' in 'replicas_assignments' is not a partition "
+            + "number.");
       }
     }
   }
@@ -111,7 +111,7 @@ public final class TopicRequests {
       Set<String> names = new HashSet<>();
       for (Change change : changes) {
         if (!names.add(change.name())) {
-          throw ApiException.malformed("Config " + change.name() + " is given twice.");
+          throw ErrorCode.MALFORMED_BODY.exception("Config " + change.name() + " is given twice.");
         }
       }
       return changes;
@@ -131,12 +131,13 @@ public final class TopicRequests {
       return switch (operation == null ? "SET" : operation.toUpperCase(Locale.ROOT)) {
         case "SET" -> {
           if (value == null) {
-            throw ApiException.malformed("Config " + name + " has no 'value'.");
+            throw ErrorCode.MALFORMED_BODY.exception("Config " + name + " has no 'value'.");
           }
           yield new Change(name, value);
         }
         case "DELETE" -> new Change(name, null);
-        default -> throw ApiException.malformed("'operation' of config " + name + " must be SET or DELETE.");
+        default -> throw ErrorCode.MALFORMED_BODY.exception("'operation' of config " + name + " must be SET or "
+            + "DELETE.");
       };
     }
   }

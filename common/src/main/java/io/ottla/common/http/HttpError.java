@@ -1,0 +1,78 @@
+package io.ottla.common.http;
+
+import io.ottla.common.config.Dialect;
+import io.ottla.common.error.ErrorCode;
+
+/**
+ * The mapping from the error catalogue to HTTP.
+ *
+ * @param status the status of a request that fails as a whole
+ * @param errorCode the {@code error_code} in the body, as Kafka's REST proxies define it
+ */
+public record HttpError(int status, int errorCode) {
+  /** Returns the default mapping, which also applies to requests between nodes. */
+  public static HttpError of(ErrorCode code) {
+    return switch (code) {
+      case INVALID_REQUEST, MALFORMED_BODY, INVALID_BASE64, INVALID_QUERY_PARAMETER -> new HttpError(400, 400);
+      case TOPIC_EXISTS, INVALID_PARTITIONS, INVALID_REPLICATION_FACTOR, INVALID_REPLICA_ASSIGNMENT, INVALID_CONFIG,
+          INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION, CORRUPT_BATCH, INVALID_GROUP_ID, INVALID_OFFSET ->
+          new HttpError(400, 40002);
+      case AUTHENTICATION_FAILED -> new HttpError(401, 40101);
+      case HOST_NOT_ALLOWED -> new HttpError(403, 403);
+      case NOT_AUTHORIZED -> new HttpError(403, 40301);
+      case NO_REASSIGNMENT, UNKNOWN_USER, NOT_FOUND, MALFORMED_PARTITION -> new HttpError(404, 404);
+      case UNKNOWN_TOPIC -> new HttpError(404, 40401);
+      case UNKNOWN_PARTITION, NEGATIVE_PARTITION -> new HttpError(404, 40402);
+      case UNKNOWN_TOPIC_ID, UNKNOWN_MEMBER_ID, UNKNOWN_TOPIC_OR_PARTITION -> new HttpError(404, 40403);
+      case GROUP_ID_NOT_FOUND -> new HttpError(404, 40405);
+      case METHOD_NOT_ALLOWED -> new HttpError(405, 405);
+      case NOT_ACCEPTABLE -> new HttpError(406, 406);
+      case CONSUMER_FORMAT_MISMATCH -> new HttpError(406, 40601);
+      case CLIENT_TOO_SLOW -> new HttpError(408, 408);
+      case STALE_TOPIC_ID, OUT_OF_ORDER_SEQUENCE, DUPLICATE_SEQUENCE, INVALID_PRODUCER_EPOCH, STALE_BROKER_EPOCH,
+          UNKNOWN_BROKER, DUPLICATE_BROKER, INVALID_CLUSTER_ID, INVALID_UPDATE_VERSION, INELIGIBLE_REPLICA,
+          NEW_LEADER_ELECTED, PREFERRED_LEADER_NOT_AVAILABLE, WOULD_LOSE_DATA, BROKER_IN_USE, UNSUPPORTED_LEVEL,
+          LAST_ADMINISTRATOR -> new HttpError(409, 40901);
+      case MEMBER_EXISTS, USER_EXISTS -> new HttpError(409, 40902);
+      case CONCURRENT_POLL, ILLEGAL_GROUP_STATE, NOT_SUBSCRIBED, PARTITION_NOT_ASSIGNED -> new HttpError(409, 40903);
+      case OFFSET_TRIMMED -> new HttpError(410, 41001);
+      case RECORD_TOO_LARGE, REQUEST_TOO_LARGE -> new HttpError(413, 413);
+      case UNSUPPORTED_MEDIA_TYPE, UNSUPPORTED_V2_MEDIA_TYPE -> new HttpError(415, 415);
+      case OFFSET_OUT_OF_RANGE -> new HttpError(416, 41601);
+      case INCOMPLETE_REQUEST, UNDECODABLE_RECORD -> new HttpError(422, 422);
+      case INVALID_FETCH_MIN_BYTES -> new HttpError(422, 40001);
+      case INVALID_CONSUMER_CONFIG -> new HttpError(422, 42204);
+      case INVALID_TOPIC_NAME, EMPTY_BODY -> new HttpError(422, 42206);
+      case INVALID_PRODUCE_BATCH -> new HttpError(422, 42208);
+      case THROTTLED -> new HttpError(429, 42901);
+      // Not 503, after which Tomcat closes the connection: reconnecting clients would add to the load.
+      case OVERLOADED -> new HttpError(429, 42902);
+      case INTERNAL -> new HttpError(500, 500);
+      case STORAGE_ERROR -> new HttpError(500, 50002);
+      case NOT_ENOUGH_REPLICAS, NOT_ENOUGH_REPLICAS_AFTER_APPEND, REQUEST_TIMED_OUT, INDETERMINATE, STORAGE_FULL ->
+          new HttpError(503, 50003);
+      case OFFSET_NOT_AVAILABLE, NOT_LEADER, LEADER_NOT_AVAILABLE, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, BUSY,
+          NOT_CONTROLLER, CONTROLLER_NOT_AVAILABLE, NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS ->
+          new HttpError(503, 50302);
+    };
+  }
+
+  /** Returns the mapping that the clients of another REST proxy expect. */
+  public static HttpError of(ErrorCode code, Dialect dialect) {
+    return switch (dialect) {
+      case CONFLUENT -> of(code);
+      case STRIMZI -> switch (code) {
+        case UNSUPPORTED_V2_MEDIA_TYPE, MALFORMED_PARTITION, NEGATIVE_PARTITION -> new HttpError(400, 400);
+        case PARTITION_NOT_ASSIGNED -> new HttpError(404, 404);
+        case INVALID_BASE64 -> new HttpError(422, 422);
+        case NOT_SUBSCRIBED -> new HttpError(500, 500);
+        default -> of(code);
+      };
+      case REDPANDA -> switch (code) {
+        case INVALID_QUERY_PARAMETER -> new HttpError(400, 40002);
+        case MALFORMED_BODY, INVALID_BASE64 -> new HttpError(422, 422);
+        default -> of(code);
+      };
+    };
+  }
+}
