@@ -2,11 +2,11 @@ package io.ottla.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.client.HttpTransport;
-import io.ottla.cli.client.NodeSecrets;
 import io.ottla.cli.client.Reply;
+import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

@@ -5,7 +5,7 @@ import io.ottla.cli.bench.BenchOptions;
 import io.ottla.cli.bench.BenchReport;
 import io.ottla.cli.bench.HttpTarget;
 import io.ottla.cli.bench.Machine;
-import io.ottla.cli.client.Login;
+import io.ottla.cli.security.Login;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,14 +1,15 @@
 package io.ottla.cli;
 
 import io.ottla.cli.client.HttpTransport;
-import io.ottla.cli.client.NodeCertificate;
-import io.ottla.cli.client.NodeSecrets;
 import io.ottla.cli.local.ClusterSpec;
 import io.ottla.cli.local.DataDirectory;
 import io.ottla.cli.local.Installation;
 import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.security.NodeCertificate;
+import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
+import io.ottla.formats.security.NodeSecrets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -40,9 +41,10 @@ public record Context(Console console, Path home, String java, Map<String, Strin
         ? Stream.of(defaultClusterDirectory(), defaultDevDirectory())
         : Stream.of(dataDirectory)).map(DataDirectory::new).toList();
     return new HttpTransport(() -> {
-      NodeSecrets named = NodeSecrets.of(environment);
-      return named.isEmpty()
-          ? new NodeSecrets(places.stream().flatMap(place -> place.secrets().secrets().stream()).toList())
+      NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
+          .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
+      return named.all().isEmpty()
+          ? new NodeSecrets(places.stream().flatMap(place -> place.secrets().all().stream()).toList(), List.of())
           : named;
     }, certificate(places));
   }

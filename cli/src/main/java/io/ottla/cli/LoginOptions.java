@@ -1,7 +1,8 @@
 package io.ottla.cli;
 
-import io.ottla.cli.client.Login;
-import io.ottla.cli.client.Pem;
+import io.ottla.cli.security.Login;
+import io.ottla.cli.security.Pem;
+import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.IOException;

@@ -3,11 +3,11 @@ package io.ottla.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.boot.TestCertificate;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.client.HttpTransport;
-import io.ottla.cli.client.NodeCertificate;
 import io.ottla.cli.local.DataDirectory;
+import io.ottla.cli.security.NodeCertificate;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.http.InternalExchange;
 import io.ottla.common.http.InternalServer;

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.ottla.broker.boot.TestCertificate;
-import io.ottla.cli.client.Pem;
+import io.ottla.cli.security.Pem;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cluster.kit.FreePorts;
 import io.ottla.cluster.kit.InProcessCli;

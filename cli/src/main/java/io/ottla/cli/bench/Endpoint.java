@@ -1,6 +1,6 @@
 package io.ottla.cli.bench;
 
-import io.ottla.cli.client.Login;
+import io.ottla.cli.security.Login;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -2,10 +2,10 @@ package io.ottla.cli.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
-import io.ottla.cli.client.Login;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
+import io.ottla.cli.security.Login;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;

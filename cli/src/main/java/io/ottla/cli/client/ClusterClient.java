@@ -3,6 +3,7 @@ package io.ottla.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.security.Login;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;

@@ -1,5 +1,9 @@
 package io.ottla.cli.client;
 
+import io.ottla.cli.security.Login;
+import io.ottla.cli.security.NodeCertificate;
+import io.ottla.formats.security.CallerSession;
+import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -12,6 +16,7 @@ import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -24,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * have seen the request? Safe for use by many threads.
  */
 public final class HttpTransport {
+  private static final String SESSION_HEADER = "Ottla-Session";
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
   /** The JDK counts the TLS handshake as part of connecting, and a handshake needs CPU time on both sides. */
   private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(15);
@@ -38,7 +44,7 @@ public final class HttpTransport {
   private final @Nullable String authorization;
   private final Supplier<NodeSecrets> secrets;
   private final @Nullable NodeCertificate certificate;
-  private final Map<String, NodeSession> sessions = new ConcurrentHashMap<>();
+  private final Map<String, CallerSession> sessions = new ConcurrentHashMap<>();
   /** Nodes that were found to have no TLS. */
   private final Set<String> plain = ConcurrentHashMap.newKeySet();
 
@@ -117,8 +123,8 @@ public final class HttpTransport {
 
   /** Makes the call and waits for the whole answer, {@code timeout} at most. */
   public Result exchange(URI server, Call call, Duration timeout) throws InterruptedException {
-    NodeSession known = sessions.get(server.getAuthority());
-    if (known == null && !secrets.get().secrets().isEmpty()) {
+    CallerSession known = sessions.get(server.getAuthority());
+    if (known == null && !secrets.get().all().isEmpty()) {
       known = begin(server, timeout); // nodes count and report calls without one
     }
     Result result = send(server, call, timeout, known);
@@ -130,7 +136,7 @@ public final class HttpTransport {
     if (!asksForSecret(result)) {
       return result;
     }
-    NodeSession begun = begin(server, timeout);
+    CallerSession begun = begin(server, timeout);
     Result again = begun == null ? result : send(server, call, timeout, begun);
     return asksForSecret(again)
         ? new Result.NotSent("it answers only those who know its secret, and OTTLA_CONTROLLER_SECRET_FILE or"
@@ -140,17 +146,17 @@ public final class HttpTransport {
 
   private static boolean asksForSecret(Result result) {
     return result instanceof Result.Answered(Reply reply) && reply.status() == 401
-        && reply.headers().firstValue("WWW-Authenticate").filter(NodeSession.HEADER::equals).isPresent();
+        && reply.headers().firstValue("WWW-Authenticate").filter(SESSION_HEADER::equals).isPresent();
   }
 
   /** Null when this node cannot be convinced. */
-  private @Nullable NodeSession begin(URI server, Duration timeout) throws InterruptedException {
-    NodeSession.Hello hello = NodeSession.Hello.of(secrets.get());
+  private @Nullable CallerSession begin(URI server, Duration timeout) throws InterruptedException {
+    CallerSession.Hello hello = CallerSession.Hello.of(secrets.get(), UUID.randomUUID().toString(), "");
     HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout)
-        .header(NodeSession.HEADER, hello.text()).POST(HttpRequest.BodyPublishers.noBody());
+        .header(SESSION_HEADER, hello.text()).POST(HttpRequest.BodyPublishers.noBody());
     try {
-      NodeSession session = hello.answered(send(server, resolve(server, "/").resolve(NodeSession.PATH), request)
-          .headers().firstValue(NodeSession.HEADER).orElse(""));
+      CallerSession session = hello.answered(send(server, resolve(server, "/").resolve("/session"), request)
+          .headers().firstValue(SESSION_HEADER).orElse(""));
       if (session != null) {
         sessions.put(server.getAuthority(), session);
       }
@@ -160,13 +166,13 @@ public final class HttpTransport {
     }
   }
 
-  private Result send(URI server, Call call, Duration timeout, @Nullable NodeSession session)
+  private Result send(URI server, Call call, Duration timeout, @Nullable CallerSession session)
       throws InterruptedException {
     URI uri = resolve(server, call.path());
     HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout).header("Accept", call.accept());
     if (session != null) {
-      request.header(NodeSession.HEADER, session.sign(call.method(),
-          uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()), call.body()));
+      request.header(SESSION_HEADER, session.sign(call.method(),
+          uri.getRawPath() + (uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery()), call.body()).text());
     }
     if (authorization != null) {
       request.header("Authorization", authorization);

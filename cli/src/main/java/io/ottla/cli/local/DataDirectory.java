@@ -1,9 +1,10 @@
 package io.ottla.cli.local;
 
-import io.ottla.cli.client.NodeSecrets;
+import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -68,7 +69,7 @@ public record DataDirectory(Path root) {
 
   /** Contents of these files. */
   public NodeSecrets secrets() {
-    return NodeSecrets.read(secretFiles().values());
+    return SecretFile.nodeSecrets(secretFiles().values());
   }
 
   /** Makes the secrets of a new cluster, readable for nobody else. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
-import io.ottla.cli.client.Login;
+import io.ottla.cli.security.Login;
 import io.ottla.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,5 @@
 package io.ottla.cluster.kit;
 
-import io.ottla.cli.client.NodeCertificate;
-import io.ottla.cli.client.NodeSecrets;
 import io.ottla.cli.local.AotTraining;
 import io.ottla.cli.local.App;
 import io.ottla.cli.local.ClusterSpec;
@@ -10,8 +8,10 @@ import io.ottla.cli.local.Distribution;
 import io.ottla.cli.local.Installation;
 import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.security.NodeCertificate;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.wire.ReplicaStatusResponse;
+import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

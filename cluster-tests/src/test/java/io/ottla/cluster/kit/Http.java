@@ -1,12 +1,12 @@
 package io.ottla.cluster.kit;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.client.HttpTransport;
-import io.ottla.cli.client.NodeCertificate;
-import io.ottla.cli.client.NodeSecrets;
 import io.ottla.cli.client.Reply;
+import io.ottla.cli.security.NodeCertificate;
+import io.ottla.formats.security.NodeSecrets;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

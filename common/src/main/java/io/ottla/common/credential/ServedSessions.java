@@ -2,6 +2,9 @@ package io.ottla.common.credential;
 
 import io.ottla.common.config.Role;
 import io.ottla.common.random.RandomSource;
+import io.ottla.formats.security.Hmac;
+import io.ottla.formats.security.NodeSecret;
+import io.ottla.formats.security.NodeSecrets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The sessions at the node that is called. They live in its memory only. Any thread. */
 public final class ServedSessions {
-  /** Stands for the digest of a body that is too large to be kept until it is whole. */
-  static final String UNSIGNED_BODY = "-";
   private static final long LIFE_MS = 3_600_000;
   private static final int MAX_SESSIONS = 4_096;
   private static final int HELLO_PARTS = 2;
@@ -54,22 +55,22 @@ public final class ServedSessions {
       throw new RefusedCallerException(Refusal.BAD_MAC);
     }
     String theirs = parts.get(1);
-    if (!theirs.isEmpty() && !clusterId.isEmpty() && !theirs.equals(Seal.text(clusterId))) {
+    if (!theirs.isEmpty() && !clusterId.isEmpty() && !theirs.equals(Hmac.text(clusterId))) {
       throw new RefusedCallerException(Refusal.CLUSTER_ID);
     }
     String id = random.nextUuid().toString();
-    SecretKey key = Seal.sessionKey(shared, parts.getFirst(), id);
+    SecretKey key = Hmac.sessionKey(shared, parts.getFirst(), id);
     Session session = new Session(shared, key, nowMs + LIFE_MS, new ReplayWindow());
     synchronized (this) {
       sessions.put(id, session);
     }
-    return id + "." + Seal.of(key, "welcome");
+    return id + "." + Hmac.of(key, "welcome");
   }
 
   private static @Nullable NodeSecret shared(NodeSecrets secrets, String said, List<String> seals) {
     for (NodeSecret secret : secrets.all()) {
-      String own = Seal.of(secret.key(), "hello", said);
-      if (seals.stream().anyMatch(seal -> Seal.equal(seal, own))) {
+      String own = Hmac.of(secret.key(), "hello", said);
+      if (seals.stream().anyMatch(seal -> Hmac.equal(seal, own))) {
         return secret;
       }
     }
@@ -80,15 +81,15 @@ public final class ServedSessions {
   public record Call(Role role, long number, String digest, SecretKey key) {
     /** Refuses a body that is not the one that was sent. */
     public void requireBody(byte[] body) throws RefusedCallerException {
-      if (!digest.equals(Seal.digest(body))) {
+      if (!digest.equals(Hmac.digest(body))) {
         throw new RefusedCallerException(Refusal.BAD_MAC);
       }
     }
 
     /** What the answer carries. */
     public String answer(int status, byte @Nullable [] body) {
-      String of = body == null ? UNSIGNED_BODY : Seal.digest(body);
-      return of + "." + Seal.of(key, "answer", Long.toString(number), Integer.toString(status), of);
+      String of = body == null ? Hmac.UNSIGNED_BODY : Hmac.digest(body);
+      return of + "." + Hmac.of(key, "answer", Long.toString(number), Integer.toString(status), of);
     }
   }
 
@@ -107,7 +108,7 @@ public final class ServedSessions {
     if (session == null || session.endMs() < nowMs || !secrets.all().contains(session.secret())) {
       throw new RefusedCallerException(Refusal.UNKNOWN_SESSION);
     }
-    if (!Seal.matches(parts[3], session.key(), "request", method, uri, parts[1], parts[2])) {
+    if (!Hmac.matches(parts[3], session.key(), "request", method, uri, parts[1], parts[2])) {
       throw new RefusedCallerException(Refusal.BAD_MAC);
     }
     long number = Long.parseLong(parts[1]); // a holder of the key has written it

@@ -1,7 +1,4 @@
-/**
- * How nodes of one cluster prove to each other that they belong to it: secrets, sessions, and what each request
- * carries. Pure.
- */
+/** The server side of authentication between nodes: sessions, signature checks and replay protection. Pure. */
 @NullMarked
 package io.ottla.common.credential;
 

@@ -2,12 +2,12 @@ package io.ottla.common.http;
 
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
-import io.ottla.common.credential.CallerSession.Signature;
-import io.ottla.common.credential.CallerSession;
 import io.ottla.common.fault.CallFaults;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.wire.WireJson;
+import io.ottla.formats.security.CallerSession;
+import io.ottla.formats.security.CallerSession.Signature;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.URI;

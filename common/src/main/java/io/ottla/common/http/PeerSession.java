@@ -1,6 +1,6 @@
 package io.ottla.common.http;
 
-import io.ottla.common.credential.CallerSession;
+import io.ottla.formats.security.CallerSession;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

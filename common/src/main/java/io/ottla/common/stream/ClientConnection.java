@@ -2,10 +2,10 @@ package io.ottla.common.stream;
 
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
-import io.ottla.common.credential.CallerSession;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.formats.security.CallerSession;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.ottla.common.config.Role;
-import io.ottla.common.credential.CallerSession.Signature;
 import io.ottla.common.random.RandomSource;
+import io.ottla.formats.security.CallerSession;
+import io.ottla.formats.security.CallerSession.Signature;
+import io.ottla.formats.security.Hmac;
+import io.ottla.formats.security.NodeSecret;
+import io.ottla.formats.security.NodeSecrets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -89,7 +93,7 @@ class SessionTest {
   @Test
   void aPeerThatDoesNotKnowTheSecretGetsNoCall() {
     CallerSession.Hello hello = CallerSession.Hello.of(broker("b"), "nonce", "");
-    for (String answer : List.of("", "id", "id.", ".", "id." + Seal.of(secrets("x").getFirst().key(), "welcome"))) {
+    for (String answer : List.of("", "id", "id.", ".", "id." + Hmac.of(secrets("x").getFirst().key(), "welcome"))) {
       assertThat(hello.answered(answer)).as(answer).isNull();
     }
   }
@@ -110,7 +114,7 @@ class SessionTest {
     assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
         String.join(".", parts[0], "2", parts[2], parts[3]), 0));
     assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
-        String.join(".", parts[0], parts[1], Seal.digest(new byte[1]), parts[3]), 0));
+        String.join(".", parts[0], parts[1], Hmac.digest(new byte[1]), parts[3]), 0));
     assertRefused(Refusal.NO_CREDENTIAL, () -> served.check(controller(), "POST", VOTE, "", 0));
     assertRefused(Refusal.UNKNOWN_SESSION, () -> served.check(controller(), "POST", VOTE, "a.1.b.c", 0));
     ServedSessions.Call call = served.check(controller(), "POST", VOTE, good, 0);

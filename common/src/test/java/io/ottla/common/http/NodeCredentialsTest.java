@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.NodeSettings;
-import io.ottla.common.credential.CallerSession;
 import io.ottla.common.credential.Refusal;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.memory.HeldMemory;
@@ -15,6 +14,7 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.DeleteTopicRequest;
+import io.ottla.formats.security.CallerSession;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

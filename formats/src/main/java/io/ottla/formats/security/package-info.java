@@ -1,4 +1,4 @@
-/** What is kept of a secret instead of the secret, the same for brokers, controllers and the command line. Pure. */
+/** Password hashing and request signing, shared by brokers, controllers and the CLI. Pure. */
 @NullMarked
 package io.ottla.formats.security;
 

@@ -1,4 +1,4 @@
-package io.ottla.cli.client;
+package io.ottla.cli.security;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;

@@ -1,4 +1,4 @@
-package io.ottla.cli.client;
+package io.ottla.cli.security;
 
 import io.ottla.formats.text.TextEncoding;
 import io.ottla.formats.text.UnreadableText;

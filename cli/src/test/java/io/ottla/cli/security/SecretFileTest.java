@@ -1,11 +1,11 @@
-package io.ottla.cli;
+package io.ottla.cli.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.cli.client.NodeSecrets;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,8 +37,9 @@ class SecretFileTest {
 
   @Test
   void aNodeSecretWithAByteOrderMarkMatchesNodesOfBothReleases() throws IOException {
-    assertThat(NodeSecrets.read(List.of(file("\uFEFFsecret\r\n", "UTF-8"))).secrets()).containsExactly("secret",
-        "\uFEFFsecret");
+    assertThat(SecretFile.nodeSecrets(List.of(file("\uFEFFsecret\r\n", "UTF-8"))).all())
+        .map(secret -> new String(secret.key().getEncoded(), StandardCharsets.UTF_8)).containsExactly("secret",
+            "\uFEFFsecret");
   }
 
   @ParameterizedTest

@@ -1,4 +1,4 @@
-package io.ottla.common.credential;
+package io.ottla.formats.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,9 @@
-package io.ottla.cli;
+package io.ottla.cli.security;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
+import io.ottla.formats.security.NodeSecret;
+import io.ottla.formats.security.NodeSecrets;
 import io.ottla.formats.text.TextEncoding;
 import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
@@ -9,14 +11,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 
-/** Reads a password or token as an editor shows it. Error messages never quote the file's content. */
-final class SecretFile {
+/** Reads passwords, tokens and node secrets. Error messages never quote the file's content. */
+public final class SecretFile {
   private SecretFile() {
   }
 
   /** The file's only line, without a byte order mark and without trailing whitespace. */
-  static String read(Path file) {
+  public static String read(Path file) {
     String secret;
     try {
       secret = new String(TextEncoding.utf8(Files.readAllBytes(file), null), StandardCharsets.UTF_8).stripTrailing();
@@ -35,6 +40,19 @@ final class SecretFile {
           "put only the password or token in the file, on its first line");
     }
     return secret;
+  }
+
+  /** The node secrets in these files. The CLI offers all of them, in this order, and the node selects one. */
+  public static NodeSecrets nodeSecrets(Collection<Path> files) {
+    List<NodeSecret> secrets = new ArrayList<>();
+    for (Path file : files) {
+      try {
+        secrets.addAll(NodeSecret.parseUnvalidated(Files.readString(file)));
+      } catch (IOException e) {
+        throw new CommandFailure(ExitCode.FAILED, "cannot read the secret in " + file + ": " + e);
+      }
+    }
+    return new NodeSecrets(secrets, List.of());
   }
 
   private static CommandFailure notUnicode(Path file) {

@@ -1,10 +1,11 @@
-package io.ottla.common.credential;
+package io.ottla.formats.security;
 
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a node knows. A broker knows only the brokers' secrets, so that whoever takes over a broker can still not vote.
+ * The secrets that a node or the CLI holds. A broker holds only the brokers' secrets, so that a compromised broker
+ * cannot vote.
  *
  * @param controllers secrets that controllers share
  * @param brokers secrets that all nodes share
@@ -12,8 +13,8 @@ import java.util.stream.Stream;
 public record NodeSecrets(List<NodeSecret> controllers, List<NodeSecret> brokers) {
   public static final NodeSecrets NONE = new NodeSecrets(List.of(), List.of());
 
-  /** Those that allow more come first. */
-  List<NodeSecret> all() {
+  /** All secrets. The controllers' secrets, which grant more access, come first. */
+  public List<NodeSecret> all() {
     return Stream.concat(controllers.stream(), brokers.stream()).toList();
   }
 }

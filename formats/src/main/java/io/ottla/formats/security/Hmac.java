@@ -1,4 +1,4 @@
-package io.ottla.common.credential;
+package io.ottla.formats.security;
 
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -9,17 +9,19 @@ import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.HKDFParameterSpec;
 
-/** Checksums that only holders of a key can make, and the keys of sessions. */
-final class Seal {
+/** HMAC-SHA256 signatures, SHA-256 digests and HKDF session keys for internal requests, encoded as Base64url. */
+public final class Hmac {
+  /** Replaces the digest of a streamed response body, which is too large to buffer. */
+  public static final String UNSIGNED_BODY = "-";
   static final String ALGORITHM = "HmacSHA256";
   private static final int KEY_BYTES = 32;
   private static final Base64.Encoder TEXT = Base64.getUrlEncoder().withoutPadding();
 
-  private Seal() {
+  private Hmac() {
   }
 
-  /** @param parts without line feeds */
-  static String of(SecretKey key, String... parts) {
+  /** Signs the parts, which must not contain line feeds. */
+  public static String of(SecretKey key, String... parts) {
     try {
       Mac mac = Mac.getInstance(ALGORITHM);
       mac.init(key);
@@ -29,16 +31,16 @@ final class Seal {
     }
   }
 
-  static boolean matches(String given, SecretKey key, String... parts) {
+  public static boolean matches(String given, SecretKey key, String... parts) {
     return equal(given, of(key, parts));
   }
 
-  /** Takes as long for one that is nearly right as for any other. */
-  static boolean equal(String given, String own) {
+  /** Compares two signatures in constant time. */
+  public static boolean equal(String given, String own) {
     return MessageDigest.isEqual(bytes(given), bytes(own));
   }
 
-  static String digest(byte[] body) {
+  public static String digest(byte[] body) {
     try {
       return TEXT.encodeToString(MessageDigest.getInstance("SHA-256").digest(body));
     } catch (GeneralSecurityException e) {
@@ -46,8 +48,8 @@ final class Seal {
     }
   }
 
-  /** The key of a session, which both sides chose a part of. */
-  static SecretKey sessionKey(NodeSecret secret, String callerNonce, String sessionId) {
+  /** Derives a session key from the secret and a random value from each side. */
+  public static SecretKey sessionKey(NodeSecret secret, String callerNonce, String sessionId) {
     try {
       return KDF.getInstance("HKDF-SHA256").deriveKey(ALGORITHM, HKDFParameterSpec.ofExtract().addIKM(secret.key())
           .addSalt(bytes(callerNonce + sessionId)).thenExpand(bytes("ottla session"), KEY_BYTES));
@@ -56,7 +58,7 @@ final class Seal {
     }
   }
 
-  static String text(String any) {
+  public static String text(String any) {
     return TEXT.encodeToString(bytes(any));
   }
 

@@ -1,4 +1,4 @@
-package io.ottla.cli.client;
+package io.ottla.cli.security;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -40,7 +40,7 @@ public record NodeCertificate(SSLContext tls, boolean optional, Set<String> node
     }
   }
 
-  boolean isFor(URI server) {
+  public boolean isFor(URI server) {
     return nodes.isEmpty() || nodes.contains(server.getAuthority().replace("localhost", "127.0.0.1"));
   }
 

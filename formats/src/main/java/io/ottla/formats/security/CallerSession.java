@@ -1,10 +1,10 @@
-package io.ottla.common.credential;
+package io.ottla.formats.security;
 
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/** A session at the node that calls. Any thread. */
+/** The client side of an HMAC-authenticated session with a node, used by other nodes and by the CLI. Thread-safe. */
 public final class CallerSession {
   private final String id;
   private final SecretKey key;
@@ -16,27 +16,27 @@ public final class CallerSession {
   }
 
   /**
-   * How a session begins.
+   * The handshake request that starts a session.
    *
-   * @param nonce never used before
-   * @param text for the peer
+   * @param nonce a value that has never been used
+   * @param text the header value to send
    */
   public record Hello(NodeSecrets secrets, String nonce, String text) {
     /** @param clusterId empty while it is unknown */
     public static Hello of(NodeSecrets secrets, String nonce, String clusterId) {
-      String said = nonce + "." + Seal.text(clusterId);
+      String said = nonce + "." + Hmac.text(clusterId);
       StringBuilder text = new StringBuilder(said);
-      secrets.all().forEach(secret -> text.append('.').append(Seal.of(secret.key(), "hello", said)));
+      secrets.all().forEach(secret -> text.append('.').append(Hmac.of(secret.key(), "hello", said)));
       return new Hello(secrets, nonce, text.toString());
     }
 
-    /** The session, if the peer's answer proves that it knows one of the secrets; else null. */
+    /** Returns the session if the response proves that the peer knows one of the secrets, otherwise null. */
     public @Nullable CallerSession answered(String answer) {
       int end = answer.indexOf('.');
       String id = answer.substring(0, Math.max(0, end));
       for (NodeSecret secret : secrets.all()) {
-        SecretKey key = Seal.sessionKey(secret, nonce, id);
-        if (Seal.matches(answer.substring(end + 1), key, "welcome")) {
+        SecretKey key = Hmac.sessionKey(secret, nonce, id);
+        if (Hmac.matches(answer.substring(end + 1), key, "welcome")) {
           return new CallerSession(id, key);
         }
       }
@@ -45,31 +45,31 @@ public final class CallerSession {
   }
 
   /**
-   * What a request carries; another each time.
+   * The signature of one request. Its sequence number prevents replays.
    *
-   * @param text for the peer
+   * @param text the header value to send
    */
   public record Signature(CallerSession session, long number, String text) {
     /**
-     * Whether the peer gave this answer to this request.
+     * Verifies that the peer signed this response to this request.
      *
-     * @param answer what came with it
-     * @param body null while it is still to come
+     * @param answer the response's signature
+     * @param body null if the body has not been received yet
      */
     public boolean isAnsweredBy(String answer, int status, byte @Nullable [] body) {
       int end = answer.indexOf('.');
       String digest = answer.substring(0, Math.max(0, end));
-      return Seal.matches(answer.substring(end + 1), session.key, "answer", Long.toString(number),
+      return Hmac.matches(answer.substring(end + 1), session.key, "answer", Long.toString(number),
           Integer.toString(status), digest)
-          && (body == null || digest.equals(ServedSessions.UNSIGNED_BODY) || digest.equals(Seal.digest(body)));
+          && (body == null || digest.equals(Hmac.UNSIGNED_BODY) || digest.equals(Hmac.digest(body)));
     }
   }
 
   /** @param uri path and query as they are sent */
   public Signature sign(String method, String uri, byte[] body) {
     long number = counter.incrementAndGet();
-    String digest = Seal.digest(body);
+    String digest = Hmac.digest(body);
     return new Signature(this, number, String.join(".", id, Long.toString(number), digest,
-        Seal.of(key, "request", method, uri, Long.toString(number), digest)));
+        Hmac.of(key, "request", method, uri, Long.toString(number), digest)));
   }
 }
