@@ -17,6 +17,11 @@ class VersionTest {
     assertThat(Release.VERSION).matches("\\d+\\.\\d+\\.\\d+");
   }
 
+  @Test
+  void theChangelogDescribesTheVersion() throws IOException {
+    assertThat(Files.readString(Script.ROOT.resolve("CHANGELOG.md"))).contains("\n## " + Release.VERSION + " - ");
+  }
+
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       k8s/base/brokers.yaml                      | image: ottla:(\\S+)
