@@ -1,22 +1,16 @@
 package io.ottla.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ottla.broker.http.api.Conformance;
 import io.ottla.broker.http.api.Conformance.Scenario;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
-import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.common.config.Dialect;
-import java.io.IOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,10 +19,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients of Kafka's REST proxies get from three brokers what they know, whichever of them answers: each call goes to
  * another, by chance. {@code -Dottla.conformance.seed=N} repeats a run.
  */
+@Tag("smoke")
 class ConformanceIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
-  /** Scenarios write records with old timestamps, which retention would remove whenever its round falls into one. */
-  private static final Map<String, String> KEPT = Map.of("retention.ms", "-1");
   private static final long SEED = Long.getLong("ottla.conformance.seed", System.nanoTime());
 
   @RegisterExtension
@@ -36,8 +28,11 @@ class ConformanceIT {
       ClusterHarness.combined(3).withListeners(Dialect.STRIMZI, Dialect.REDPANDA));
 
   private static final Random RANDOM = new Random(SEED);
-  private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private static int names;
+
+  @BeforeAll
+  static void printSeed() {
+    System.out.println("-Dottla.conformance.seed=" + SEED);
+  }
 
   static List<Scenario> scenarios() {
     return Conformance.scenarios();
@@ -62,44 +57,12 @@ class ConformanceIT {
   }
 
   private static void run(Scenario scenario, Dialect dialect) throws Exception {
-    if (names == 0) {
-      System.out.println("-Dottla.conformance.seed=" + SEED);
-    }
-    scenario.run(new AnyBroker(dialect), dialect);
+    scenario.run(new ConformanceCluster(SHARED.cluster(), ConformanceIT::anyBroker, dialect, UnaryOperator.identity()),
+        dialect);
   }
 
-  private record AnyBroker(Dialect dialect) implements Conformance.Server {
-    @Override
-    public String url() {
-      return anyBroker().clientUrl(dialect);
-    }
-
-    private static Node anyBroker() {
-      List<Node> brokers = SHARED.cluster().brokers();
-      return brokers.get(RANDOM.nextInt(brokers.size()));
-    }
-
-    @Override
-    public String newTopic() {
-      String topic = "topic-" + ++names;
-      assertThat(SHARED.cluster().api(anyBroker()).createTopic(topic, 2, 3, KEPT, LIMIT).kind())
-          .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
-      return topic;
-    }
-
-    @Override
-    public String newGroup() {
-      return "group-" + names;
-    }
-
-    @Override
-    public HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-      return CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
-    }
-
-    @Override
-    public boolean isCluster() {
-      return true;
-    }
+  private static Node anyBroker() {
+    List<Node> brokers = SHARED.cluster().brokers();
+    return brokers.get(RANDOM.nextInt(brokers.size()));
   }
 }

@@ -1,22 +1,19 @@
 package io.ottla.cluster;
 
+import static io.ottla.cluster.ConformanceCluster.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.broker.http.api.Conformance.Scenario;
 import io.ottla.broker.http.api.Conformance;
+import io.ottla.broker.http.api.Conformance.Scenario;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.SharedCluster;
-import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.common.config.Dialect;
-import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -35,10 +32,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * anonymous super user.
  */
 class SecuredConformanceIT {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String PASSWORD = "correct horse battery";
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";
-  private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @RegisterExtension
   static final SharedCluster SHARED = new SharedCluster(
@@ -46,7 +41,6 @@ class SecuredConformanceIT {
           .with("authorizer", "acl").with("super.users", "User:ANONYMOUS"));
 
   private static String clusterPath = "";
-  private static int names;
   private static int requests;
 
   @BeforeAll
@@ -92,12 +86,12 @@ class SecuredConformanceIT {
   @ParameterizedTest(name = "{0}")
   @MethodSource("scenarios")
   void anAuthorizedUserGetsTheSameResponsesAsOnAnOpenCluster(Scenario scenario) throws Exception {
-    scenario.run(new AnyBroker(), Dialect.CONFLUENT);
+    scenario.run(asApp(), Dialect.CONFLUENT);
   }
 
   @Test
   void aReadFromTheEndKeepsARecordThatIsSmallerThanMinBytes() throws Exception {
-    String topic = new AnyBroker().newTopic();
+    String topic = asApp().newTopic();
     List<CompletableFuture<HttpResponse<String>>> reads = startReads("app", topic, 6_000);
     produce(topic);
     assertThat(reads).allSatisfy(read -> assertThat(read.join().body()).contains("\"value\":\"later\""));
@@ -106,7 +100,7 @@ class SecuredConformanceIT {
   @Test
   void theReadsOfADeletedUserEndWithoutLaterRecords() throws Exception {
     createUser("leaver");
-    String topic = new AnyBroker().newTopic();
+    String topic = asApp().newTopic();
     List<CompletableFuture<HttpResponse<String>>> reads = startReads("leaver", topic, 60_000);
     asSuperUser("DELETE", clusterPath + "/users/leaver", "application/json", "");
     produce(topic);
@@ -138,34 +132,8 @@ class SecuredConformanceIT {
         HttpResponse.BodyHandlers.ofString());
   }
 
-  private record AnyBroker() implements Conformance.Server {
-    @Override
-    public String url() {
-      return nextBroker().clientUrl();
-    }
-
-    @Override
-    public String newTopic() {
-      String topic = "topic-" + ++names;
-      assertThat(
-          SHARED.cluster().api(nextBroker()).createTopic(topic, 2, 3, Map.of("retention.ms", "-1"), LIMIT).kind())
-          .isEqualTo(TopicOutcome.Kind.ACKNOWLEDGED);
-      return topic;
-    }
-
-    @Override
-    public String newGroup() {
-      return "group-" + names;
-    }
-
-    @Override
-    public HttpResponse<String> send(HttpRequest request) throws IOException, InterruptedException {
-      return CLIENT.send(as("app", request), HttpResponse.BodyHandlers.ofString());
-    }
-
-    @Override
-    public boolean isCluster() {
-      return true;
-    }
+  private static ConformanceCluster asApp() {
+    return new ConformanceCluster(SHARED.cluster(), SecuredConformanceIT::nextBroker, Dialect.CONFLUENT,
+        request -> as("app", request));
   }
 }
