@@ -74,7 +74,7 @@ stop_kafka() {
 clean_up() {
   local status=$?
   trap - INT TERM
-  if [ -n "$load_pid" ]; then kill $load_pid 2>/dev/null && wait $load_pid || true; fi
+  if [ -n "$load_pid" ] && kill "$load_pid" 2>/dev/null; then wait "$load_pid" || true; fi
   stop_kafka
   "$root/ottla" down --data-dir "$data/ottla" >/dev/null 2>&1 || true
   if [ $status -eq 0 ] || [ $status -eq 130 ]; then rm -rf "$data"; else echo "failed; logs and data are in $data" >&2; fi
