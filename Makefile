@@ -1,34 +1,41 @@
-# Shorthands; each is one line over Maven or the launcher.
+# Shorthands for Maven and the launcher; CONTRIBUTING.md describes them.
 SEEDS ?= 1000
-.PHONY: all fast check format sim golden cluster down smoke image k8s clean
+MODULE ?= broker-service
+.PHONY: all fast check extended lint format sim golden cluster down smoke image k8s clean
 
 all: check
 
-fast:     ## compile and unit tests, without Error Prone and formatter
-	mvn -q -Pquick test -Dottla.sim.seeds=50
+fast:     ## compile one module and run its fast tests: make fast MODULE=common
+	mvn -q test -pl $(MODULE) -am -Dcheck=$(MODULE:-service=)
 
-check:    ## everything CI runs
+check:    ## unit tests, short simulations and one real cluster
 	mvn verify
 
-format:   ## rewrite all sources in the project's style
+extended: ## the remaining tests of CI
+	mvn verify -Pextended
+
+lint:     ## check the format; run javac's lints, Error Prone and NullAway
+	mvn clean test-compile -Plint
+
+format:   ## format all sources
 	mvn -q -Pformat process-sources
 
-sim:      ## simulate the quorum: make sim SEEDS=10000
+sim:      ## run the simulations: make sim SEEDS=10000
 	mvn -q -pl cluster-tests -am test -Dtest='*SimulationTest' -Dsurefire.failIfNoSpecifiedTests=false -Dottla.sim.seeds=$(SEEDS)
 
-golden:   ## rewrite golden files, then show what changed
+golden:   ## update golden files and show what changed
 	mvn -q test -Dottla.golden=update; git --no-pager diff --stat
 
-cluster:  ## three controllers and three brokers on loopback
+cluster:  ## start three controllers and three brokers on loopback
 	./ottla up
 
-down:     ## stop them; their data stays
+down:     ## stop the cluster and keep its data
 	./ottla down
 
-smoke:    ## produce, kill, verify on real processes
-	mvn -q -pl cluster-tests -am verify -Dit.test=KillTheClusterIT -Dtest=none -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+smoke:    ## kill real nodes under load and verify the acknowledged records
+	mvn -q verify -Dit.test=KillTheClusterIT
 
-image:    ## the container image
+image:    ## build the container image
 	docker build -t ottla:dev .
 
 k8s:      ## render the Kubernetes manifests

@@ -25,8 +25,9 @@
   <modules>
     <module>formats</module>
     <module>common</module>
-    <module>controller-service</module>
+    <!-- The broker takes longest, so a parallel build starts it first. -->
     <module>broker-service</module>
+    <module>controller-service</module>
     <module>standalone</module>
     <module>cli</module>
     <module>distribution</module>
@@ -75,11 +76,14 @@
     <toolchains-plugin.version>3.3.0</toolchains-plugin.version>
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
 
-    <!-- `format` rewrites sources, `validate` (the default) fails on a difference. -->
-    <formatter.goal>validate</formatter.goal>
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
-    <!-- Simulation seeds per run of the build; raise it with -Dottla.sim.seeds=10000. -->
-    <ottla.sim.seeds>300</ottla.sim.seeds>
+    <!-- What the default build runs: JUnit tag expressions, and the seeds of a simulation. The profiles change them. -->
+    <unit.tags>!extended</unit.tags>
+    <it.tags>smoke</it.tags>
+    <ottla.sim.seeds>10</ottla.sim.seeds>
+    <ottla.cluster.aot>false</ottla.cluster.aot>
+    <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
+    <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <argLine/>
     <!-- Most test runs end before the optimising compiler has paid for itself. -->
@@ -160,30 +164,10 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${java.lints}</arg>
-              <arg>-Werror</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,org.openjdk.jmh.annotations.Param -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
               <!-- javac ends before the optimising compiler has paid for itself. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -192,6 +176,7 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${unit.tags}</groups>
             <systemPropertyVariables>
               <ottla.sim.seeds>${ottla.sim.seeds}</ottla.sim.seeds>
               <ottla.root>${maven.multiModuleProjectDirectory}</ottla.root>
@@ -204,7 +189,9 @@
           <configuration>
             <argLine>@{argLine} ${test.jvm.args}</argLine>
             <trimStackTrace>false</trimStackTrace>
+            <groups>${it.tags}</groups>
             <systemPropertyVariables>
+              <ottla.cluster.aot>${ottla.cluster.aot}</ottla.cluster.aot>
               <ottla.root>${maven.multiModuleProjectDirectory}</ottla.root>
             </systemPropertyVariables>
           </configuration>
@@ -302,38 +289,131 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>net.revelc.code.formatter</groupId>
-        <artifactId>formatter-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals><goal>${formatter.goal}</goal></goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- `mvn -Pformat process-sources` rewrites every source file in the project's style. -->
-      <id>format</id>
-      <properties><formatter.goal>format</formatter.goal></properties>
+      <!-- `mvn verify -Pextended` runs what `mvn verify` leaves out, except the tests tagged `slow`. -->
+      <id>extended</id>
+      <properties>
+        <unit.tags>extended | simulation</unit.tags>
+        <it.tags>!smoke &amp; !slow</it.tags>
+        <ottla.sim.seeds>300</ottla.sim.seeds>
+        <!-- These tests start about a hundred nodes, which pays for training their AOT caches. -->
+        <ottla.cluster.aot>true</ottla.cluster.aot>
+      </properties>
     </profile>
     <profile>
-      <!-- Quick inner loop: no Error Prone, no formatter check. Never used by CI. -->
-      <id>quick</id>
-      <properties><formatter.skip>true</formatter.skip></properties>
+      <!-- `mvn verify -Pslow` runs the fault tests that need an idle machine. CI does not run them. -->
+      <id>slow</id>
+      <properties>
+        <unit.tags>slow</unit.tags>
+        <it.tags>slow</it.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs in full, whatever its tags are. -->
+      <id>named-test</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.tags>any() | none()</unit.tags>
+        <ottla.sim.seeds>300</ottla.sim.seeds>
+      </properties>
+    </profile>
+    <profile>
+      <!-- `mvn verify -Dit.test=BackupIT` runs that integration test, whatever its tags are, and no unit tests. -->
+      <id>named-integration-test</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><it.tags>any() | none()</it.tags></properties>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><skipTests>true</skipTests></configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn test -pl broker-service -am -Dcheck=broker` runs the fast tests of the package io.ottla.broker. -->
+      <id>check</id>
+      <activation><property><name>check</name></property></activation>
+      <properties><unit.tags>!extended &amp; !simulation</unit.tags></properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <compilerArgs combine.self="override"><arg>${java.lints}</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
+              <argLine>@{argLine} ${test.jvm.args} -XX:TieredStopAtLevel=1</argLine>
+              <includes><include>io/ottla/${check}/**/*Test.java</include></includes>
+              <excludes><exclude>${check.excludes}</exclude></excludes>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn clean test-compile -Plint` checks the format and compiles with javac's lints, Error Prone and NullAway.
+           Without `clean`, Maven does not check classes that are up to date. -->
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>${java.lints}</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-.*/.* -XepOpt:NullAway:AnnotatedPackages=io.ottla -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir,org.openjdk.jmh.annotations.Param -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:WARN -Xep:UnusedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EqualsGetClass:OFF -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:CanIgnoreReturnValueSuggester:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:EffectivelyPrivate:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:LongDoubleConversion:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:ThreadPriorityCheck:OFF</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>net.revelc.code.formatter</groupId>
+            <artifactId>formatter-maven-plugin</artifactId>
+            <executions>
+              <execution><phase>process-sources</phase><goals><goal>validate</goal></goals></execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn -Pformat process-sources` rewrites every source file in the project's style. -->
+      <id>format</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>net.revelc.code.formatter</groupId>
+            <artifactId>formatter-maven-plugin</artifactId>
+            <executions>
+              <execution><phase>process-sources</phase><goals><goal>format</goal></goals></execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -30,5 +30,4 @@ case " $* " in *" --small-disks "*)
   done ;;
 esac
 cd "$root"
-mvn -B -Pquick -pl cluster-tests -am verify -Dtest=none -Dit.test=FaultInjectionIT -Dottla.it.excluded=none \
-  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "-Dottla.faults=--minutes 5 --data-dir $data $*"
+mvn -B -pl cluster-tests -am verify -Dit.test=FaultInjectionIT "-Dottla.faults=--minutes 5 --data-dir $data $*"

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
 # Sourced by run.sh, failover.sh, scale.sh, campaign.sh and broker-loss.sh: a cluster of its own, on its own ports and directory, gone afterwards in every case.
 #   OTTLA_BENCH_DIR        where its data goes (default: .ottla in this checkout; choose a real disk, not a RAM disk)
 #   OTTLA_BENCH_BASE_PORT  first of the hundred ports it uses (default: 28000)
@@ -29,7 +30,7 @@ build() {
     sources=("$root/common/src/main" "$root/$module/src/main" "$root/$module/pom.xml")
     if [ ! -f "$built-exec.jar" ] || [ ! -f "$built.jar" ] || [ -n "$(find "${sources[@]}" -type f -newer "$built.jar" -print -quit)" ]; then
       echo "building $*" >&2
-      (cd "$root" && mvn -q -B -Pquick -Dmaven.test.skip=true -pl "$(IFS=, && echo "$*")" -am package)
+      (cd "$root" && mvn -q -B -Dmaven.test.skip=true -pl "$(IFS=, && echo "$*")" -am package)
       return
     fi
   done
@@ -63,8 +64,8 @@ clean_up_processes() {
     pid=$(cat "$pid" 2>/dev/null) || continue
     if [ -r "/proc/$pid/cmdline" ] && tr "\0" " " <"/proc/$pid/cmdline" | grep -qF "$data"; then kill -9 "$pid"; fi
   done
-  if [ $status -eq 0 ] && [ -z "${OTTLA_BENCH_KEEP:-}" ]; then rm -rf "$data"; else echo "logs and data are in $data" >&2; fi
-  exit $status
+  if [ "$status" -eq 0 ] && [ -z "${OTTLA_BENCH_KEEP:-}" ]; then rm -rf "$data"; else echo "logs and data are in $data" >&2; fi
+  exit "$status"
 }
 
 # Memory of the nodes that `ottla up` has started in a directory.

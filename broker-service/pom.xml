@@ -12,6 +12,12 @@
   <properties>
     <!-- Password hashes and the simulation of replicas take minutes without it. -->
     <test.compiler.level>4</test.compiler.level>
+    <!-- The tests log megabytes. Their output is in target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <check.excludes>
+      **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**, **/access/**, **/security/**,
+      **/*PowerCutTest.java, **/CompactionTest.java, **/JournalCorruptionTest.java
+    </check.excludes>
   </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>

@@ -11,6 +11,10 @@
   <description>The ottla command: local clusters, topics, produce, consume, quorum.</description>
   <properties>
     <start-class>io.ottla.cli.Ottla</start-class>
+    <check.excludes>
+      **/*ArchitectureTest.java, **/*CommandTest.java, **/*CommandsTest.java, **/OttlaTest.java,
+      **/ServerAnswersTest.java, **/ConsumeGroupTest.java, **/ProduceOrderTest.java, **/LocalClusterTest.java
+    </check.excludes>
   </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>

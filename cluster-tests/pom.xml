@@ -10,7 +10,6 @@
   <name>Ottla :: cluster-tests</name>
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
-    <ottla.it.excluded>slow</ottla.it.excluded>
     <!-- Simulations run for minutes. -->
     <test.compiler.level>4</test.compiler.level>
     <!-- Only tests live here, so target/classes, which is on their path, does not exist. -->
@@ -41,10 +40,6 @@
         <!-- *IT run on the packaged services, which the reactor has built before this module. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Minutes each, and bound to time: run on a machine that does nothing else, with -Dottla.it.excluded=none. -->
-          <excludedGroups>${ottla.it.excluded}</excludedGroups>
-        </configuration>
         <executions>
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>

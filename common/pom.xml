@@ -9,6 +9,12 @@
   <artifactId>common</artifactId>
   <name>Ottla :: common</name>
   <description>Ids, errors, ports, record batches, metadata, wire records, and the HTTP plumbing both services share.</description>
+
+  <properties>
+    <check.excludes>
+      **/*ArchitectureTest.java, **/boot/**, **/config/**, **/http/**
+    </check.excludes>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>formats</artifactId></dependency>
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId></dependency>

@@ -9,6 +9,13 @@
   <artifactId>controller-service</artifactId>
   <name>Ottla :: controller-service</name>
   <description>The controllers: Raft quorum, metadata decisions, and their HTTP surface.</description>
+
+  <properties>
+    <check.excludes>
+      **/*ArchitectureTest.java, **/boot/**, **/http/**, **/runtime/**, **/storage/**,
+      **/*SimulationTest.java, **/FailoverTimeTest.java, **/ReplicaPlacerTest.java
+    </check.excludes>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>

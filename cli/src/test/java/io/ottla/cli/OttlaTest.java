@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
 class OttlaTest {
+  /** Shared, because building the command tree takes much longer than parsing. */
+  private static final CommandLine COMMAND_LINE = newCommandLine();
   @TempDir
   private Path home;
 
@@ -28,12 +30,16 @@ class OttlaTest {
     return new Cli(home);
   }
 
-  static Stream<List<String>> everyCommand() {
+  private static CommandLine newCommandLine() {
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     Console console = new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Console.Terminals.NONE,
         false);
-    return paths(new CommandLine(new Ottla(),
-        new CommandFactory(new Context(console, Path.of("."), "java", Map.of()))), List.of());
+    return new CommandLine(new Ottla(), new CommandFactory(new Context(console, Path.of("."), "java", Map.of())))
+        .setCaseInsensitiveEnumValuesAllowed(true);
+  }
+
+  static Stream<List<String>> everyCommand() {
+    return paths(COMMAND_LINE, List.of());
   }
 
   private static Stream<List<String>> paths(CommandLine command, List<String> path) {
@@ -75,12 +81,7 @@ class OttlaTest {
   }
 
   private static boolean parses(String... words) {
-    PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-    Console console = new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Console.Terminals.NONE,
-        false);
-    CommandLine line = new CommandLine(new Ottla(),
-        new CommandFactory(new Context(console, Path.of("."), "java", Map.of())));
-    line.setCaseInsensitiveEnumValuesAllowed(true).parseArgs(words);
+    COMMAND_LINE.parseArgs(words);
     return true;
   }
 

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -109,6 +110,7 @@ class ServerAnswersTest {
   }
 
   @Test
+  @Tag("extended")
   void anAnswerThatComesTooLateIsUnknown() {
     produceAnswers(okJson(WRITTEN).withFixedDelay(10_000));
     Outcome outcome = run("a\n", "produce", "t", "--timeout", "1");
@@ -366,6 +368,7 @@ class ServerAnswersTest {
   }
 
   @Test
+  @Tag("extended")
   void addVoterThatGetsNoAnswerInTheEndIsUnknownWhateverWasAnsweredBefore() {
     addVoterAnswers(refused("BUSY", "not caught up", 503), LOST);
     Outcome outcome = addVoter("--timeout", SEVERAL_ATTEMPTS);
@@ -375,6 +378,7 @@ class ServerAnswersTest {
 
   /** The request whose answer was lost may have made it a voter; what is refused is the one that repeats it. */
   @Test
+  @Tag("extended")
   void addVoterThatIsRefusedAfterALostAnswerIsUnknown() {
     for (ResponseDefinitionBuilder refusal : List.of(refused("BUSY", "not committed yet", 503),
         refused("INVALID_REQUEST", "no majority answers now", 400),

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
@@ -47,6 +48,7 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /** A controller takes no registration and no vote of a node that shows another one's certificate. */
+@Tag("extended")
 class CertifiedNodesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -31,10 +31,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A consumer polls through whichever broker is there, while its group's coordinator leaves and comes back. */
+@Tag("extended")
 class ConsumerFailoverTest {
   private static final String GROUP = "readers";
   private static final String MEMBER = "reader";

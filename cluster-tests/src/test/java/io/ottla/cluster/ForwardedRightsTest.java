@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,7 @@ import org.slf4j.LoggerFactory;
  * What a client may do is decided again where it happens, in its own name: here the brokers that it talks to let
  * everything pass.
  */
+@Tag("extended")
 class ForwardedRightsTest {
   private static final Caller ALICE = Caller.user("alice", "10.0.0.1");
   private static final Caller BOB = Caller.user("bob", "10.0.0.2");

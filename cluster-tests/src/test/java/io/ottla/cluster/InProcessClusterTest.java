@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers against a real quorum, all in one JVM: replication, hand-over on an orderly stop, and the way back into the
  * ISR.
  */
+@Tag("extended")
 class InProcessClusterTest {
   private static final int TIMEOUT_MS = 20_000;
 

@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Clients write through a broker that stays while the partition's leader leaves and comes back: they see latency, and
  * no record is there twice (P36 to P38, I34, I36). Producer ids come from a real quorum, batches go over real sockets.
  */
+@Tag("extended")
 class InvisibleFailoverTest {
   private static final int GATEWAY = 103;
   private static final int CLIENTS = 4;

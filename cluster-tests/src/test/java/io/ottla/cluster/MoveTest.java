@@ -30,10 +30,12 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions that move between real brokers under writes, and a broker that is emptied and let go (M32, M33). */
+@Tag("extended")
 class MoveTest {
   @TempDir
   private Path root;

@@ -15,9 +15,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Alerts and dashboard ask for metrics that there are, and each alert has a test of its own. */
+@Tag("extended")
 class AlertRulesTest {
   private static final Pattern OWN = Pattern.compile("\\bottla_[a-z_]+");
   /** Brokers have these whose clients talk TLS or log in. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How the chart's values, from a file or from {@code --set}, reach the pods. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
+@Tag("extended")
 class ChartValuesTest {
   @TempDir
   private Path directory = Path.of(".");

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** What everything that is applied to Kubernetes must keep to, whichever overlay or chart made it. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
+@Tag("extended")
 class KubernetesManifestTest {
   private static final int CLIENT = 8082;
   private static final int INTERNAL = 9090;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Renders the Kubernetes examples of docs/operations.md, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
+@Tag("extended")
 class KubernetesManualTest {
   private static final long GIB = 1L << 30;
 

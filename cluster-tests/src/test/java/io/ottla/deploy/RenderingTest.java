@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Overlays and chart give the same objects, and the oldest Kubernetes that they are for knows every field of them. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
+@Tag("extended")
 class RenderingTest {
   static List<Rendering.Pair> pairs() {
     return Rendering.pairs();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code k8s/rollout} with a real {@code kubectl}, but for the command that runs in a pod. */
 @EnabledIf("kubectlIsInstalled")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class RolloutTest {
   private static final Path KUBECTL = Path.of("/usr/bin/kubectl");
   @TempDir

@@ -7,11 +7,13 @@ import io.ottla.cluster.kit.Release;
 import java.io.IOException;
 import java.util.List;
 import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged files report the version in {@code pom.xml}. */
+@Tag("smoke")
 class VersionIT {
   @Test
   void theCommandLinePrintsTheVersion() {

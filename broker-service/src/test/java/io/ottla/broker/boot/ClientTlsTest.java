@@ -34,6 +34,7 @@ import org.springframework.boot.web.server.WebServer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 @Tag("tomcat")
+@Tag("extended")
 class ClientTlsTest {
   private static final Listener LISTENER = new Listener(Listener.CLIENT, "127.0.0.1", 0);
 

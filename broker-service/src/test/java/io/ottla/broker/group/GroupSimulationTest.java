@@ -8,12 +8,14 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A group under changes of its coordinator, its members and its topics; and bugs planted on purpose, which must be
  * noticed.
  */
+@Tag("simulation")
 class GroupSimulationTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 100);
 

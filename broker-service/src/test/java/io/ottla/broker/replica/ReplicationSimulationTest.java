@@ -13,12 +13,14 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Replication under crashes, lost disks, leader changes and a bad network; and bugs planted on purpose, which must be
  * noticed.
  */
+@Tag("simulation")
 class ReplicationSimulationTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.seeds", 300);
 

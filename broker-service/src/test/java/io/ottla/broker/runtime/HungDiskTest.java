@@ -36,6 +36,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -312,6 +313,7 @@ class HungDiskTest {
   }
 
   @Test
+  @Tag("extended")
   void aCleanerThatHangsDoesNotStopCompactionInTheOtherDirectory() {
     createTopic(1, 1);
     TopicIdPartition blocked = in(first).getFirst();

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -166,6 +167,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void brokersThatDoNotSeeEachOtherAreNotAClusterThatServes() {
     use(Map.of("fake.brokers", "101"));
     cluster.start(cluster.spec().nodes(), this::command, heard);
@@ -182,6 +184,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void soAreBrokersWhoseCertificateIsNotTrustedHere() throws Exception {
     use(Map.of("fake.brokers", "", "ssl.bundle.client", "web"));
     startAll();
@@ -202,6 +205,7 @@ class LocalClusterTest {
   }
 
   @Test
+  @Tag("extended")
   void aNodeThatDoesNotStopIsKilledAndThatIsSaid() throws InterruptedException {
     use(Map.of("mode", "stubborn", "fake.brokers", "101,102"));
     startAll();

@@ -21,7 +21,8 @@ public final class Ottla {
   public static ProcessBuilder command(List<String> arguments) {
     Path jar = Release.executableJar("cli");
     List<String> command = new ArrayList<>(
-        List.of(ProcessHandle.current().info().command().orElseThrow(), "-jar", jar.toString()));
+        List.of(ProcessHandle.current().info().command().orElseThrow(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            "-jar", jar.toString()));
     command.addAll(arguments);
     return new ProcessBuilder(command);
   }

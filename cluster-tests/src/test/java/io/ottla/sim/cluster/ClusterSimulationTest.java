@@ -2,6 +2,7 @@ package io.ottla.sim.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * to start, {@code -Dottla.sim.seed=N} replays one and prints every step.
  */
 @ExtendWith(QuietLogs.class)
+@Tag("simulation")
 final class ClusterSimulationTest {
   private static SimCluster.Result run(long seed, boolean verbose) {
     return new SimCluster(seed, Production.AS_IT_IS, verbose).run();

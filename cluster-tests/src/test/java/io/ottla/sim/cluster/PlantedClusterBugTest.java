@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulator bites: each planted bug breaks an invariant within so many seeds, where production breaks none. */
 @ExtendWith(QuietLogs.class)
+@Tag("extended")
 final class PlantedClusterBugTest {
   private static final int SEEDS = Integer.getInteger("ottla.sim.bugSeeds", 300);
 

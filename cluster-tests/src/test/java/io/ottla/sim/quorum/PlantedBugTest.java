@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.sim.quorum.SimQuorum.Production;
 import io.ottla.sim.quorum.SimQuorum.SimulationFailure;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The simulator bites: each planted bug breaks an invariant within two thousand seeds, nearly all within 300, where the
  * real core breaks none.
  */
+@Tag("extended")
 final class PlantedBugTest {
   private static final int SEEDS = 2_000;
 

@@ -3,12 +3,14 @@ package io.ottla.sim.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.sim.quorum.SimQuorum.Production;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the quorum under many seeds. {@code -Dottla.sim.seeds=N} sets how many, {@code -Dottla.sim.firstSeed=N} where to
  * start, {@code -Dottla.sim.seed=N} replays one and prints every step.
  */
+@Tag("simulation")
 final class QuorumSimulationTest {
   private static SimQuorum.Result run(long seed, boolean verbose) {
     return new SimQuorum(seed, Production.AS_IT_IS, verbose).run();

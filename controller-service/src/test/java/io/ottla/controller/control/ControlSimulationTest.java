@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.metadata.MetadataRecord.UnregisterBroker;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@link ControlLife} lived with many seeds. */
+@Tag("simulation")
 class ControlSimulationTest {
   private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 5);
 

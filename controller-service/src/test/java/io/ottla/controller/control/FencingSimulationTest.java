@@ -6,6 +6,7 @@ import io.ottla.controller.control.FencingLife.Fault;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * <li>I15 to I18, after every entry.
  * </ol>
  */
+@Tag("simulation")
 class FencingSimulationTest {
   private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 10);
 

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -123,6 +124,7 @@ class ReplicaPlacerTest {
   /** M30: many small topics. */
   @ParameterizedTest
   @MethodSource("shapes")
+  @Tag("extended")
   void aThousandOnePartitionTopicsAreBalanced(Shape shape) {
     for (int replicationFactor = 1; replicationFactor <= Math.min(3, shape.brokers()); replicationFactor += 2) {
       MetadataImage image = cluster(shape, Set.of());

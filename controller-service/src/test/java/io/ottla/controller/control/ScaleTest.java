@@ -31,12 +31,14 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What many partitions do to decisions that concern all of them: pieces within their limits, each a sound state
  * (section 2.1, F25, I16, I23).
  */
+@Tag("extended")
 class ScaleTest {
   private static final int PIECE = BoundedEntry.MAX_RECORDS;
   private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * fails, which ends the process; the next one reads what the disk never got, and what it counts as durable has to
  * survive the next power cut all the same (Q42).
  */
+@Tag("simulation")
 final class PowerCutTest {
   private static final int SEEDS = Math.max(1, Integer.getInteger("ottla.sim.seeds", 300) / 2);
   private static final int FIRST_SEED = Integer.getInteger("ottla.sim.firstSeed", 0);

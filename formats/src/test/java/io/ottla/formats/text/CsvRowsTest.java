@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every table that a spreadsheet can write is read as it was; what is ambiguous is refused. */
+@Tag("simulation")
 class CsvRowsTest {
   private static final int TABLES = Integer.getInteger("ottla.sim.seeds", 2_000);
   private static final List<String> PIECES = List.of("a", "É", "李", "😀", " ", ",", ";", "\"", "\n", "ß", "007",

@@ -10,10 +10,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that log in with certificates. */
+@Tag("extended")
 class ClientCertificatesTest {
   @Test
   void aCertificateIsALogin(@TempDir Path directory) throws Exception {

@@ -57,6 +57,7 @@ import org.junit.jupiter.api.function.Executable;
  * that are tried elsewhere, or need what does not exist, are listed with that.
  */
 @Tag("tomcat")
+@Tag("extended")
 class SecurityCasesTest {
   private static final String JSON = "application/json";
   private static final String V2 = "application/vnd.kafka.v2+json";

@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -240,6 +241,7 @@ final class RaftHttpTransportTest {
   }
 
   @Test
+  @Tag("extended")
   void heartbeatDoesNotWaitBehindAppendsThatHang() throws Exception {
     RaftMessage.AppendRequest heartbeat = append(100, 0);
     server.resetAll();
@@ -258,6 +260,7 @@ final class RaftHttpTransportTest {
   }
 
   @Test
+  @Tag("extended")
   void halfOpenConnectionsAreReplacedAfterThreeTimeouts() throws Exception {
     List<Socket> accepted = Collections.synchronizedList(new ArrayList<>());
     ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
