@@ -278,6 +278,8 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- It is not marked as thread-safe, but it first runs alone, in this parent, and later only reads its cache.
+             .mvn/jvm.config turns off the warning that a parallel build would print for every module. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>${toolchains-plugin.version}</version>
@@ -340,9 +342,29 @@
       <!-- `mvn test -pl broker-service -am -Dcheck=broker` runs the fast tests of the package io.ottla.broker. -->
       <id>check</id>
       <activation><property><name>check</name></property></activation>
-      <properties><unit.tags>!extended &amp; !simulation</unit.tags></properties>
+      <properties>
+        <unit.tags>!extended &amp; !simulation</unit.tags>
+        <!-- Despite its name, `false` compiles only the changed files instead of their whole module. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <!-- Without the compiler's status files, the next ordinary build compiles the whole module again. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>forget-compiler-status</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets><fileset><directory>${project.build.directory}/maven-status</directory></fileset></filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>

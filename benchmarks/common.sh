@@ -37,6 +37,7 @@ build() {
 }
 
 # Starts the cluster with the given options of `ottla up`; leaves its directory in $data and its start-up time in $start_seconds.
+# shellcheck disable=SC2120 # The options are optional.
 start_cluster() {
   mkdir -p "$parent"
   data=$(mktemp -d "$parent/bench-XXXXXX")

@@ -6,6 +6,5 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 build benchmarks
-# shellcheck disable=SC2119 # The cluster has default options.
 [ -n "${OTTLA_URL:-}" ] || start_cluster
 "$java" -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$jar" topics --url "${OTTLA_URL:-http://127.0.0.1:$((base_port + 1))}" "$@"
