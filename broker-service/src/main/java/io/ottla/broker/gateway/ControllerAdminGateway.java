@@ -71,8 +71,12 @@ public final class ControllerAdminGateway implements AdminGateway {
       case CreatePartitionsRequest create -> createPartitions(create);
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
-      case CreateTopicRequest _,CreateOffsetsTopicRequest _,DeleteTopicRequest _,AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,DecommissionBrokerRequest _,UnregisterBrokerRequest _,AlterSecurityRequest _,UpdateFeaturesRequest _ ->
+      // @formatter:off
+      case CreateTopicRequest _, CreateOffsetsTopicRequest _, DeleteTopicRequest _, AlterTopicConfigsRequest _,
+          AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
+          UpdateFeaturesRequest _ ->
           controllers.administer(request, clients);
+      // @formatter:on
     };
     if (response.metadataIndex() > 0) {
       applied.await(response.metadataIndex());

@@ -126,9 +126,10 @@ final class SimStorage {
       case StorageStep.DropPrefix(long last) ->
           require(snapshots.durable().map(SnapshotId::lastIndex).orElse(0L) >= last,
               "drops entries up to " + last + ", durable is " + snapshots.durable());
-      case StorageStep.Truncate _,StorageStep.Force _,StorageStep.ReceiveSnapshot _,StorageStep.CompleteSnapshot _,StorageStep.PruneSnapshots _,StorageStep.ReportPersisted _ ->
-          {
-          }
+      // @formatter:off
+      case StorageStep.Truncate _, StorageStep.Force _, StorageStep.ReceiveSnapshot _, StorageStep.CompleteSnapshot _,
+          StorageStep.PruneSnapshots _, StorageStep.ReportPersisted _ -> {}
+      // @formatter:on
     }
   }
 

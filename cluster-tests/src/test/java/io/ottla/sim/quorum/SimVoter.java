@@ -268,9 +268,11 @@ final class SimVoter extends SimNode {
       case RaftNotice.LeaderActivated activated -> activeTerm = activated.term();
       case RaftNotice.SnapshotInstalled installed -> load(installed.snapshot());
       case RaftNotice.CommitAdvanced advanced -> commitIndex = advanced.commitIndex();
-      case RaftNotice.ProposalAppended _,RaftNotice.ProposalCommitted _,RaftNotice.ProposalIndeterminate _,RaftNotice.ProposalRefused _,RaftNotice.ReadReady _,RaftNotice.ReadRefused _,RaftNotice.PeersChanged _,RaftNotice.SnapshotRefused _,RaftNotice.ConfirmedEntriesLost _ ->
-          {
-          }
+      // @formatter:off
+      case RaftNotice.ProposalAppended _, RaftNotice.ProposalCommitted _, RaftNotice.ProposalIndeterminate _,
+          RaftNotice.ProposalRefused _, RaftNotice.ReadReady _, RaftNotice.ReadRefused _, RaftNotice.PeersChanged _,
+          RaftNotice.SnapshotRefused _, RaftNotice.ConfirmedEntriesLost _ -> {}
+      // @formatter:on
     }
     quorum.noticed(this, notice);
     apply();

@@ -62,8 +62,11 @@ public final class RaftJson {
   public static byte[] write(RaftMessage.Request request) {
     return switch (request) {
       case RaftMessage.SnapshotRequest chunk -> frame(chunk);
-      case RaftMessage.PreVoteRequest _,RaftMessage.VoteRequest _,RaftMessage.AppendRequest _,RaftMessage.TimeoutNowRequest _,RaftMessage.ObserveRequest _ ->
+      // @formatter:off
+      case RaftMessage.PreVoteRequest _, RaftMessage.VoteRequest _, RaftMessage.AppendRequest _,
+          RaftMessage.TimeoutNowRequest _, RaftMessage.ObserveRequest _ ->
           bytes(wire(request));
+      // @formatter:on
     };
   }
 

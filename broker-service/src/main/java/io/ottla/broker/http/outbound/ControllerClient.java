@@ -157,8 +157,11 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       case ReassignPartitionsRequest reassign ->
           // a cancellation cannot be repeated
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
-      case AlterTopicConfigsRequest _,AlterClusterConfigsRequest _,CreateOffsetsTopicRequest _,DecommissionBrokerRequest _,AlterSecurityRequest _ ->
+      // @formatter:off
+      case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
+          DecommissionBrokerRequest _, AlterSecurityRequest _ ->
           true;
+      // @formatter:on
       case UpdateFeaturesRequest _ -> false; // takes as long as controllers that do not answer
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;
     };

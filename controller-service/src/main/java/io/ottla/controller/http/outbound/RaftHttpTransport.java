@@ -163,8 +163,11 @@ public final class RaftHttpTransport implements RaftTransport {
           post(peer.urgent(), append, MediaType.APPLICATION_JSON, timeout, answer);
       case RaftMessage.AppendRequest append ->
           bulk(answer, () -> post(peer.bulk(), append, MediaType.APPLICATION_JSON, BULK_TIMEOUT, answer));
-      case RaftMessage.PreVoteRequest _,RaftMessage.VoteRequest _,RaftMessage.TimeoutNowRequest _,RaftMessage.ObserveRequest _ ->
+      // @formatter:off
+      case RaftMessage.PreVoteRequest _, RaftMessage.VoteRequest _, RaftMessage.TimeoutNowRequest _,
+          RaftMessage.ObserveRequest _ ->
           post(peer.urgent(), request, MediaType.APPLICATION_JSON, timeout, answer);
+      // @formatter:on
     }
   }
 
