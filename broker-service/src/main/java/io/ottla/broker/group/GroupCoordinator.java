@@ -23,9 +23,10 @@ import java.util.stream.Stream;
  * thread-safe.
  *
  * <pre>
- *  loading  replays what its predecessors wrote up to the log end found at the election, and waits until the high watermark is there too and
- *           it knows the topics that those records speak of; refuses every call
- *  serving  decides a call on its state, appends and applies the records, and says with the {@link Answer} what that has to wait for
+ *  loading  replays the log up to the log end found at the election, and waits until the high watermark has reached
+ *           that offset and the broker knows the topics in those records; refuses every call
+ *  serving  decides a call on its state, appends and applies the records, and returns in the {@link Answer} what the
+ *           response has to wait for
  *  closed   by {@link #close}, or by an append that may or may not have happened; refuses every call
  * </pre>
  *

@@ -33,7 +33,8 @@ public final class NodeSettings {
       "OTTLA_NO_AOT");
   /** Kubernetes sets such variables, as {@code NAME=value}, for each Service whose name begins with {@code ottla}. */
   private static final Pattern SERVICE_LINK = Pattern.compile(
-      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*|\\w+_PORT=(tcp|udp|sctp)://.*");
+      "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*"
+          + "|\\w+_PORT=(tcp|udp|sctp)://.*");
   private static final Pattern SETTINGS_FILE = Pattern.compile("[^=]+\\.(properties|ya?ml)");
   private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|\\.\\d+)$");
   /** Variables with which a machine tells other programs to talk more. */

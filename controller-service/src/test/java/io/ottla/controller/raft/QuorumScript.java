@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   voters N                 start N fresh voters; voter i draws i * 40 ms above the minimum timeout
- *   log I T T T...           before anything else: voter I has a durable log with entries of these terms, and the last of them as its term
+ *   log I T T T...           before anything else: voter I has a durable log with entries of these terms, and the last
+ *                            of them as its term
  *   tick I MS                time passes for everyone, voter I alone gets its ticks
  *   tick all MS              time passes and everyone gets ticks
  *   run MS                   time passes, everyone gets ticks, and all messages arrive at once
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   resign I                 orderly resignation
  *   crash I / restart I      lose what is not forced / come back
  *   state                    print every voter
- *   limits BYTES MS TAIL     size and timeout of pieces of snapshots, entries kept behind one; nodes take it when they start
+ *   limits BYTES MS TAIL     size and timeout of pieces of snapshots, entries kept behind one; nodes take it when
+ *                            they start
  *   snapshot I [N]           voter I writes a snapshot up to its commit index, or up to index N
  *   step I                   carry out only the first of the waiting writes of voter I
  *   repeat A B               deliver messages from A to B, but leave copies of them under way
