@@ -91,6 +91,18 @@ final class ArchitectureTest {
       .haveNameMatching(".*\\.(GatewayFactory|Cluster\\w+Gateway|PartitionService|GroupCalls|ControllerCalls)");
 
   @ArchTest
+  static final ArchRule ADMIN_OPERATIONS_DO_NOT_DEPEND_ON_HTTP = noClasses().that()
+      .resideInAPackage("io.ottla.broker.admin..").should().dependOnClassesThat().resideInAnyPackage("jakarta..",
+          "org.springframework..", "io.swagger..", "io.ottla.broker.http..", "io.ottla.common.http..");
+
+  /** Without unfiltered metadata, a new route cannot reveal what no admin operation has authorized. */
+  @ArchTest
+  static final ArchRule V3_ROUTES_READ_METADATA_ONLY_THROUGH_ADMIN_OPERATIONS = noClasses().that()
+      .resideInAPackage("io.ottla.broker.http.api.v3..").and().resideOutsideOfPackage("..v3.produce..").should()
+      .dependOnClassesThat()
+      .haveNameMatching(".*[.](BrokerView|MetadataImage|AuthorizedAdmin|AdminGateway|Access|HttpServletRequest)");
+
+  @ArchTest
   static final ArchRule NOBODY_KNOWS_BOOT = noClasses().that().resideOutsideOfPackage("io.ottla.broker.boot..").should()
       .dependOnClassesThat().resideInAPackage("io.ottla.broker.boot..");
 

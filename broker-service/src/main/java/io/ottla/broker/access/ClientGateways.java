@@ -1,6 +1,5 @@
 package io.ottla.broker.access;
 
-import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -39,8 +38,8 @@ public final class ClientGateways {
         access, context);
   }
 
-  /** Returns the operations that change metadata. */
-  public AdminGateway admin(RequestContext context) {
-    return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), access, context);
+  /** Returns the argument for the admin operations of {@code broker.admin}. */
+  public AuthorizedAdmin admin(RequestContext context) {
+    return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), view, access, context);
   }
 }

@@ -1,12 +1,10 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.access.Access;
 import io.ottla.broker.http.api.AcceptInterceptor;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClusterInterceptor;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.QueryInterceptor;
-import io.ottla.broker.http.api.RightsInterceptor;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
@@ -35,12 +33,10 @@ class ClientApiMvc implements WebMvcConfigurer {
 
   private final StartedInterceptor started;
   private final BrokerView view;
-  private final Access access;
 
-  ClientApiMvc(StartedInterceptor started, BrokerView view, Access access) {
+  ClientApiMvc(StartedInterceptor started, BrokerView view) {
     this.started = started;
     this.view = view;
-    this.access = access;
   }
 
   @Override
@@ -51,7 +47,6 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(started).addPathPatterns(API);
-    registry.addInterceptor(new RightsInterceptor(access)).addPathPatterns("/v3/**");
     registry.addInterceptor(new QueryInterceptor()).addPathPatterns(API);
     registry.addInterceptor(new AcceptInterceptor()).addPathPatterns(API)
         .excludePathPatterns("/topics/*/partitions/*/records", "/topics/*/records",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.Access;
 import io.ottla.broker.access.ClientGateways;
+import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetReset;
@@ -27,23 +28,6 @@ import io.ottla.broker.http.api.v2.MetadataController;
 import io.ottla.broker.http.api.v2.ProduceController;
 import io.ottla.broker.http.api.v2.RecordsController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
-import io.ottla.broker.http.api.v3.AclsController;
-import io.ottla.broker.http.api.v3.AllConfigsController;
-import io.ottla.broker.http.api.v3.ApiKeysController;
-import io.ottla.broker.http.api.v3.BrokerChangesController;
-import io.ottla.broker.http.api.v3.ClustersController;
-import io.ottla.broker.http.api.v3.ConfigChangesController;
-import io.ottla.broker.http.api.v3.ConfigsController;
-import io.ottla.broker.http.api.v3.ConsumerGroupsController;
-import io.ottla.broker.http.api.v3.ConsumerLagsController;
-import io.ottla.broker.http.api.v3.ElectionsController;
-import io.ottla.broker.http.api.v3.FeaturesController;
-import io.ottla.broker.http.api.v3.PartitionsController;
-import io.ottla.broker.http.api.v3.QuotasController;
-import io.ottla.broker.http.api.v3.ReassignmentsController;
-import io.ottla.broker.http.api.v3.TopicChangesController;
-import io.ottla.broker.http.api.v3.TopicsController;
-import io.ottla.broker.http.api.v3.UsersController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.metrics.RequestTimers;
@@ -84,7 +68,8 @@ import org.springframework.util.function.SingletonSupplier;
  */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
-@Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class})
+@Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
+    AdminApiWiring.class})
 public class ClientApiWiring {
   @Bean
   ErrorAdvice errorAdvice() {
@@ -145,97 +130,12 @@ public class ClientApiWiring {
 
   @Bean
   AdminController adminController(ClientGateways cluster) {
-    return new AdminController(new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  ClustersController clustersController(ClientGateways cluster) {
-    return new ClustersController(new PerRequest<>(cluster::view));
-  }
-
-  @Bean
-  ConsumerGroupsController consumerGroupsController(ClientGateways cluster) {
-    return new ConsumerGroupsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::groups));
-  }
-
-  @Bean
-  ConsumerLagsController consumerLagsController(ClientGateways cluster) {
-    return new ConsumerLagsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records));
-  }
-
-  @Bean
-  ConfigsController configsController(ClientGateways cluster) {
-    return new ConfigsController(new PerRequest<>(cluster::view));
-  }
-
-  @Bean
-  AllConfigsController allConfigsController(ClientGateways cluster, Access access) {
-    return new AllConfigsController(new PerRequest<>(cluster::view), access);
-  }
-
-  @Bean
-  ConfigChangesController configChangesController(ClientGateways cluster) {
-    return new ConfigChangesController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  TopicsController topicsController(ClientGateways cluster) {
-    return new TopicsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  PartitionsController partitionsController(ClientGateways cluster) {
-    return new PartitionsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::records));
-  }
-
-  @Bean
-  TopicChangesController topicChangesController(ClientGateways cluster) {
-    return new TopicChangesController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  ReassignmentsController reassignmentsController(ClientGateways cluster) {
-    return new ReassignmentsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  ElectionsController electionsController(ClientGateways cluster) {
-    return new ElectionsController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  BrokerChangesController brokerChangesController(ClientGateways cluster, BrokerView view) {
-    return new BrokerChangesController(view, new PerRequest<>(cluster::admin));
+    return new AdminController(new PerRequest<>(context -> new TopicAdmin(cluster.admin(context))));
   }
 
   @Bean
   ClientTls clientTls(NodeConfig config, SslBundles bundles, Environment environment) {
     return new ClientTls(config.security(), new PemBundles(bundles, environment));
-  }
-
-  @Bean
-  AclsController aclsController(ClientGateways cluster, BrokerView view) {
-    return new AclsController(view, new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  UsersController usersController(ClientGateways cluster, BrokerView view) {
-    return new UsersController(view, new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  ApiKeysController apiKeysController(ClientGateways cluster, BrokerView view) {
-    return new ApiKeysController(view, new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  QuotasController quotasController(ClientGateways cluster, BrokerView view) {
-    return new QuotasController(view, new PerRequest<>(cluster::admin));
-  }
-
-  @Bean
-  FeaturesController featuresController(ClientGateways cluster) {
-    return new FeaturesController(new PerRequest<>(cluster::admin));
   }
 
   @Bean

@@ -1,6 +1,5 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.http.api.v3.request.Incomplete;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;

@@ -37,6 +37,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -131,6 +132,39 @@ class SecurityCasesTest {
     assertThat(server.cluster.untouched()).isTrue();
     server.cluster.change(List.of(allow("alice", AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME)));
     ok(server.send(change.build()));
+  }
+
+  /** A new route fails this test until it checks an ACL or is added to the list. */
+  @Test
+  void aUserWithoutAclsIsDeniedEveryRouteExceptTheListedOnes() throws Exception {
+    server.reset();
+    server.cluster.change(List.of(new MetadataRecord.UserRecord(new User("mallory", ClosedServer.VERIFIER, true))));
+    Set<String> open = new TreeSet<>();
+    for (ApiDocument.Operation operation : new ApiDocument(server.get("admin", "/openapi").body()).operations()) {
+      Map.Entry<String, String> body = operation.bodies().isEmpty()
+          ? Map.entry(JSON, "")
+          : operation.bodies().getFirst();
+      String unknown = new ApiDocument.Operation(operation.path().replaceAll("\\{(?!cluster)\\w+}", "99"), "",
+          operation.node()).example();
+      for (String url : List.of(operation.example(), unknown)) {
+        HttpResponse<String> response = server.send("mallory", operation.method().toUpperCase(Locale.ROOT), url,
+            body.getKey(), body.getValue());
+        if (response.statusCode() != 403) {
+          open.add(operation.node().path("operationId").asText());
+          assertThat(response.body()).as(url).doesNotContain("orders", "a-1", "alice");
+        }
+      }
+    }
+    assertThat(open).containsExactlyInAnyOrder("root", "listBrokers", "listClusters", "describeCluster",
+        "listBrokerResources", "describeBroker",
+        // These lists contain only the topics and groups that the caller may describe.
+        "listTopics", "listTopicResources", "listAllTopicConfigs", "listReassignments", "listBrokerReplicas",
+        "listConsumerGroups");
+    for (String undocumented : List.of("PUT configs/nope", "DELETE configs/node.id", "POST configs:alter")) {
+      String[] call = undocumented.split(" ");
+      refused(server.send("mallory", call[0], "/v3/clusters/c1/brokers/1/" + call[1], JSON, "{}"), 403, 40301);
+    }
+    assertThat(server.cluster.untouched()).isTrue();
   }
 
   @Test

@@ -47,7 +47,7 @@ public final class RecordShapes extends ModelResolver {
           ? resolved
           : context.getDefinedModels().get(reference.substring(REFERENCE.length()));
       if (shape != null && shape.getProperties() != null) {
-        complete(shape, raw.getRecordComponents(), raw.getPackageName().endsWith(".request"));
+        complete(shape, raw.getRecordComponents(), raw.getName().contains("Request"));
       }
     }
     return resolved;

@@ -1,9 +1,9 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.AdminGateway;
+import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PerRequest;
-import io.ottla.broker.http.api.v3.request.TopicRequests;
+import io.ottla.broker.http.api.v3.topics.TopicRequests;
 import io.ottla.common.wire.CreateTopicRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -19,10 +19,10 @@ import org.springframework.web.bind.annotation.RestController;
 /** The short way to create a topic that some clients of the record paths expect. */
 @RestController
 public final class AdminController {
-  private final PerRequest<AdminGateway> admin;
+  private final PerRequest<TopicAdmin> admin;
 
   /** Creates topics through {@code admin}. */
-  public AdminController(PerRequest<AdminGateway> admin) {
+  public AdminController(PerRequest<TopicAdmin> admin) {
     this.admin = admin;
   }
 
@@ -35,7 +35,7 @@ public final class AdminController {
   public ResponseEntity<Map<String, String>> create(@Valid @RequestBody TopicRequests.Create body,
       HttpServletRequest request) {
     CreateTopicRequest wanted = body.toCommand();
-    admin.of(request).administer(wanted);
+    admin.of(request).create(wanted);
     return ResponseEntity.status(wanted.validateOnly() ? HttpStatus.OK : HttpStatus.CREATED).body(Map.of());
   }
 }

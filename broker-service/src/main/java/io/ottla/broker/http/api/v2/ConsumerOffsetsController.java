@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
+import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -7,9 +8,9 @@ import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.GroupResponses;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.PerRequest;
@@ -99,7 +100,7 @@ public final class ConsumerOffsetsController {
     @Nullable
     Integer number = partition == null ? null : Integer.valueOf(PathParameters.partition(partition));
     List<CommittedOffsetView> committed = new ArrayList<>();
-    GroupResponses.offsets(request, groups.of(request).call(new GroupCall.Committed(group))).stream()
+    GroupAdmin.charged(groups.of(request).call(new GroupCall.Committed(group)), ApiFilter.memory(request)).stream()
         .filter(one -> wanted == null || wanted.remove(one.partition()))
         .filter(one -> topic == null || one.partition().topic().equals(topic))
         .filter(one -> number == null || one.partition().partition() == number)

@@ -1,28 +1,71 @@
 package io.ottla.broker.http.api.v3;
 
-import io.ottla.broker.http.api.BaseUrl;
-import jakarta.servlet.http.HttpServletRequest;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.function.Function;
+import org.springframework.http.HttpHeaders;
 
 /**
- * Makes the URLs and names of resources for one request.
+ * Builds the URLs and the resource names in the response to one request. Paths are relative to the cluster.
  *
- * @param base absolute URL of the cluster
- * @param name the cluster's name, {@code crn:///kafka=<cluster>}
+ * @param root the absolute URL of the collection of clusters
+ * @param confluent whether the listener explicitly names the {@code confluent} dialect
  */
-record Resources(String base, String name, String clusterId) {
-  static Resources of(HttpServletRequest request, String clusterId) {
-    return new Resources(BaseUrl.v3(request) + "/clusters/" + clusterId, "crn:///kafka=" + clusterId, clusterId);
+public record Resources(String root, String clusterId, boolean confluent) {
+
+  /** @param related the absolute URL of a related resource */
+  public record Link(String related) {}
+
+  /**
+   * @param self the absolute URL of a resource
+   * @param resourceName a name that is the same on every broker
+   */
+  public record Metadata(String self, String resourceName) {}
+
+  public String url(String path) {
+    return root + "/" + clusterId + path;
   }
 
-  Link link(String path) {
-    return new Link(base + path);
+  public Link link(String path) {
+    return new Link(url(path));
   }
 
-  String url(String path) {
-    return base + path;
+  public Metadata metadata(String path, String nameSuffix) {
+    return new Metadata(url(path), "crn:///kafka=" + clusterId + nameSuffix);
   }
 
-  Metadata metadata(String path, String nameSuffix) {
-    return new Metadata(base + path, name + nameSuffix);
+  /** Returns a collection that converts each element when it is serialized, so a long response needs little memory. */
+  public <S, T> Collection<T> list(String kind, String path, List<S> source, Function<S, T> convert) {
+    return Collection.of(kind, url(path), lazily(source, convert));
+  }
+
+  /** Returns a view that converts an element each time it is read. */
+  public static <S, T> List<T> lazily(List<S> source, Function<S, T> convert) {
+    return new AbstractList<>() {
+      @Override
+      public T get(int index) {
+        return convert.apply(source.get(index));
+      }
+
+      @Override
+      public int size() {
+        return source.size();
+      }
+    };
+  }
+
+  /** Returns a {@code Warning} header for each text. */
+  public static HttpHeaders warnings(List<String> texts) {
+    HttpHeaders headers = new HttpHeaders();
+    texts.forEach(text -> headers.add(HttpHeaders.WARNING, "299 - \"" + text + '"'));
+    return headers;
+  }
+
+  public static String partitionPath(String topic, int partition) {
+    return "/topics/" + topic + "/partitions/" + partition;
+  }
+
+  public static String partitionName(String topic, int partition) {
+    return "/topic=" + topic + "/partition=" + partition;
   }
 }

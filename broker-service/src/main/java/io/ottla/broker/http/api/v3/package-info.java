@@ -1,4 +1,4 @@
-/** The resource-style administration paths under {@code /v3}: clusters, brokers, topics, partitions, replicas. */
+/** The v3 REST API: a thin adapter over {@link io.ottla.broker.admin}, with one subpackage for each feature. */
 @NullMarked
 package io.ottla.broker.http.api.v3;
 

@@ -1,0 +1,99 @@
+package io.ottla.broker.admin;
+
+import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.DecommissionBrokerRequest;
+import io.ottla.common.wire.UnregisterBrokerRequest;
+import io.ottla.common.wire.UpdateFeaturesRequest;
+import io.ottla.common.wire.UpdateFeaturesResponse;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on brokers and on the cluster's feature level. Any authenticated caller may list brokers. */
+public final class BrokerAdmin {
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
+
+  private final AuthorizedAdmin cluster;
+
+  public BrokerAdmin(AuthorizedAdmin cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns all registered brokers, including fenced ones, sorted by id. */
+  public List<BrokerRegistration> list() {
+    return List.copyOf(cluster.image().brokers().values());
+  }
+
+  public BrokerRegistration describe(int id) {
+    return cluster.image().broker(id)
+        .orElseThrow(() -> ErrorCode.NOT_FOUND.exception("Broker " + id + " cannot be found."));
+  }
+
+  public List<BrokerLoad> statuses() {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    return list().stream().map(broker -> BrokerLoad.of(cluster.image(), broker)).toList();
+  }
+
+  public BrokerLoad status(int id) {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    return BrokerLoad.of(cluster.image(), describe(id));
+  }
+
+  /** Returns what stopping a broker now would cost, based on the controllers' latest metadata. */
+  public List<BrokerLoad.RestartCost> restartCosts(int id) throws InterruptedException {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    if (!cluster.catchUp(CATCH_UP_TIMEOUT)) {
+      throw ErrorCode.CONTROLLER_NOT_AVAILABLE.exception("Cannot fetch the current metadata because no controller "
+          + "responds. Retry the request.");
+    }
+    return BrokerLoad.restartCosts(cluster.image(), describe(id).brokerId());
+  }
+
+  /** Removes a broker that has stopped and holds no replicas. */
+  public void unregister(int id) {
+    cluster.requireOnCluster(AclOperation.ALTER);
+    cluster.administer(new UnregisterBrokerRequest(describe(id).brokerId()));
+  }
+
+  public BrokerLoad.Decommission describeDecommission(int id) {
+    cluster.requireOnCluster(AclOperation.DESCRIBE);
+    return BrokerLoad.decommission(cluster.image(), decommissioning(id));
+  }
+
+  /** Starts to reassign all replicas of a broker. The broker is unregistered when it is empty and has stopped. */
+  public BrokerLoad.Decommission decommission(int id) {
+    cluster.requireOnCluster(AclOperation.ALTER);
+    BrokerRegistration broker = describe(id);
+    cluster.administer(new DecommissionBrokerRequest(id, false));
+    return BrokerLoad.decommission(cluster.image(), broker);
+  }
+
+  /** Keeps the broker in the cluster. Reassignments in progress continue. */
+  public void cancelDecommission(int id) {
+    cluster.requireOnCluster(AclOperation.ALTER);
+    cluster.administer(new DecommissionBrokerRequest(decommissioning(id).brokerId(), true));
+  }
+
+  private BrokerRegistration decommissioning(int id) {
+    BrokerRegistration broker = describe(id);
+    if (!cluster.image().isDecommissioning(id)) {
+      throw ErrorCode.NOT_FOUND.exception("Broker " + id + " is not being decommissioned.");
+    }
+    return broker;
+  }
+
+  /** Returns the current metadata level and the levels that each node supports. */
+  public UpdateFeaturesResponse features() {
+    return cluster.administer(new UpdateFeaturesRequest(null, true, null));
+  }
+
+  /** @param level null for the highest level that this broker supports */
+  public UpdateFeaturesResponse upgradeFeatures(@Nullable Integer level, boolean validateOnly) {
+    return cluster.administer(
+        new UpdateFeaturesRequest(level == null ? MetadataLevel.SUPPORTED.max() : level, validateOnly, null));
+  }
+}

@@ -1,0 +1,100 @@
+package io.ottla.broker.admin;
+
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.ConfigResource;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.metadata.settings.ClusterConfigs;
+import io.ottla.common.metadata.settings.ConfigKey;
+import io.ottla.common.metadata.settings.ConfigValue;
+import io.ottla.common.metadata.settings.TopicConfigs;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An effective setting, as in Kafka's DescribeConfigs. Entries are derived from the metadata only, so every broker
+ * returns the same ones.
+ *
+ * @param synonyms the values at each level, in order of precedence
+ * @param warning why the value that a topic sets has no effect, or null
+ */
+public record ConfigEntry(String name, String value, Source source, boolean isDefault, boolean isReadOnly,
+    List<Synonym> synonyms, @Nullable String warning) {
+
+  /** The level at which a value is set, under Kafka's names. */
+  public enum Source {
+    DYNAMIC_TOPIC_CONFIG,
+    DYNAMIC_BROKER_CONFIG,
+    /** Set for the whole cluster. */
+    DYNAMIC_DEFAULT_BROKER_CONFIG,
+    /** Reported by the broker when it registered. */
+    STATIC_BROKER_CONFIG,
+    DEFAULT_CONFIG
+  }
+
+  /** The value of a setting at one level. */
+  public record Synonym(String name, String value, Source source) {}
+
+  static ConfigEntry ofTopic(MetadataImage image, TopicImage topic, ConfigValue value) {
+    String name = value.name();
+    ConfigKey key = TopicConfigs.key(name).orElseThrow();
+    ConfigResource resource = ConfigResource.topic(topic.name());
+    String own = image.configs(resource).get(name);
+    String unusable = image.unusableConfigs(resource).get(name);
+    Source source = switch (value.source()) {
+      case TOPIC -> Source.DYNAMIC_TOPIC_CONFIG;
+      case CLUSTER -> Source.DYNAMIC_DEFAULT_BROKER_CONFIG;
+      case DEFAULT -> Source.DEFAULT_CONFIG;
+    };
+    return new ConfigEntry(name, value.value(), source, source != Source.DYNAMIC_TOPIC_CONFIG, false,
+        override(clusterWide(image, key.clusterName()), name, own, Source.DYNAMIC_TOPIC_CONFIG),
+        unusable != null || own == null ? unusable : key.warning().orElse(null));
+  }
+
+  static List<ConfigEntry> ofCluster(MetadataImage image) {
+    return entries(clusterWide(image), name -> !ClusterConfigs.isDynamic(name));
+  }
+
+  static List<ConfigEntry> ofBroker(MetadataImage image, BrokerRegistration broker) {
+    SortedMap<String, List<Synonym>> configs = clusterWide(image);
+    image.configs(ConfigResource.broker(broker.brokerId())).forEach((name, value) -> configs.put(name,
+        override(configs.getOrDefault(name, List.of()), name, value, Source.DYNAMIC_BROKER_CONFIG)));
+    configs.put("node.id", List.of(new Synonym("node.id", "" + broker.brokerId(), Source.STATIC_BROKER_CONFIG)));
+    String rack = broker.rack();
+    if (rack != null) {
+      configs.put("broker.rack", List.of(new Synonym("broker.rack", rack, Source.STATIC_BROKER_CONFIG)));
+    }
+    return entries(configs, _ -> true);
+  }
+
+  private static List<ConfigEntry> entries(SortedMap<String, List<Synonym>> configs, Predicate<String> readOnly) {
+    return configs.values().stream().map(synonyms -> {
+      Synonym first = synonyms.getFirst();
+      return new ConfigEntry(first.name(), first.value(), first.source(), first.source() == Source.DEFAULT_CONFIG,
+          readOnly.test(first.name()), synonyms, null);
+    }).toList();
+  }
+
+  private static SortedMap<String, List<Synonym>> clusterWide(MetadataImage image) {
+    SortedMap<String, List<Synonym>> configs = new TreeMap<>();
+    Stream.concat(TopicConfigs.all().values().stream().map(ConfigKey::clusterName),
+        image.configs(ConfigResource.CLUSTER).keySet().stream())
+        .forEach(name -> configs.put(name, clusterWide(image, name)));
+    return configs;
+  }
+
+  private static List<Synonym> clusterWide(MetadataImage image, String name) {
+    List<Synonym> builtIn = TopicConfigs.all().values().stream().filter(key -> key.clusterName().equals(name)).limit(1)
+        .map(key -> new Synonym(name, key.defaultValue(), Source.DEFAULT_CONFIG)).toList();
+    return override(builtIn, name, image.configs(ConfigResource.CLUSTER).get(name),
+        Source.DYNAMIC_DEFAULT_BROKER_CONFIG);
+  }
+
+  private static List<Synonym> override(List<Synonym> lower, String name, @Nullable String value, Source source) {
+    return value == null ? lower : Stream.concat(Stream.of(new Synonym(name, value, source)), lower.stream()).toList();
+  }
+}

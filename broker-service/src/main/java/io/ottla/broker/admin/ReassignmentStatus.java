@@ -1,0 +1,61 @@
+package io.ottla.broker.admin;
+
+import io.ottla.common.metadata.BrokerRegistration;
+import io.ottla.common.metadata.MetadataImage;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Explains what a reassignment waits for. A pure function of the metadata.
+ *
+ * @param blocked whether an operator must act
+ * @param text the cause and the remedy
+ */
+record ReassignmentStatus(boolean blocked, String text) {
+
+  /** Returns the status of a reassignment in progress. */
+  static ReassignmentStatus of(MetadataImage image, TopicImage topic, PartitionState state) {
+    if (!state.hasLeader()) {
+      List<Integer> holders = state.isr().isEmpty() ? state.elr() : state.isr();
+      return new ReassignmentStatus(true, holders.isEmpty()
+          ? "The partition has no leader, and none of its brokers is known to hold everything committed."
+          : "The partition has no leader; start one of the brokers " + holders + ".");
+    }
+    List<Integer> missing = state.adding().stream().filter(id -> !state.isr().contains(id)).toList();
+    List<Integer> away = missing.stream().filter(id -> !image.isActive(id)).toList();
+    if (!away.isEmpty()) {
+      return new ReassignmentStatus(true,
+          "Brokers " + away + " are to get it and are not in service; start them, or name others.");
+    }
+    if (!missing.isEmpty()) {
+      return new ReassignmentStatus(false, "Brokers " + missing + " are catching up.");
+    }
+    List<Integer> staying = state.isr().stream().filter(id -> !state.removing().contains(id)).toList();
+    int needed = Math.min(image.configuredMinIsr(topic), state.target().size());
+    return staying.size() < needed
+        ? new ReassignmentStatus(true,
+            "Of the brokers that stay, " + staying + " are in sync, and min.insync.replicas asks for "
+                + needed + "; start the others of " + state.target() + ".")
+        : new ReassignmentStatus(false, "About to be completed.");
+  }
+
+  /** Returns the status of a replica on a decommissioned broker, whose reassignment may not have started. */
+  static ReassignmentStatus ofLeaving(MetadataImage image, TopicImage topic, PartitionState state, int brokerId) {
+    if (!state.target().contains(brokerId)) {
+      return of(image, topic, state);
+    }
+    List<Integer> able = new ArrayList<>();
+    for (BrokerRegistration broker : image.brokers().values()) {
+      if (broker.active() && !image.isDecommissioning(broker.brokerId())) {
+        able.add(broker.brokerId());
+      }
+    }
+    long staying = state.target().stream().filter(id -> !image.isDecommissioning(id) && !able.contains(id)).count();
+    return able.size() + staying < state.target().size()
+        ? new ReassignmentStatus(true, "It has " + state.target().size() + " replicas, and only the brokers " + able
+            + " are in service to hold it; start or add a broker, or reassign it to fewer.")
+        : new ReassignmentStatus(false, "Waits for its turn.");
+  }
+}

@@ -1,0 +1,128 @@
+package io.ottla.broker.admin;
+
+import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.User;
+import io.ottla.common.wire.AlterSecurityRequest;
+import io.ottla.common.wire.AlterSecurityRequest.QuotaChange;
+import io.ottla.common.wire.AlterSecurityRequest.UserAction;
+import io.ottla.common.wire.AlterSecurityRequest.UserChange;
+import io.ottla.formats.security.PasswordRules;
+import io.ottla.formats.security.PasswordVerifier;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes users, API keys, ACLs and quotas. Only a caller with ALTER on the cluster gets an instance, so an adapter can
+ * reject other callers before it reads their input, and they can neither probe for names nor make the broker hash a
+ * password. Passwords and secrets stay on this broker: the controllers receive only their hashes.
+ */
+public final class SecurityAdmin {
+  private static final int KEY_ID_BYTES = 8;
+  private static final int SECRET_BYTES = 32;
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final AuthorizedAdmin cluster;
+
+  public SecurityAdmin(AuthorizedAdmin cluster) {
+    cluster.requireOnCluster(AclOperation.ALTER);
+    this.cluster = cluster;
+  }
+
+  public User createUser(String name, String password) {
+    cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.CREATE, verifier(password), true)));
+    return new User(name, "", true);
+  }
+
+  public User setEnabled(String name, boolean enabled) {
+    cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.UPDATE, null, enabled)));
+    return SecurityView.user(cluster.image().security(), name);
+  }
+
+  public void deleteUser(String name) {
+    SecurityView.user(cluster.image().security(), name);
+    cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.DELETE, null, null)));
+  }
+
+  /** Changes the password of one user. Only that user, or a caller with ALTER on the cluster, gets an instance. */
+  public static final class PasswordChange {
+    private final AuthorizedAdmin cluster;
+    private final String user;
+
+    public PasswordChange(AuthorizedAdmin cluster, String user) {
+      if (!cluster.caller().principal().equals("User:" + user)) {
+        cluster.requireOnCluster(AclOperation.ALTER);
+      }
+      this.cluster = cluster;
+      this.user = user;
+    }
+
+    public void set(String password) {
+      SecurityView.user(cluster.image().security(), user);
+      cluster.administer(AlterSecurityRequest.of(new UserChange(user, UserAction.UPDATE, verifier(password), null)));
+    }
+  }
+
+  private static String verifier(String password) {
+    PasswordRules.problem(password).ifPresent(problem -> {
+      throw ErrorCode.MALFORMED_BODY.exception("'password' " + problem + ".");
+    });
+    return PasswordVerifier.of(password, RANDOM);
+  }
+
+  /** @param lifetimeMs null if the key never expires */
+  public NewKey createKey(String user, String description, @Nullable Long lifetimeMs) {
+    // The URL-safe alphabet needs no escaping in a header.
+    String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random(SECRET_BYTES));
+    long nowMs = System.currentTimeMillis();
+    ApiKey key = new ApiKey(HexFormat.of().formatHex(random(KEY_ID_BYTES)), user, ApiKey.hashOf(secret), description,
+        nowMs, lifetimeMs == null ? ApiKey.NEVER : nowMs + lifetimeMs);
+    cluster.administer(AlterSecurityRequest.ofKeys(List.of(key), List.of()));
+    return new NewKey(key, secret);
+  }
+
+  /** An API key with its secret, which is not stored. */
+  public record NewKey(ApiKey key, String secret) {
+    /** Omits the secret, because this text may be logged. */
+    @Override
+    public String toString() {
+      return key.id();
+    }
+  }
+
+  private static byte[] random(int length) {
+    byte[] bytes = new byte[length];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  public void deleteKey(String id) {
+    SecurityView.key(cluster.image().security(), id);
+    cluster.administer(AlterSecurityRequest.ofKeys(List.of(), List.of(id)));
+  }
+
+  /** Creates all ACLs or none. */
+  public void createAcls(List<Acl> acls) {
+    cluster.administer(AlterSecurityRequest.ofAcls(acls, List.of()));
+  }
+
+  /** Deletes the matching ACLs and returns them. */
+  public List<Acl> deleteAcls(AclFilter filter) {
+    List<Acl> found = cluster.image().security().acls().stream().filter(filter::matches).toList();
+    if (!found.isEmpty()) {
+      cluster.administer(AlterSecurityRequest.ofAcls(List.of(), found));
+    }
+    return found;
+  }
+
+  /** Applies all changes or none. */
+  public void alterQuotas(List<QuotaChange> changes) {
+    cluster.administer(AlterSecurityRequest.ofQuotas(changes));
+  }
+}

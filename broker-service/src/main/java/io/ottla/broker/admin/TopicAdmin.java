@@ -1,0 +1,131 @@
+package io.ottla.broker.admin;
+
+import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.wire.CreatePartitionsRequest;
+import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.CreateTopicResponse;
+import io.ottla.common.wire.DeleteTopicRequest;
+import io.ottla.common.wire.ElectLeadersRequest;
+import io.ottla.common.wire.ElectLeadersResponse;
+import io.ottla.common.wire.ReassignPartitionsRequest;
+import io.ottla.common.wire.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Operations on topics and their partitions: metadata, creation, deletion, reassignment and leader election. */
+public final class TopicAdmin {
+  private final AuthorizedAdmin cluster;
+
+  public TopicAdmin(AuthorizedAdmin cluster) {
+    this.cluster = cluster;
+  }
+
+  /** Returns the topics that the caller may describe, sorted by name. */
+  public List<TopicImage> list() {
+    return cluster.visibleTopics();
+  }
+
+  public TopicImage describe(String topic) {
+    return cluster.topic(topic);
+  }
+
+  public PartitionState describe(String topic, int partition) {
+    return partition(describe(topic), partition);
+  }
+
+  private static PartitionState partition(TopicImage topic, int partition) {
+    return topic.partition(partition)
+        .orElseThrow(() -> ErrorCode.UNKNOWN_PARTITION.exception("Partition " + partition + " not found."));
+  }
+
+  public boolean isInternal(TopicImage topic) {
+    return cluster.image().isInternal(topic);
+  }
+
+  public CreateTopicResponse create(CreateTopicRequest request) {
+    return cluster.administer(request);
+  }
+
+  public void delete(String topic) {
+    cluster.requireOnTopic(AclOperation.DESCRIBE, topic);
+    cluster.administer(new DeleteTopicRequest(topic));
+  }
+
+  /** Increases the number of partitions to {@code total}, and returns the topic as it was before. */
+  public TopicImage addPartitions(String topic, int total) {
+    TopicImage before = describe(topic);
+    cluster.administer(new CreatePartitionsRequest(topic, total, false));
+    return before;
+  }
+
+  /** Returns the reassignments in progress in all topics that the caller may describe. */
+  public List<Reassignment> reassignments() {
+    return list().stream().flatMap(this::reassignments).toList();
+  }
+
+  public List<Reassignment> reassignments(String topic) {
+    return reassignments(describe(topic)).toList();
+  }
+
+  private Stream<Reassignment> reassignments(TopicImage topic) {
+    return IntStream.range(0, topic.shares().reassigning() > 0 ? topic.partitions().size() : 0)
+        .filter(number -> partition(topic, number).reassigning()).mapToObj(number -> reassignment(topic, number));
+  }
+
+  /** Returns the progress of a partition's reassignment, which may be complete. */
+  public Reassignment reassignment(String topic, int partition) {
+    return reassignment(describe(topic), partition);
+  }
+
+  private Reassignment reassignment(TopicImage topic, int partition) {
+    PartitionState state = partition(topic, partition);
+    return new Reassignment(topic.name(), partition, state,
+        state.reassigning() ? ReassignmentStatus.of(cluster.image(), topic, state).text() : "Complete.");
+  }
+
+  /** @param status what the reassignment waits for */
+  public record Reassignment(String topic, int partition, PartitionState state, String status) {}
+
+  /** Starts or cancels reassignments. Each one succeeds or fails independently. */
+  public List<Answer> reassign(List<Target> targets) {
+    return cluster.administer(new ReassignPartitionsRequest(targets)).answers();
+  }
+
+  /** Starts the reassignment of one partition, or cancels it if {@code replicas} is null. */
+  public void reassign(String topic, int partition, @Nullable List<Integer> replicas) {
+    describe(topic, partition);
+    Answer answer = reassign(List.of(new Target(topic, partition, replicas))).getFirst();
+    ErrorCode error = answer.error();
+    if (error != null) {
+      throw new OttlaException(error, Objects.requireNonNullElse(answer.message(), error.name()));
+    }
+  }
+
+  /** Elects leaders in one topic, or in all topics if {@code topic} is null. The response lists the failures. */
+  public ElectLeadersResponse elect(ElectLeadersRequest.Type type, @Nullable String topic) {
+    if (topic != null) {
+      describe(topic);
+    }
+    return cluster.administer(new ElectLeadersRequest(type, topic, null));
+  }
+
+  /** Elects the leader of one partition, and throws if that fails. */
+  public ElectLeadersResponse elect(ElectLeadersRequest.Type type, String topic, int partition) {
+    describe(topic, partition);
+    ElectLeadersResponse response = cluster.administer(new ElectLeadersRequest(type, topic, partition));
+    if (!response.failures().isEmpty()) {
+      ElectLeadersResponse.Failure failure = response.failures().getFirst();
+      throw new OttlaException(failure.code(), failure.message());
+    }
+    return response;
+  }
+}

@@ -1,0 +1,131 @@
+package io.ottla.broker.boot;
+
+import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.broker.access.ClientGateways;
+import io.ottla.broker.admin.BrokerAdmin;
+import io.ottla.broker.admin.ConfigAdmin;
+import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.admin.SecurityAdmin;
+import io.ottla.broker.admin.SecurityView;
+import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.BaseUrl;
+import io.ottla.broker.http.api.ClientEntrance;
+import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.brokers.BrokersController;
+import io.ottla.broker.http.api.v3.brokers.ClustersController;
+import io.ottla.broker.http.api.v3.brokers.MaintenanceController;
+import io.ottla.broker.http.api.v3.configs.BrokerConfigsController;
+import io.ottla.broker.http.api.v3.configs.TopicConfigsController;
+import io.ottla.broker.http.api.v3.groups.ConsumerGroupsController;
+import io.ottla.broker.http.api.v3.groups.ConsumerLagsController;
+import io.ottla.broker.http.api.v3.groups.GroupConsumersController;
+import io.ottla.broker.http.api.v3.partitions.ElectionsController;
+import io.ottla.broker.http.api.v3.partitions.PartitionsController;
+import io.ottla.broker.http.api.v3.partitions.ReassignmentsController;
+import io.ottla.broker.http.api.v3.security.AclsController;
+import io.ottla.broker.http.api.v3.security.ApiKeysController;
+import io.ottla.broker.http.api.v3.security.QuotasController;
+import io.ottla.broker.http.api.v3.security.UsersController;
+import io.ottla.broker.http.api.v3.topics.TopicsController;
+import io.ottla.broker.runtime.BrokerView;
+import io.swagger.v3.oas.models.media.StringSchema;
+import io.swagger.v3.oas.models.parameters.Parameter;
+import io.swagger.v3.oas.models.parameters.PathParameter;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springdoc.core.customizers.OperationCustomizer;
+import org.springdoc.core.utils.SpringDocUtils;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.support.WebDataBinderFactory;
+import org.springframework.web.context.request.NativeWebRequest;
+import org.springframework.web.method.support.HandlerMethodArgumentResolver;
+import org.springframework.web.method.support.ModelAndViewContainer;
+import org.springframework.web.servlet.HandlerMapping;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import org.springframework.web.util.UriTemplate;
+
+/** The controllers of the v3 admin API, and the per-request objects that their methods declare as arguments. */
+@Configuration(proxyBeanMethods = false)
+@Import({TopicsController.class, PartitionsController.class, ReassignmentsController.class, ElectionsController.class,
+    TopicConfigsController.class, BrokerConfigsController.class, ClustersController.class, BrokersController.class,
+    MaintenanceController.class, ConsumerGroupsController.class, GroupConsumersController.class,
+    ConsumerLagsController.class, UsersController.class, ApiKeysController.class, AclsController.class,
+    QuotasController.class})
+class AdminApiWiring implements WebMvcConfigurer, HandlerMethodArgumentResolver {
+  private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
+
+  AdminApiWiring(ClientGateways gateways, BrokerView view) {
+    Function<HttpServletRequest, AuthorizedAdmin> admin = request -> gateways.admin(ClientEntrance.context(request));
+    arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
+    arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
+    arguments.put(BrokerAdmin.class, admin.andThen(BrokerAdmin::new));
+    arguments.put(SecurityView.class, admin.andThen(SecurityView::new));
+    arguments.put(SecurityAdmin.class, admin.andThen(SecurityAdmin::new));
+    arguments.put(SecurityAdmin.PasswordChange.class,
+        request -> new SecurityAdmin.PasswordChange(admin.apply(request), user(request)));
+    arguments.put(GroupAdmin.class,
+        request -> new GroupAdmin(gateways, ClientEntrance.context(request), ApiFilter.memory(request)));
+    arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
+        ClientListener.namesConfluent(request)));
+    arguments.put(RecordGateway.class, request -> gateways.records(ClientEntrance.context(request)));
+    arguments.keySet().forEach(SpringDocUtils.getConfig()::addRequestWrapperToIgnore);
+  }
+
+  private static String user(HttpServletRequest request) {
+    return String
+        .valueOf(((Map<?, ?>) request.getAttribute(HandlerMapping.URI_TEMPLATE_VARIABLES_ATTRIBUTE)).get("user"));
+  }
+
+  @Override
+  public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
+    resolvers.add(this);
+  }
+
+  @Override
+  public boolean supportsParameter(MethodParameter parameter) {
+    return arguments.containsKey(parameter.getParameterType());
+  }
+
+  @Override
+  public Object resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer container,
+      NativeWebRequest web, @Nullable WebDataBinderFactory binders) {
+    return Objects.requireNonNull(arguments.get(parameter.getParameterType()))
+        .apply(Objects.requireNonNull(web.getNativeRequest(HttpServletRequest.class)));
+  }
+
+  /** Documents the path variables that a method does not declare, such as {@code cluster}, in the order of the path. */
+  @Bean
+  static OperationCustomizer undeclaredPathVariables() {
+    return (operation, handler) -> {
+      String path = Stream.of(handler.getBeanType(), handler.getMethod())
+          .map(element -> AnnotatedElementUtils.findMergedAnnotation(element, RequestMapping.class))
+          .filter(Objects::nonNull).flatMap(mapping -> Arrays.stream(mapping.path()).limit(1))
+          .collect(Collectors.joining());
+      List<String> names = new UriTemplate(path).getVariableNames();
+      List<Parameter> parameters = new ArrayList<>(Objects.requireNonNullElse(operation.getParameters(), List.of()));
+      for (String name : names) {
+        if (parameters.stream().noneMatch(known -> known.getName().equals(name))) {
+          parameters.add(names.indexOf(name), new PathParameter().name(name).schema(new StringSchema()));
+        }
+      }
+      return parameters.isEmpty() ? operation : operation.parameters(parameters);
+    };
+  }
+}

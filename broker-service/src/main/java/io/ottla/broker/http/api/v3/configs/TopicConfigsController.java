@@ -1,0 +1,109 @@
+package io.ottla.broker.http.api.v3.configs;
+
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.ottla.broker.admin.ConfigAdmin;
+import io.ottla.broker.admin.ConfigEntry;
+import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.v3.Collection;
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.broker.http.api.v3.configs.ConfigSynonym.ConfigSource;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.validation.Valid;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Describes and changes the settings of topics. */
+@Tag(name = "Settings")
+@RestController
+@RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
+public final class TopicConfigsController {
+  private static final String WILDCARD = "-";
+
+  @Operation(operationId = "listTopicConfigs", summary = "List the effective settings of a topic")
+  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @GetMapping("/{topic}/configs")
+  Collection<TopicConfigResource> list(ConfigAdmin configs, Resources at, @PathVariable String topic) {
+    return at.list("KafkaTopicConfigList", "/topics/" + topic + "/configs", configs.ofTopic(topic),
+        entry -> resource(at, topic, entry));
+  }
+
+  @Operation(operationId = "describeTopicConfig", summary = "Describe a setting of a topic")
+  @ApiResponse(responseCode = "200", description = "The effective value and its source.", useReturnTypeSchema = true)
+  @GetMapping("/{topic}/configs/{name}")
+  TopicConfigResource describe(ConfigAdmin configs, Resources at, @PathVariable String topic,
+      @PathVariable String name) {
+    return resource(at, topic, ConfigAdmin.find(configs.ofTopic(topic), name));
+  }
+
+  @Operation(operationId = "setTopicConfig", summary = "Change a setting of a topic")
+  @ApiResponse(responseCode = "204", description = "The setting was changed.",
+      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @PutMapping("/{topic}/configs/{name}")
+  ResponseEntity<Void> set(ConfigAdmin configs, @PathVariable String topic, @PathVariable String name,
+      @Valid @RequestBody ConfigRequests.SetConfig body) {
+    return changed(configs.alterTopic(topic, name, body.value()));
+  }
+
+  @Operation(operationId = "resetTopicConfig", summary = "Reset a setting of a topic to its default")
+  @ApiResponse(responseCode = "204", description = "The setting was reset.")
+  @DeleteMapping("/{topic}/configs/{name}")
+  ResponseEntity<Void> reset(ConfigAdmin configs, @PathVariable String topic, @PathVariable String name) {
+    return changed(configs.alterTopic(topic, name, null));
+  }
+
+  @Operation(operationId = "alterTopicConfigs", summary = "Change several settings of a topic",
+      description = "Applies all changes or none. Other settings keep their values.")
+  @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.",
+      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @PostMapping("/{topic}/configs:alter")
+  ResponseEntity<Void> alter(ConfigAdmin configs, @PathVariable String topic,
+      @Valid @RequestBody ConfigRequests.AlterConfigs body) {
+    return changed(configs.alterTopic(topic, body.toChanges(), Boolean.TRUE.equals(body.validateOnly())));
+  }
+
+  private static ResponseEntity<Void> changed(List<String> warnings) {
+    return ResponseEntity.noContent().headers(Resources.warnings(warnings)).build();
+  }
+
+  /** The wildcard is also a legal topic name, and a topic of that name takes precedence. */
+  @Operation(operationId = "listAllTopicConfigs", summary = "List the settings of all topics")
+  @ApiResponse(responseCode = "200", useReturnTypeSchema = true,
+      description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.")
+  @GetMapping("/-/configs")
+  Collection<TopicConfigResource> listAll(ConfigAdmin configs, TopicAdmin topics, Resources at) {
+    boolean all = topics.list().stream().noneMatch(topic -> topic.name().equals(WILDCARD));
+    return at.list("KafkaTopicConfigList", "/topics/-/configs", configs.ofTopics(name -> all || name.equals(WILDCARD)),
+        one -> resource(at, one.getKey(), one.getValue()));
+  }
+
+  record TopicConfigResource(String kind, Metadata metadata, String clusterId, String topicName, String name,
+      String value, boolean isDefault, boolean isReadOnly, boolean isSensitive, ConfigSource source,
+      List<ConfigSynonym> synonyms,
+      @Schema(description = NO_EFFECT) @JsonInclude(NON_NULL) @Nullable String warning) {
+    private static final String NO_EFFECT = "Why the topic's own value has no effect. Absent if the value applies.";
+  }
+
+  private static TopicConfigResource resource(Resources at, String topic, ConfigEntry entry) {
+    return new TopicConfigResource("KafkaTopicConfig",
+        at.metadata("/topics/" + topic + "/configs/" + entry.name(), "/topic=" + topic + "/config=" + entry.name()),
+        at.clusterId(), topic, entry.name(), entry.value(), entry.isDefault(), entry.isReadOnly(), false,
+        ConfigSource.of(entry.source()), ConfigSynonym.of(entry), entry.warning());
+  }
+}

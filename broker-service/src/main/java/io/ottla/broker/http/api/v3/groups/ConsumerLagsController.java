@@ -1,0 +1,131 @@
+package io.ottla.broker.http.api.v3.groups;
+
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.consumerPath;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.metadata;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.partitionPath;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.path;
+
+import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.admin.GroupAdmin.Lag;
+import io.ottla.broker.gateway.PartitionOffsets;
+import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.v3.Collection;
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.Resources.Link;
+import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.common.error.ErrorCode;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Reports the lag of consumer groups. */
+@Tag(name = "Consumers")
+@RestController
+@RequestMapping(path = "/v3/clusters/{cluster}/consumer-groups/{group}", produces = MediaTypes.JSON)
+public final class ConsumerLagsController {
+  private static final Integer NO_PARTITION = -1;
+  private static final Long NO_LAG = 0L;
+  private static final String NO_POSITION = "Null if the group has no commit and no start position.";
+
+  @Operation(operationId = "listLags", summary = "List the lag of a group in each partition")
+  @ApiResponse(responseCode = "200", useReturnTypeSchema = true,
+      description = "Each partition that has a consumer, a commit or a start position, sorted by topic and number.")
+  @GetMapping("/lags")
+  Collection<ConsumerLagResource> list(GroupAdmin groups, Resources at, @PathVariable String group) {
+    return at.list("KafkaConsumerLagList", path(group) + "/lags", inDialect(at, groups.lags(group, _ -> true)),
+        lag -> resource(at, group, lag));
+  }
+
+  @Operation(operationId = "describeLag", summary = "Get the lag of a group in one partition",
+      description = "Returns 404 if the partition has no consumer, commit or start position.")
+  @ApiResponse(responseCode = "200", description = "The lag.", useReturnTypeSchema = true)
+  @GetMapping("/lags/{topic}/partitions/{partition}")
+  ConsumerLagResource describe(GroupAdmin groups, Resources at, @PathVariable String group, @PathVariable String topic,
+      @PathVariable String partition) {
+    TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
+    return inDialect(at, groups.lags(group, wanted::equals)).stream().findFirst().map(lag -> resource(at, group, lag))
+        .orElseThrow(() -> ErrorCode.NOT_FOUND
+            .exception("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
+  }
+
+  record ConsumerLagResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
+      String topicName, int partitionId,
+      @Schema(description = "The commit, or else the start position, or else null.") @Nullable Long currentOffset,
+      @Schema(description = "The offset of the next record; null without a leader.") @Nullable Long logEndOffset,
+      @Schema(description = "The readable offsets between the two; null if either is null.") @Nullable Long lag,
+      @Schema(description = "Empty if no consumer reads the partition.") String consumerId,
+      @Schema(description = "Always null.") @Nullable String instanceId, String clientId) {}
+
+  private static ConsumerLagResource resource(Resources at, String group, Lag lag) {
+    TopicPartition partition = lag.partition();
+    PartitionOffsets range = lag.range();
+    Metadata metadata = metadata(at, group, "/lags" + partitionPath(partition),
+        "/lag=" + partition.topic() + "/partition=" + partition.partition());
+    return new ConsumerLagResource("KafkaConsumerLag", metadata, at.clusterId(), group, partition.topic(),
+        partition.partition(), lag.position(), range == null ? null : range.end(), lag.lag(), lag.consumer(), null,
+        lag.consumer());
+  }
+
+  /** Confluent's schema allows no nulls. In that dialect, a link without a target leads to the collection. */
+  @Operation(operationId = "describeLagSummary", summary = "Get the total lag of a group",
+      description = "Returns 503 while a partition has no leader, because the sum is unknown then.")
+  @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.",
+      useReturnTypeSchema = true)
+  @GetMapping("/lag-summary")
+  ConsumerGroupLagSummaryResource summary(GroupAdmin groups, Resources at, @PathVariable String group) {
+    List<Lag> lags = requireLeaders(inDialect(at, groups.lags(group, _ -> true)));
+    List<Long> known = lags.stream().map(Lag::lag).filter(Objects::nonNull).toList();
+    Long total = known.size() < lags.size() ? null : known.stream().reduce(NO_LAG, Long::sum);
+    Optional<Lag> largest = lags.stream().filter(one -> one.lag() != null)
+        .max(Comparator.comparingLong(one -> Objects.requireNonNullElse(one.lag(), NO_LAG)));
+    Optional<TopicPartition> where = largest.map(Lag::partition);
+    String consumer = largest.map(Lag::consumer).orElse("");
+    boolean noNulls = at.confluent();
+    Link noConsumer = noNulls ? at.link(path(group) + "/consumers") : null;
+    return new ConsumerGroupLagSummaryResource("KafkaConsumerGroupLagSummary",
+        metadata(at, group, "/lag-summary", "/lag-summary"), at.clusterId(), group, consumer, null, consumer,
+        where.map(TopicPartition::topic).orElse(noNulls ? "" : null),
+        where.map(TopicPartition::partition).orElse(noNulls ? NO_PARTITION : null),
+        largest.map(Lag::lag).orElse(noNulls ? NO_LAG : null), total,
+        consumer.isEmpty() ? noConsumer : at.link(path(group) + consumerPath(consumer)),
+        where.map(one -> at.link("/topics" + partitionPath(one))).orElse(noNulls ? at.link("/topics") : null));
+  }
+
+  record ConsumerGroupLagSummaryResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
+      @Schema(description = "The consumer of the partition with the largest lag, or empty.") String maxLagConsumerId,
+      @Schema(description = "Always null.") @Nullable String maxLagInstanceId, String maxLagClientId,
+      @Schema(description = NO_POSITION) @Nullable String maxLagTopicName,
+      @Schema(description = NO_POSITION) @Nullable Integer maxLagPartitionId,
+      @Schema(description = NO_POSITION) @Nullable Long maxLag,
+      @Schema(
+          description = "Null while an assigned partition has no commit or start position.") @Nullable Long totalLag,
+      @Nullable Link maxLagConsumer, @Nullable Link maxLagPartition) {}
+
+  /**
+   * Confluent's schema has no unknown lag. In that dialect a partition without a position is left out, and a missing
+   * leader fails the request.
+   */
+  private static List<Lag> inDialect(Resources at, List<Lag> lags) {
+    return at.confluent() ? requireLeaders(lags.stream().filter(lag -> lag.position() != null).toList()) : lags;
+  }
+
+  private static List<Lag> requireLeaders(List<Lag> lags) {
+    lags.stream().filter(one -> one.range() == null).findFirst().map(Lag::partition).ifPresent(one -> {
+      throw ErrorCode.LEADER_NOT_AVAILABLE
+          .exception("Partition " + one.partition() + " of topic " + one.topic() + " has no leader at the moment.");
+    });
+    return lags;
+  }
+}

@@ -1,0 +1,90 @@
+package io.ottla.broker.http.api.v3.groups;
+
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.consumerPath;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.metadata;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.partitionPath;
+import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.path;
+
+import io.ottla.broker.admin.GroupAdmin;
+import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.v3.Collection;
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.Resources.Link;
+import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.common.error.ErrorCode;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Describes the consumers of a group and their assigned partitions. */
+@Tag(name = "Consumers")
+@RestController
+@RequestMapping(path = "/v3/clusters/{cluster}/consumer-groups/{group}/consumers", produces = MediaTypes.JSON)
+public final class GroupConsumersController {
+
+  @Operation(operationId = "listGroupConsumers", summary = "List the consumers of a group")
+  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @GetMapping
+  Collection<ConsumerResource> list(GroupAdmin groups, Resources at, @PathVariable String group) {
+    return at.list("KafkaConsumerList", path(group) + "/consumers", groups.describe(group).members(),
+        member -> resource(at, group, member.id()));
+  }
+
+  @Operation(operationId = "describeGroupConsumer", summary = "Describe a consumer of a group")
+  @ApiResponse(responseCode = "200", description = "The consumer.", useReturnTypeSchema = true)
+  @GetMapping("/{consumer}")
+  ConsumerResource describe(GroupAdmin groups, Resources at, @PathVariable String group,
+      @PathVariable String consumer) {
+    return resource(at, group, groups.describe(group, consumer).id());
+  }
+
+  @Operation(operationId = "listConsumerAssignments", summary = "List the partitions assigned to a consumer")
+  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
+  @GetMapping("/{consumer}/assignments")
+  Collection<ConsumerAssignmentResource> assignments(GroupAdmin groups, Resources at, @PathVariable String group,
+      @PathVariable String consumer) {
+    return at.list("KafkaConsumerAssignmentList", path(group) + consumerPath(consumer) + "/assignments",
+        groups.describe(group, consumer).assigned(), partition -> resource(at, group, consumer, partition));
+  }
+
+  @Operation(operationId = "describeConsumerAssignment", summary = "Describe a partition assigned to a consumer",
+      description = "Returns 404 if the partition is not assigned to the consumer.")
+  @ApiResponse(responseCode = "200", description = "The assignment.", useReturnTypeSchema = true)
+  @GetMapping("/{consumer}/assignments/{topic}/partitions/{partition}")
+  ConsumerAssignmentResource assignment(GroupAdmin groups, Resources at, @PathVariable String group,
+      @PathVariable String consumer, @PathVariable String topic, @PathVariable String partition) {
+    TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
+    if (!groups.describe(group, consumer).assigned().contains(wanted)) {
+      throw ErrorCode.NOT_FOUND.exception("Consumer " + consumer + " does not read partition " + wanted + ".");
+    }
+    return resource(at, group, consumer, wanted);
+  }
+
+  record ConsumerResource(String kind, Metadata metadata, String clusterId, String consumerGroupId, String consumerId,
+      @Schema(description = "Always null.") @Nullable String instanceId, String clientId, Link assignments) {}
+
+  record ConsumerAssignmentResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
+      String consumerId, String topicName, int partitionId, Link partition, Link lag) {}
+
+  private static ConsumerResource resource(Resources at, String group, String consumer) {
+    Metadata metadata = metadata(at, group, consumerPath(consumer), "/consumer=" + consumer);
+    return new ConsumerResource("KafkaConsumer", metadata, at.clusterId(), group, consumer, null, consumer,
+        new Link(metadata.self() + "/assignments"));
+  }
+
+  private static ConsumerAssignmentResource resource(Resources at, String group, String consumer, TopicPartition one) {
+    Metadata metadata = metadata(at, group, consumerPath(consumer) + "/assignments" + partitionPath(one),
+        "/consumer=" + consumer + "/assignment=" + one.topic() + "/partition=" + one.partition());
+    return new ConsumerAssignmentResource("KafkaConsumerAssignment", metadata, at.clusterId(), group, consumer,
+        one.topic(), one.partition(), at.link("/topics" + partitionPath(one)),
+        at.link(path(group) + "/lags" + partitionPath(one)));
+  }
+}

@@ -1,0 +1,136 @@
+package io.ottla.broker.http.api.v3.partitions;
+
+import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.v3.Collection;
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.Resources.Link;
+import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.HttpError;
+import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.validation.Valid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Starts, describes and cancels the reassignment of partitions to other brokers. */
+@Tag(name = "Partitions")
+@RestController
+@RequestMapping(path = "/v3/clusters/{cluster}/topics", produces = MediaTypes.JSON)
+public final class ReassignmentsController {
+
+  @Operation(operationId = "listReassignments", summary = "List the reassignments in progress")
+  @ApiResponse(responseCode = "200", description = "`status` explains what each waits for.", useReturnTypeSchema = true)
+  @GetMapping("/-/partitions/-/reassignment")
+  Collection<ReassignmentResource> listAll(TopicAdmin topics, Resources at) {
+    return collection(at, "-", topics.reassignments());
+  }
+
+  @Operation(operationId = "reassignPartitions", summary = "Start or cancel the reassignment of several partitions")
+  @ApiResponse(responseCode = "207", description = "Each partition succeeds or fails independently.",
+      useReturnTypeSchema = true)
+  @PostMapping("/-/partitions/-/reassignment")
+  @ResponseStatus(HttpStatus.MULTI_STATUS)
+  ReassignmentResults reassignMany(TopicAdmin topics, @Valid @RequestBody PartitionRequests.ReassignMany body) {
+    List<Success> successes = new ArrayList<>();
+    List<PartitionFailure> failures = new ArrayList<>();
+    for (Answer answer : topics.reassign(body.toTargets())) {
+      ErrorCode error = answer.error();
+      if (error == null) {
+        successes.add(new Success(answer.topic(), answer.partition()));
+      } else {
+        failures.add(new PartitionFailure(answer.topic(), answer.partition(), HttpError.of(error).errorCode(),
+            Objects.requireNonNullElse(answer.message(), error.name())));
+      }
+    }
+    return new ReassignmentResults(successes, failures);
+  }
+
+  record ReassignmentResults(List<Success> successes, List<PartitionFailure> failures) {}
+
+  /** A reassignment that was started, completed immediately, or cancelled. */
+  record Success(String topicName, int partitionId) {}
+
+  /** The error of one partition in a request for several. */
+  record PartitionFailure(String topicName, int partitionId, int errorCode, String message) {}
+
+  @Operation(operationId = "listTopicReassignments", summary = "List the reassignments in progress in a topic")
+  @ApiResponse(responseCode = "200", description = "Sorted by partition.", useReturnTypeSchema = true)
+  @GetMapping("/{topic}/partitions/-/reassignment")
+  Collection<ReassignmentResource> list(TopicAdmin topics, Resources at, @PathVariable String topic) {
+    return collection(at, topic, topics.reassignments(topic));
+  }
+
+  @Operation(operationId = "describeReassignment", summary = "Describe the reassignment of a partition",
+      description = "Returns 404 if no reassignment is in progress, and therefore as soon as it is complete.")
+  @ApiResponse(responseCode = "200", description = "`status` explains what it waits for.", useReturnTypeSchema = true)
+  @GetMapping("/{topic}/partitions/{partition}/reassignment")
+  ReassignmentResource describe(TopicAdmin topics, Resources at, @PathVariable String topic,
+      @PathVariable String partition) {
+    TopicAdmin.Reassignment found = topics.reassignment(topics.describe(topic).name(),
+        PathParameters.partition(partition));
+    if (!found.state().reassigning()) {
+      throw ErrorCode.NOT_FOUND
+          .exception("Partition " + found.partition() + " of topic " + topic + " is not being reassigned.");
+    }
+    return resource(at, found);
+  }
+
+  @Operation(operationId = "reassignPartition", summary = "Reassign a partition to other brokers",
+      description = "The first broker is the preferred leader. The request replaces a reassignment in progress.")
+  @ApiResponse(responseCode = "200", description = "The reassignment is complete.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "202", useReturnTypeSchema = true,
+      description = "The new brokers copy the partition. When all are in sync, the old replicas are removed.")
+  @PostMapping("/{topic}/partitions/{partition}/reassignment")
+  ResponseEntity<ReassignmentResource> reassign(TopicAdmin topics, Resources at, @PathVariable String topic,
+      @PathVariable String partition, @Valid @RequestBody PartitionRequests.Reassign body) {
+    int number = PathParameters.partition(partition);
+    topics.reassign(topic, number, body.replicas());
+    TopicAdmin.Reassignment started = topics.reassignment(topic, number);
+    return ResponseEntity.status(started.state().reassigning() ? 202 : 200).body(resource(at, started));
+  }
+
+  @Operation(operationId = "cancelReassignment", summary = "Cancel the reassignment of a partition",
+      description = "Returns 404 if no reassignment is in progress.")
+  @ApiResponse(responseCode = "204", description = "The partition keeps its previous replicas.")
+  @DeleteMapping("/{topic}/partitions/{partition}/reassignment")
+  @ResponseStatus(HttpStatus.NO_CONTENT)
+  void cancel(TopicAdmin topics, @PathVariable String topic, @PathVariable String partition) {
+    topics.reassign(topic, PathParameters.partition(partition), null);
+  }
+
+  record ReassignmentResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
+      List<Integer> addingReplicas, List<Integer> removingReplicas, Link replicas,
+      @Schema(description = "The final brokers, with the preferred leader first.") List<Integer> targetReplicas,
+      @Schema(description = "What the reassignment waits for.") String status) {}
+
+  private static Collection<ReassignmentResource> collection(Resources at, String topic,
+      List<TopicAdmin.Reassignment> found) {
+    return at.list("KafkaReassignmentList", "/topics/" + topic + "/partitions/-/reassignment", found,
+        one -> resource(at, one));
+  }
+
+  private static ReassignmentResource resource(Resources at, TopicAdmin.Reassignment one) {
+    String path = Resources.partitionPath(one.topic(), one.partition());
+    return new ReassignmentResource("KafkaReassignment",
+        at.metadata(path + "/reassignment", Resources.partitionName(one.topic(), one.partition()) + "/reassignment"),
+        at.clusterId(), one.topic(), one.partition(), one.state().adding(), one.state().removing(),
+        at.link(path + "/replicas"), one.state().target(), one.status());
+  }
+}

@@ -1,0 +1,18 @@
+package io.ottla.broker.http.api.v3.partitions;
+
+import io.ottla.broker.http.api.v3.Resources;
+import io.ottla.broker.http.api.v3.Resources.Link;
+import io.ottla.broker.http.api.v3.Resources.Metadata;
+import io.ottla.common.metadata.PartitionState;
+
+/** A replica of a partition, listed by its partition and by its broker. */
+public record ReplicaResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
+    int brokerId, boolean isLeader, boolean isInSync, Link broker) {
+
+  public static ReplicaResource of(Resources at, String topic, int partition, PartitionState state, int broker) {
+    Metadata metadata = at.metadata(Resources.partitionPath(topic, partition) + "/replicas/" + broker,
+        Resources.partitionName(topic, partition) + "/replica=" + broker);
+    return new ReplicaResource("KafkaReplica", metadata, at.clusterId(), topic, partition, broker,
+        broker == state.leader(), state.isr().contains(broker), at.link("/brokers/" + broker));
+  }
+}
