@@ -31,12 +31,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Administration carried to the active controller. A topic's id is chosen here, so that the controllers recognise a
- * creation that is sent again because its answer was lost: a failover of theirs is then invisible to a client that
- * waits. Any thread that may block.
+ * Forwards admin requests to the active controller. The broker chooses the id of a new topic, which makes a creation
+ * idempotent: the controllers recognize a retry, so the client does not notice their failover. Blocks; thread-safe.
  */
 public final class ControllerAdminGateway implements AdminGateway {
   private static final Duration CATCH_UP_WAIT = Duration.ofMillis(500);
@@ -49,8 +49,6 @@ public final class ControllerAdminGateway implements AdminGateway {
   private final @Nullable List<Caller> clients;
 
   /**
-   * Uses the broker's own way to the active controller.
-   *
    * @param random chooses topic ids; used by many threads at once
    * @param clients the callers that the controller must authorize, or null if there are none
    */
@@ -64,7 +62,7 @@ public final class ControllerAdminGateway implements AdminGateway {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // each case answers with the type that its request declares
+  @SuppressWarnings("unchecked") // each case returns the type that its request declares
   public <R extends AdminResponse> R administer(AdminRequest<R> request) {
     R response = (R) switch (request) {
       case CreateTopicRequest create when !create.validateOnly() -> create(create);
@@ -72,10 +70,11 @@ public final class ControllerAdminGateway implements AdminGateway {
       case ElectLeadersRequest elect -> electAll(elect);
       case ReassignPartitionsRequest reassign -> reassignAll(reassign);
       // @formatter:off
+      // @formatter:off: the formatter cannot wrap a list of patterns
       case CreateTopicRequest _, CreateOffsetsTopicRequest _, DeleteTopicRequest _, AlterTopicConfigsRequest _,
           AlterClusterConfigsRequest _, DecommissionBrokerRequest _, UnregisterBrokerRequest _, AlterSecurityRequest _,
-          UpdateFeaturesRequest _ ->
-          controllers.administer(request, clients);
+          UpdateFeaturesRequest _ -> controllers.administer(request, clients);
+      // @formatter:on
       // @formatter:on
     };
     if (response.metadataIndex() > 0) {
@@ -84,10 +83,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     return response;
   }
 
-  /**
-   * With a fresh id each time that a topic was deleted between the image here and the controller's: then nothing was
-   * done.
-   */
+  /** Retries with a new id if a topic was deleted between this broker's image and the controller's. */
   private CreateTopicResponse create(CreateTopicRequest request) {
     for (int ids = 1;; ids++) {
       MetadataImage image = view.image();
@@ -112,7 +108,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     }
   }
 
-  /** After an unknown outcome the topic may be there: its id is used by this creation only. */
+  /** After an unknown outcome, a topic with this id proves that the creation succeeded. */
   private CreateTopicResponse created(UUID id, OttlaException failure) {
     MetadataImage image = view.image();
     TopicImage topic = failure.code().outcome() == Outcome.UNKNOWN ? image.topic(id).orElse(null) : null;
@@ -123,7 +119,7 @@ public final class ControllerAdminGateway implements AdminGateway {
         topic.partition(0).map(first -> first.replicas().size()).orElse(0), image.index());
   }
 
-  /** After an unknown outcome the topic may have as many partitions as were asked for. */
+  /** After an unknown outcome, the requested partition count proves that the change succeeded. */
   private CreatePartitionsResponse createPartitions(CreatePartitionsRequest request) {
     try {
       return controllers.administer(request, clients);
@@ -138,7 +134,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     }
   }
 
-  /** The controller holds as many elections as fit an entry: asks until all are held. */
+  /** The controller runs only the elections that fit in one log entry, so the request is repeated. */
   private ElectLeadersResponse electAll(ElectLeadersRequest request) {
     List<ElectLeadersResponse.Elected> elected = new ArrayList<>();
     ElectLeadersResponse some;
@@ -149,7 +145,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     return new ElectLeadersResponse(List.copyOf(elected), some.failures(), some.more(), some.metadataIndex());
   }
 
-  /** The controller refuses as BUSY what does not fit an entry: asks for those again. */
+  /** The controller rejects the reassignments that do not fit in one log entry as BUSY; these are retried. */
   private ReassignPartitionsResponse reassignAll(ReassignPartitionsRequest request) {
     ReassignPartitionsResponse response = controllers.administer(request, clients);
     List<ReassignPartitionsResponse.Answer> answers = new ArrayList<>(response.answers());
@@ -169,14 +165,7 @@ public final class ControllerAdminGateway implements AdminGateway {
     return new ReassignPartitionsResponse(List.copyOf(answers), response.metadataIndex());
   }
 
-  /** Positions of those that did not fit the entry. */
   private static List<Integer> busy(List<ReassignPartitionsResponse.Answer> answers) {
-    List<Integer> busy = new ArrayList<>();
-    for (int at = 0; at < answers.size(); at++) {
-      if (answers.get(at).error() == ErrorCode.BUSY) {
-        busy.add(at);
-      }
-    }
-    return busy;
+    return IntStream.range(0, answers.size()).filter(at -> answers.get(at).error() == ErrorCode.BUSY).boxed().toList();
   }
 }

@@ -9,14 +9,13 @@ import java.util.regex.Pattern;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
-/** Every resource path names its cluster, and there is only one: 404 for others, before anything else is read. */
+/** Returns 404 for a v3 path that names another cluster, before the request's body is read. */
 public final class ClusterInterceptor implements HandlerInterceptor {
-  /** Writing records is the one thing for which clients may leave the name out. */
+  /** Only the produce routes accept {@code -} in place of the cluster id. */
   private static final Pattern PRODUCE = Pattern.compile("/v3/clusters/-/topics/[^/]+/records(:batch)?");
 
   private final BrokerView view;
 
-  /** Serves the cluster of {@code view}. */
   public ClusterInterceptor(BrokerView view) {
     this.view = view;
   }

@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records of one topic and says what became of each. Any thread that may block. */
+/** Produces records to one topic and reports the result of each. Blocks; thread-safe. */
 final class DocumentProducer {
   private final RecordGateway records;
   private final String clusterId;
@@ -33,11 +33,7 @@ final class DocumentProducer {
     this.timeoutMs = timeoutMs;
   }
 
-  /**
-   * Writes those that are not refused already. A record's failure does not fail the others.
-   *
-   * @param memory takes what the batches need
-   */
+  /** Produces the valid records. The failure of one record does not affect the others. */
   List<RecordReport> write(List<RecordDocument> documents, HeldMemory memory) {
     List<ProducerRecord> good = documents.stream().map(RecordDocument::record).filter(Objects::nonNull).toList();
     Iterator<RecordResult> results = produce(good, memory).iterator();
@@ -51,7 +47,6 @@ final class DocumentProducer {
     return reports;
   }
 
-  /** Returns whether this broker is about to stop. */
   boolean isStopping() {
     return records.pollsEnded();
   }

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Takes JSON objects that follow one another out of a body as it arrives, whatever is in them. One thread. */
+/** Splits a streamed body into consecutive JSON objects without parsing them. Not thread-safe. */
 final class DocumentReader {
   private static final int FIRST_BYTES = 8 * 1024;
 
@@ -19,7 +19,7 @@ final class DocumentReader {
   private int from;
   private int to;
 
-  /** @param memory holds what of a large object has come */
+  /** @param memory is charged for the buffer of a large object */
   DocumentReader(InputStream in, int maxBytes, HeldMemory memory) {
     this.in = in;
     this.maxBytes = maxBytes;
@@ -27,9 +27,9 @@ final class DocumentReader {
   }
 
   /**
-   * The next object, as soon as its last byte is there; null at the end.
+   * Returns the next object as soon as its last byte has arrived, or null at the end of the body.
    *
-   * @throws OttlaException 400 or 413; where the next one begins is not known then
+   * @throws OttlaException if the object is malformed or too large; the stream cannot continue then
    */
   byte @Nullable [] next() throws IOException {
     while (from == to || isBlank(buffer[from])) {
@@ -54,7 +54,7 @@ final class DocumentReader {
     return b == ' ' || b == '\n' || b == '\r' || b == '\t';
   }
 
-  /** Of the object that begins here. */
+  /** Returns the length of the object at the current position. */
   private int length() throws IOException {
     int depth = 0;
     boolean inString = false;
@@ -87,7 +87,7 @@ final class DocumentReader {
     return buffer[from + index];
   }
 
-  /** Waits for more; false at the end. */
+  /** Blocks until more bytes arrive. Returns false at the end of the body. */
   private boolean fill() throws IOException {
     if (to == buffer.length) {
       makeRoom();

@@ -21,26 +21,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as a client wrote it: one JSON object. What is wrong with its fields is its own fault, and hinders no other.
+ * One JSON object of a produce request. An invalid field rejects only this record.
  *
- * @param id its name in a batch; null when it has none
- * @param record null when it is refused
- * @param refusal null when it is not
+ * @param id the name of a batch entry, or null
+ * @param record null if the record is rejected
+ * @param refusal null if the record is valid
  */
 record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable String valueType,
     @Nullable ProducerRecord record, @Nullable OttlaException refusal) {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
   private static final int SHOWN = 40;
 
-  /** A key or a value. */
   private record Part(@Nullable String type, byte @Nullable [] bytes) {}
 
-  /**
-   * Reads an object.
-   *
-   * @param inBatch whether it has an id
-   * @throws OttlaException 400 when it is not JSON
-   */
+  /** @throws OttlaException if the text is not JSON */
   static RecordDocument read(byte[] json, boolean inBatch) {
     Map<String, byte[]> members = members(json);
     byte[] name = inBatch ? members.remove("id") : null;
@@ -70,7 +64,6 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     }
   }
 
-  /** One that is not written. */
   static RecordDocument refused(@Nullable String id, OttlaException refusal) {
     return new RecordDocument(id, null, null, null, refusal);
   }
@@ -79,7 +72,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     return ErrorCode.MALFORMED_BODY.exception("Bad Request: " + message);
   }
 
-  /** The members of an object, each as its compact JSON text. */
+  /** Returns the members of an object, each as compact JSON. */
   private static Map<String, byte[]> members(byte[] json) {
     return JsonInput.read(json, parser -> {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -103,7 +96,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
   }
 
-  /** The characters of a JSON string, null for anything else. */
+  /** Returns the content of a JSON string, or null for any other value. */
   private static @Nullable String text(byte[] json) {
     return JsonInput.read(json, parser -> parser.nextToken() == JsonToken.VALUE_STRING ? parser.getText() : null);
   }
@@ -128,7 +121,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     });
   }
 
-  /** Equal values are one key, whatever their spelling. */
+  /** Equal JSON values must give the same key, however they are spelled. */
   private static byte[] key(byte[] json) {
     return JsonInput.read(json, parser -> {
       parser.nextToken();
@@ -152,7 +145,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
         return Base64.getDecoder().decode(text);
       }
     } catch (IllegalArgumentException e) {
-      // told below
+      // reported below
     }
     throw refused("data=" + shown(json) + " is not a valid base64 string.");
   }

@@ -26,20 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request that brings records for as long as its client likes. The thread of the request reads them; another one
- * writes together what has come meanwhile, and reports it at once. When too much waits, nothing more is read. One use.
+ * A producer-consumer pipeline for one streaming request. The request's thread parses records. A second thread
+ * produces all queued records as a batch and reports the results immediately. A full queue applies backpressure.
  */
 final class RecordStream {
   private static final Logger LOG = LoggerFactory.getLogger(RecordStream.class);
-  /** As long as other proxies let a client stay. */
+  /** The maximum duration of a stream, as in other REST proxies. */
   static final long MAX_MS = 24 * 60 * 60 * 1_000L;
-  /** How often it is looked whether the stream has to end, while nothing comes. */
-  private static final long LOOK_MS = 250;
-  /** How much of the records' text may wait. */
-  private static final int MAX_WAITING_BYTES = 1024 * 1024;
-  /** What waits exists as text, as its parts, and as objects. */
+  /** How often an idle stream checks whether it must end. */
+  private static final long CHECK_INTERVAL_MS = 250;
+  private static final int MAX_QUEUED_BYTES = 1024 * 1024;
+  /** A queued record is held as text, as its parts and as objects. */
   private static final int COPIES = 4;
-  /** What even the smallest record takes beside its text. */
+  /** The overhead of a record in addition to its text. */
   private static final int OBJECTS_BYTES = 256;
 
   private final HttpServletRequest request;
@@ -50,15 +49,15 @@ final class RecordStream {
   private final HeldMemory memory;
   private final long endMs;
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
-  private final Semaphore room = new Semaphore(MAX_WAITING_BYTES);
-  private volatile boolean over;
+  private final Semaphore capacity = new Semaphore(MAX_QUEUED_BYTES);
+  private volatile boolean ended;
 
   record Services(ObjectMapper json, MemoryBudget budget, MonotonicClock clock, int maxRecords) {}
 
   /**
-   * @param document null at the end
-   * @param bytes of the room for what waits
-   * @param held memory for it
+   * @param document null at the end of the stream
+   * @param bytes its share of the queue's capacity
+   * @param held its share of the request's memory
    */
   private record Arrival(@Nullable RecordDocument document, int bytes, long held) {
     static Arrival of(@Nullable RecordDocument document) {
@@ -66,7 +65,7 @@ final class RecordStream {
     }
   }
 
-  /** @param memory holds what waits */
+  /** @param memory is charged for the queued records */
   RecordStream(HttpServletRequest request, OutputStream out, DocumentProducer producer, AccessCheck check,
       Services services,
       HeldMemory memory) {
@@ -79,7 +78,7 @@ final class RecordStream {
     this.endMs = services.clock().millis() + MAX_MS;
   }
 
-  /** Writes and reports until the client ends, or the stream has to. */
+  /** Runs until the client ends the stream or the broker must end it. */
   void run(DocumentReader documents) throws InterruptedException {
     AnyHostProtocol.setReadTimeout(request, (int) MAX_MS);
     Thread reporter = NodeThreads.startVirtual("ottla-record-reports", this::report);
@@ -91,7 +90,7 @@ final class RecordStream {
     }
   }
 
-  /** The answer must not be written any more once the request is over. */
+  /** The reporter must not write to the response after the request has ended. */
   private static void await(Thread reporter) {
     boolean interrupted = false;
     while (reporter.isAlive()) {
@@ -109,9 +108,9 @@ final class RecordStream {
 
   private void read(DocumentReader documents) throws InterruptedException {
     try {
-      for (byte[] json = documents.next(); json != null && !over; json = documents.next()) {
-        int bytes = Math.min(json.length + OBJECTS_BYTES, MAX_WAITING_BYTES);
-        room.acquire(bytes);
+      for (byte[] json = documents.next(); json != null && !ended; json = documents.next()) {
+        int bytes = Math.min(json.length + OBJECTS_BYTES, MAX_QUEUED_BYTES);
+        capacity.acquire(bytes);
         long held = (long) COPIES * json.length + OBJECTS_BYTES;
         memory.add(held);
         arrivals.add(new Arrival(RecordDocument.read(json, false), bytes, held));
@@ -127,41 +126,41 @@ final class RecordStream {
     boolean finished = false;
     try {
       do {
-        Arrival first = arrivals.poll(LOOK_MS, TimeUnit.MILLISECONDS);
+        Arrival first = arrivals.poll(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
         finished = first != null && report(first);
-      } while (!finished && mayGoOn());
+      } while (!finished && mayContinue());
     } catch (IOException e) {
       LOG.debug("event=record_stream_client_gone", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       if (!finished) {
-        over = true;
-        room.release(MAX_WAITING_BYTES);
+        ended = true;
+        capacity.release(MAX_QUEUED_BYTES);
         AnyHostProtocol.endInput(request);
       }
     }
   }
 
-  /** Writes and reports what has arrived; true when that was all. */
+  /** Produces and reports the queued records. Returns true at the end of the stream. */
   private boolean report(Arrival first) throws IOException {
     List<Arrival> arrived = new ArrayList<>(List.of(first));
     arrivals.drainTo(arrived, services.maxRecords() - 1);
     List<RecordDocument> documents = arrived.stream().map(Arrival::document).filter(Objects::nonNull).toList();
     try (HeldMemory batches = services.budget().open(MemoryUse.PRODUCE)) {
-      say(producer.write(documents, batches));
+      write(producer.write(documents, batches));
     } catch (RuntimeException e) {
       LOG.error("event=request_failed path={}", request.getRequestURI(), e);
-      say(List.of(new RecordReport.Failed(null, 500, "Internal server error.", "unknown")));
+      write(List.of(new RecordReport.Failed(null, 500, "Internal server error.", "unknown")));
     }
     for (Arrival one : arrived) {
       memory.add(-one.held());
-      room.release(one.bytes());
+      capacity.release(one.bytes());
     }
     return arrived.getLast().document() == null;
   }
 
-  private void say(List<? extends RecordReport> reports) throws IOException {
+  private void write(List<? extends RecordReport> reports) throws IOException {
     for (RecordReport report : reports) {
       if (report instanceof RecordReport.Failed failed) {
         ApiFilter.countError(request, failed.errorCode());
@@ -172,19 +171,20 @@ final class RecordStream {
     out.flush();
   }
 
-  private boolean mayGoOn() throws IOException {
+  private boolean mayContinue() throws IOException {
     try {
       check.run();
     } catch (OttlaException e) {
-      say(List.of(new RecordReport.Failed(null, HttpError.of(e.code()).errorCode(), e.getMessage(), "refused")));
+      write(List.of(new RecordReport.Failed(null, HttpError.of(e.code()).errorCode(), e.getMessage(), "refused")));
       return false;
     }
     if (producer.isStopping()) {
-      say(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; go on at another one.", "refused")));
+      write(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; go on at another one.", "refused")));
       return false;
     }
     if (services.clock().millis() >= endMs) {
-      say(List.of(new RecordReport.Failed(null, 408, "Streaming connection open for longer than allowed", "refused")));
+      write(
+          List.of(new RecordReport.Failed(null, 408, "Streaming connection open for longer than allowed", "refused")));
       return false;
     }
     return true;
