@@ -2,17 +2,21 @@ package io.ottla.broker.boot;
 
 import io.ottla.broker.access.AuthorizedAdmin;
 import io.ottla.broker.access.ClientGateways;
+import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BaseUrl;
+import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
+import io.ottla.broker.http.api.v2.ConsumerBody;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.brokers.BrokersController;
 import io.ottla.broker.http.api.v3.brokers.ClustersController;
@@ -31,10 +35,13 @@ import io.ottla.broker.http.api.v3.security.QuotasController;
 import io.ottla.broker.http.api.v3.security.UsersController;
 import io.ottla.broker.http.api.v3.topics.TopicsController;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
+import io.ottla.common.memory.HeldMemory;
 import io.swagger.v3.oas.models.media.StringSchema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.parameters.PathParameter;
 import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -58,7 +65,6 @@ import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 import org.springframework.web.servlet.HandlerMapping;
-import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.util.UriTemplate;
 
 /** The controllers of the v3 admin API, and the per-request objects that their methods declare as arguments. */
@@ -68,10 +74,12 @@ import org.springframework.web.util.UriTemplate;
     MaintenanceController.class, ConsumerGroupsController.class, GroupConsumersController.class,
     ConsumerLagsController.class, UsersController.class, ApiKeysController.class, AclsController.class,
     QuotasController.class})
-class AdminApiWiring implements WebMvcConfigurer, HandlerMethodArgumentResolver {
+class AdminApiWiring implements HandlerMethodArgumentResolver {
   private final Map<Class<?>, Function<HttpServletRequest, ?>> arguments = new HashMap<>();
+  private final BodyReader bodies;
 
-  AdminApiWiring(ClientGateways gateways, BrokerView view) {
+  AdminApiWiring(ClientGateways gateways, BrokerView view, NodeConfig config) {
+    bodies = new BodyReader(config.http().maxBodyBytes());
     Function<HttpServletRequest, AuthorizedAdmin> admin = request -> gateways.admin(ClientEntrance.context(request));
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
@@ -85,6 +93,13 @@ class AdminApiWiring implements WebMvcConfigurer, HandlerMethodArgumentResolver 
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
         ClientListener.namesConfluent(request)));
     arguments.put(RecordGateway.class, request -> gateways.records(ClientEntrance.context(request)));
+    arguments.put(GroupGateway.class, request -> gateways.groups(ClientEntrance.context(request)));
+    arguments.put(BrokerView.class, request -> gateways.view(ClientEntrance.context(request)));
+    arguments.put(RequestContext.class, ClientEntrance::context);
+    arguments.put(HeldMemory.class, ApiFilter::memory);
+    arguments.put(ClientListener.class, ClientListener::of);
+    arguments.put(BaseUrl.class, BaseUrl::of);
+    SpringDocUtils.getConfig().addRequestWrapperToIgnore(ConsumerBody.class);
     arguments.keySet().forEach(SpringDocUtils.getConfig()::addRequestWrapperToIgnore);
   }
 
@@ -94,20 +109,16 @@ class AdminApiWiring implements WebMvcConfigurer, HandlerMethodArgumentResolver 
   }
 
   @Override
-  public void addArgumentResolvers(List<HandlerMethodArgumentResolver> resolvers) {
-    resolvers.add(this);
-  }
-
-  @Override
   public boolean supportsParameter(MethodParameter parameter) {
-    return arguments.containsKey(parameter.getParameterType());
+    return arguments.containsKey(parameter.getParameterType()) || parameter.getParameterType() == ConsumerBody.class;
   }
 
   @Override
   public Object resolveArgument(MethodParameter parameter, @Nullable ModelAndViewContainer container,
-      NativeWebRequest web, @Nullable WebDataBinderFactory binders) {
-    return Objects.requireNonNull(arguments.get(parameter.getParameterType()))
-        .apply(Objects.requireNonNull(web.getNativeRequest(HttpServletRequest.class)));
+      NativeWebRequest web, @Nullable WebDataBinderFactory binders) throws IOException {
+    HttpServletRequest request = Objects.requireNonNull(web.getNativeRequest(HttpServletRequest.class));
+    Function<HttpServletRequest, ?> argument = arguments.get(parameter.getParameterType());
+    return argument == null ? ConsumerBody.read(bodies, request) : argument.apply(request);
   }
 
   /** Documents the path variables that a method does not declare, such as {@code cluster}, in the order of the path. */

@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.format.FormatterRegistry;
 import org.springframework.http.MediaType;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.servlet.config.annotation.ContentNegotiationConfigurer;
@@ -44,6 +45,12 @@ class ClientApiMvc implements WebMvcConfigurer {
     configurer.strategies(List.of(request -> List.of(MediaType.ALL)));
   }
 
+  /** If a query parameter is repeated, its first value counts, as on the paths that bypass Spring MVC. */
+  @Override
+  public void addFormatters(FormatterRegistry registry) {
+    registry.addConverter(String[].class, String.class, values -> values[0]);
+  }
+
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(started).addPathPatterns(API);
@@ -54,12 +61,13 @@ class ClientApiMvc implements WebMvcConfigurer {
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");
   }
 
-  /** Spring asks its own readers of bodies first, so this one has to stand before them. */
+  /** Spring prefers its own resolver for {@code @RequestBody} to custom ones, so these must come first. */
   @Bean
-  static SmartInitializingSingleton strictBodies(RequestMappingHandlerAdapter adapter, NodeConfig config) {
+  static SmartInitializingSingleton strictBodies(RequestMappingHandlerAdapter adapter, NodeConfig config,
+      AdminApiWiring arguments) {
     return () -> {
       List<HandlerMethodArgumentResolver> resolvers = new ArrayList<>(
-          List.of(new JsonBodyResolver(new BodyReader(config.http().maxBodyBytes()))));
+          List.of(arguments, new JsonBodyResolver(new BodyReader(config.http().maxBodyBytes()))));
       resolvers.addAll(Objects.requireNonNull(adapter.getArgumentResolvers()));
       adapter.setArgumentResolvers(resolvers);
     };

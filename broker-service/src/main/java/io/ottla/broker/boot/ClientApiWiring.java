@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.Access;
 import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.OffsetReset;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientEntrance;
@@ -30,7 +28,6 @@ import io.ottla.broker.http.api.v2.RecordsController;
 import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
 import io.ottla.broker.metrics.ErrorCounters;
-import io.ottla.broker.metrics.RequestTimers;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
@@ -69,68 +66,15 @@ import org.springframework.util.function.SingletonSupplier;
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
-    AdminApiWiring.class})
+    AdminApiWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class, ProduceController.class,
+    RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
+    ConsumerOffsetsController.class, ConsumerRecordsController.class})
 public class ClientApiWiring {
-  @Bean
-  ErrorAdvice errorAdvice() {
-    return new ErrorAdvice();
-  }
-
-  @Bean
-  MetadataController metadataController(ClientGateways cluster, Access access) {
-    return new MetadataController(new PerRequest<>(cluster::view), new PerRequest<>(cluster::records), access);
-  }
-
-  @Bean
-  ProduceController produceController(ClientGateways cluster, BrokerView view, NodeConfig config) {
-    return new ProduceController(new PerRequest<>(cluster::records), view, config.http());
-  }
-
   @Bean
   ProduceRecordsController produceRecordsController(ClientGateways cluster, BrokerView view, NodeConfig config,
       ObjectMapper json, MemoryBudget memory) {
     return new ProduceRecordsController(new PerRequest<>(cluster::records), view, config.http(), json, memory,
         MonotonicClock.system());
-  }
-
-  @Bean
-  RecordsController recordsController(ClientGateways cluster, NodeConfig config) {
-    return new RecordsController(new PerRequest<>(cluster::records), config.http());
-  }
-
-  @Bean
-  TopicRecordsController topicRecordsController(ClientGateways cluster, NodeConfig config) {
-    return new TopicRecordsController(new PerRequest<>(cluster::records), config.http());
-  }
-
-  @Bean
-  PerRequest<OffsetReset> offsetReset(ClientGateways cluster) {
-    return new PerRequest<>(
-        context -> new OffsetReset(cluster.groups(context), cluster.records(context), System::currentTimeMillis));
-  }
-
-  @Bean
-  ConsumersController consumersController(ClientGateways cluster, PerRequest<OffsetReset> reset, NodeConfig config) {
-    return new ConsumersController(new PerRequest<>(cluster::groups), reset, new PerRequest<>(cluster::view), config);
-  }
-
-  @Bean
-  ConsumerOffsetsController consumerOffsetsController(ClientGateways cluster, NodeConfig config) {
-    return new ConsumerOffsetsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records),
-        config.http());
-  }
-
-  @Bean
-  ConsumerRecordsController consumerRecordsController(ClientGateways cluster, PerRequest<OffsetReset> reset,
-      NodeConfig config) {
-    return new ConsumerRecordsController(new PerRequest<>(cluster::groups), new PerRequest<>(cluster::records), reset,
-        MonotonicClock.system(),
-        config.http());
-  }
-
-  @Bean
-  AdminController adminController(ClientGateways cluster) {
-    return new AdminController(new PerRequest<>(context -> new TopicAdmin(cluster.admin(context))));
   }
 
   @Bean
@@ -154,12 +98,6 @@ public class ClientApiWiring {
     return new StartedInterceptor(view,
         (request, topic) -> access.require(ClientEntrance.context(request), AclOperation.DESCRIBE, ResourceType.TOPIC,
             topic));
-  }
-
-  @Bean
-  DirectRecords directRecords(ProduceController produces, RecordsController reads,
-      TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, MeterRegistry meters) {
-    return new DirectRecords(produces, reads, topicReads, started, errors, new RequestTimers(meters));
   }
 
   @Bean

@@ -10,6 +10,7 @@ import java.lang.reflect.Executable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.Import;
 import org.springframework.web.bind.annotation.RestController;
@@ -20,9 +21,10 @@ class ClientApiWiringTest {
   void controllersReachTheClusterOnlyThroughClientGateways() {
     List<Executable> controllers = new ArrayList<>(Arrays.stream(ClientApiWiring.class.getDeclaredMethods())
         .filter(method -> method.getReturnType().isAnnotationPresent(RestController.class)).toList());
-    for (Class<?> imported : AdminApiWiring.class.getAnnotation(Import.class).value()) {
-      controllers.addAll(List.of(imported.getDeclaredConstructors()));
-    }
+    Stream.of(ClientApiWiring.class, AdminApiWiring.class)
+        .flatMap(wiring -> Stream.of(wiring.getAnnotation(Import.class).value()))
+        .filter(imported -> imported.isAnnotationPresent(RestController.class))
+        .forEach(imported -> controllers.addAll(List.of(imported.getDeclaredConstructors())));
     assertThat(controllers).hasSizeGreaterThan(15).allSatisfy(method -> assertThat(method.getParameterTypes())
         .as("take ClientGateways instead")
         .doesNotContain(RecordGateway.class, GroupGateway.class, AdminGateway.class, GatewayFactory.class));

@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The URL under which a client reaches this broker; every link in a response starts with it. A proxy can forward the
  * scheme, the host, the port and a path prefix independently. The values need no trust, because they only affect the
  * response to the request that carries them.
+ *
+ * @param root the absolute URL of the API's root, without a trailing slash
  */
-public final class BaseUrl {
+public record BaseUrl(String root) {
   private static final Pattern SCHEME = Pattern.compile("(?i)https?");
   private static final Pattern AUTHORITY = Pattern.compile("([\\w.-]{1,253}|\\[[\\p{XDigit}:.]{2,45}])(:\\d{1,5})?");
   private static final Pattern WITH_PORT = Pattern.compile(".*:\\d+");
@@ -26,11 +28,7 @@ public final class BaseUrl {
   private static final Pattern PREFIX = Pattern.compile("(/([\\w.~!$&'()*+=:@-]|%\\p{XDigit}{2})+)*");
   private static final int MAX_PREFIX_LENGTH = 256;
 
-  private BaseUrl() {
-  }
-
-  /** Returns the absolute URL of the API's root, without a trailing slash. */
-  public static String of(HttpServletRequest request) {
+  public static BaseUrl of(HttpServletRequest request) {
     String element = first(request, ForwardedHeaders.FORWARDED);
     String proto = parameter(element, "proto");
     if (proto != null && !SCHEME.matcher(proto).matches()) {
@@ -46,12 +44,12 @@ public final class BaseUrl {
     } else if (port != null && !WITH_PORT.matcher(authority).matches()) {
       authority += ":" + port;
     }
-    return scheme + "://" + listener.authority(scheme, authority) + prefix(request);
+    return new BaseUrl(scheme + "://" + listener.authority(scheme, authority) + prefix(request));
   }
 
   /** Returns the absolute URL of {@code /v3}, without a trailing slash. */
   public static String v3(HttpServletRequest request) {
-    return of(request) + mount(request) + "/v3";
+    return of(request).root + mount(request) + "/v3";
   }
 
   /** Returns the part of the path that a proxy has removed, without a trailing slash, or an empty string. */

@@ -38,13 +38,15 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
    * copies Confluent's responses where they differ from the default ones.
    */
   public static boolean namesConfluent(HttpServletRequest request) {
-    return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.named
-        && listener.dialect == Dialect.CONFLUENT;
+    return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.namesConfluent();
   }
 
-  /**
-   * The listener that a request came to. Only one proxy has the resource paths, so these speak its dialect everywhere.
-   */
+  /** Returns whether the operator explicitly chose the {@code confluent} dialect for this listener. */
+  public boolean namesConfluent() {
+    return named && dialect == Dialect.CONFLUENT;
+  }
+
+  /** Returns the listener of a request. Only Confluent's proxy has the v3 API, so v3 always uses its dialect. */
   public static ClientListener of(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener
         && !ApiPath.isV3(request.getRequestURI()) ? listener : STANDARD;

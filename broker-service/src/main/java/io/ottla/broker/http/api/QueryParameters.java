@@ -33,15 +33,8 @@ public final class QueryParameters {
     };
   }
 
-  /**
-   * The parameter {@code timestamp}: milliseconds since 1970 or a time as {@link Timestamps} reads it, null when
-   * absent.
-   */
-  public static @Nullable Long timestamp(HttpServletRequest request) {
-    String text = request.getParameter("timestamp");
-    if (text == null) {
-      return null;
-    }
+  /** Parses the parameter {@code timestamp} to milliseconds since 1970. */
+  public static long timestamp(String text) {
     try {
       return Timestamps.parse(text);
     } catch (IllegalArgumentException e) {

@@ -36,7 +36,7 @@ class BaseUrlTest {
       String[] parts = header.split(": ", 2);
       request.addHeader(parts[0], parts[1]);
     }
-    assertThat(BaseUrl.of(request)).isEqualTo(url);
+    assertThat(BaseUrl.of(request).root()).isEqualTo(url);
   }
 
   @Test

@@ -1,171 +1,171 @@
 package io.ottla.broker.http.api.docs;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
-import io.swagger.v3.core.util.Yaml31;
+import io.swagger.v3.core.converter.AnnotatedType;
+import io.swagger.v3.core.converter.ModelConverters;
+import io.swagger.v3.core.converter.ResolvedSchema;
+import io.swagger.v3.oas.annotations.OpenAPIDefinition;
+import io.swagger.v3.oas.annotations.info.Info;
+import io.swagger.v3.oas.annotations.info.License;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Operation;
 import io.swagger.v3.oas.models.PathItem;
+import io.swagger.v3.oas.models.Paths;
+import io.swagger.v3.oas.models.examples.Example;
 import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.MediaType;
+import io.swagger.v3.oas.models.media.Schema;
 import io.swagger.v3.oas.models.parameters.Parameter;
 import io.swagger.v3.oas.models.parameters.RequestBody;
 import io.swagger.v3.oas.models.responses.ApiResponse;
-import io.swagger.v3.oas.models.responses.ApiResponses;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.LinkedHashMap;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 import org.springdoc.core.customizers.OpenApiCustomizer;
+import org.springdoc.core.customizers.OperationCustomizer;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.StringUtils;
+import org.springframework.web.method.HandlerMethod;
 
 /**
- * Completes the description that is generated from the controllers. {@code description.yaml}, itself a piece of
- * OpenAPI, has what their code cannot say: the order of the paths, examples, errors, and records, which are parsed and
- * written by hand.
+ * Completes the OpenAPI document that springdoc generates from the controllers. It applies {@link ApiDoc}, and adds
+ * what the operations share: path parameters, errors, and examples that work on this cluster.
  */
-public final class ApiDescription implements OpenApiCustomizer {
-  private static final ObjectMapper YAML = Yaml31.mapper();
+@OpenAPIDefinition(info = @Info(title = "Ottla", version = "v2 and v3", description = """
+    A log cluster with Apache Kafka's architecture and a plain HTTP interface. Start with **Records**: open an \
+    operation, press *Try it out*, then *Execute*. The examples work unchanged, from the top of the page to the bottom.
 
-  private final Supplier<String> clusterId;
-  private final Supplier<List<Integer>> brokers;
+    Any broker serves any request, and forwards it to a partition's leader if necessary. Errors always have the form \
+    `{"error_code":40401,"message":"Topic orders not found.","outcome":"refused"}`. Every path also works with a \
+    trailing slash, and `/v3` also as `/kafka/v3`. This document describes the dialect of Confluent's REST proxy; \
+    other listeners may use that of Strimzi's bridge or Redpanda's proxy. `/livez` reports whether this broker is \
+    alive, and `/readyz` whether it should receive requests.""",
+    license = @License(name = "Apache-2.0", url = "https://www.apache.org/licenses/LICENSE-2.0.txt")),
+    tags = {@Tag(name = "Records", description = "Create a topic, produce records and read them."),
+        @Tag(name = "Consumers", description = "Consumer groups share the partitions of topics and commit their "
+            + "offsets. Any broker serves any consumer."),
+        @Tag(name = "Partitions", description = "Describe the placement of a topic, reassign replicas, elect leaders."),
+        @Tag(name = "Settings", description = "Retention, compaction and all other settings."),
+        @Tag(name = "Topics", description = "List, describe, grow and delete topics."),
+        @Tag(name = "Brokers", description = "Describe the cluster and its brokers, and decommission a broker."),
+        @Tag(name = "Security", description = "Users, API keys, ACLs and quotas."),
+        @Tag(name = "Metadata", description = "Topics, partitions and brokers in the v2 API of Kafka's REST proxies.")})
+public final class ApiDescription implements OperationCustomizer, OpenApiCustomizer {
+  /** One operation of each path, in the order in which the examples work. Other paths follow alphabetically. */
+  private static final List<String> ORDER = List.of("""
+      createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition produceRecords
+      produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd
+      listConsumerGroups listGroupConsumers describeGroupConsumer listConsumerAssignments
+      describeConsumerAssignment listLags describeLag describeLagSummary deleteConsumer
+      describeConsumerGroupOffsets deleteConsumerGroupOffsets listGroupOffsets describeConsumerGroup
+      listPartitionResources describePartitionResource partitionOffsetResource deleteRecords listReplicas
+      describeReplica describeReassignment listTopicReassignments listReassignments electLeader
+      electTopicLeaders electLeaders listTopicConfigs setTopicConfig alterTopicConfigs listAllTopicConfigs
+      listClusterConfigs setClusterConfig alterClusterConfigs listBrokerConfigs describeBrokerConfig
+      listAllBrokerConfigs growTopic listClusters describeCluster listBrokerResources listBrokerStates
+      describeBrokerState checkBrokerRestart listBrokerReplicas describeDecommission unregisterBroker
+      listFeatures upgradeFeatures listUsers describeUser setPassword listAcls createAcls listApiKeys
+      describeApiKey listQuotas alterQuotas listTopics listPartitions partitionOffsets listBrokers root"""
+      .split("\\s+"));
 
-  /**
-   * Describes the API of one cluster.
-   *
-   * @param clusterId this cluster's id, the example wherever a path asks for it
-   * @param brokers ids of the brokers in service, which examples name
-   */
+  private final Supplier<Examples> examples;
+  private final Map<String, ApiDoc> docs = new ConcurrentHashMap<>();
+
+  /** @param brokers the IDs of the brokers in service, for the examples */
   public ApiDescription(Supplier<String> clusterId, Supplier<List<Integer>> brokers) {
-    this.clusterId = clusterId;
-    this.brokers = brokers;
+    examples = () -> new Examples(clusterId.get(), brokers.get());
   }
 
   @Override
-  public void customise(OpenAPI generated) {
-    OpenAPI words = words();
-    Components target = generated.getComponents();
-    words.getComponents().getSchemas().forEach(target::addSchemas);
-    words.getComponents().getHeaders().forEach(target::addHeaders);
-    Refusals refusals = new Refusals(words.getComponents().getResponses(), target);
-    Examples examples = new Examples(words.getComponents().getExamples(), brokers.get());
-    Map<String, PathItem> ordered = new LinkedHashMap<>();
-    words.getPaths().forEach((path, item) -> {
-      PathItem served = generated.getPaths().remove(path);
-      if (served == null) {
-        throw new IllegalStateException("description.yaml names " + path + ", which no controller serves");
-      }
-      served.readOperationsMap().forEach((method, operation) -> {
-        Operation byHand = item.readOperationsMap().get(method);
-        if (byHand != null) {
-          merge(operation, byHand, words.getComponents());
-        } else if (operation.getRequestBody() != null) {
-          addExamples(operation.getRequestBody(),
-              words.getComponents().getRequestBodies().get(operation.getOperationId()));
-        }
-        refusals.addTo(path, method, operation);
-        exemplify(operation, words.getComponents(), examples);
-      });
-      ordered.put(path, served);
-    });
-    if (!generated.getPaths().isEmpty()) {
-      throw new IllegalStateException("description.yaml does not name " + generated.getPaths().keySet());
+  public Operation customize(Operation operation, HandlerMethod handler) {
+    ApiDoc doc = handler.getMethodAnnotation(ApiDoc.class);
+    docs.put(operation.getOperationId(), doc == null ? AnnotationUtils.synthesizeAnnotation(ApiDoc.class) : doc);
+    return operation;
+  }
+
+  @Override
+  public void customise(OpenAPI api) {
+    Components components = api.getComponents();
+    DescriptionFile.merge(api, docs);
+    RecordSchemas.declare(components);
+    Arrays.stream(ResponseHeader.values()).forEach(header -> header.declare(components));
+    Examples local = examples.get();
+    Paths ordered = new Paths();
+    api.getPaths().entrySet().stream().sorted(Map.Entry.comparingByKey())
+        .sorted(Comparator.comparing(path -> position(path.getValue())))
+        .forEach(path -> ordered.put(path.getKey(), path.getValue()));
+    ordered.forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
+      ApiDoc doc = Objects.requireNonNull(docs.get(operation.getOperationId()));
+      describeRequest(path, operation, doc, components);
+      operation.getResponses().forEach((status, response) -> describeSuccess(status, response, doc));
+      local.addTo(operation, components);
+      ErrorResponse.addAll(path, method, operation, List.of(doc.errors()), components);
+    }));
+    components.getSchemas().values().forEach(Examples::removeFrom);
+    api.setPaths(ordered);
+  }
+
+  private static int position(PathItem path) {
+    return path.readOperations().stream().mapToInt(operation -> ORDER.indexOf(operation.getOperationId()))
+        .filter(index -> index >= 0).min().orElse(ORDER.size());
+  }
+
+  private static void describeRequest(String path, Operation operation, ApiDoc doc, Components components) {
+    if (operation.getParameters() != null) { // generated clients take their arguments in this order
+      operation.setParameters(operation.getParameters().stream().sorted(Comparator.comparing(
+          (Parameter one) -> one.getIn().equals("path") ? path.indexOf("{" + one.getName() + "}") : path.length()))
+          .toList());
     }
-    generated.getPaths().putAll(ordered);
-    generated.info(words.getInfo()).tags(words.getTags());
-  }
-
-  private static OpenAPI words() {
-    try (InputStream in = ApiDescription.class.getResourceAsStream("description.yaml")) {
-      return YAML.readValue(in, OpenAPI.class);
-    } catch (IOException e) {
-      throw new UncheckedIOException("description.yaml cannot be read", e);
-    }
-  }
-
-  private static void addExamples(RequestBody body, @Nullable RequestBody words) {
-    MediaType examples = words == null ? null : words.getContent().get(MediaTypes.JSON);
-    if (examples == null) {
-      throw new IllegalStateException("description.yaml has no example for a request body");
-    }
-    body.getContent().values().forEach(media -> {
-      media.setExamples(examples.getExamples());
-      if (examples.getExample() != null) {
-        media.setExample(examples.getExample());
-      }
-    });
-  }
-
-  private static void merge(Operation target, Operation words, Components shared) {
-    target.summary(words.getSummary()).description(words.getDescription()).tags(words.getTags())
-        .operationId(words.getOperationId());
-    RequestBody body = words.getRequestBody();
-    if (body != null) {
-      target.setRequestBody(body.get$ref() == null ? body : shared.getRequestBodies().get(name(body.get$ref())));
-    }
-    for (Parameter parameter : words.getParameters() == null ? List.<Parameter>of() : words.getParameters()) {
-      if (parameter.get$ref() != null) {
-        target.addParametersItem(shared.getParameters().get(name(parameter.get$ref())));
-      } else if (parameter.getIn().equals("query")) {
-        target.addParametersItem(parameter);
-      } else {
-        target.getParameters().stream().filter(known -> known.getName().equals(parameter.getName()))
-            .forEach(known -> known.example(parameter.getExample()));
-      }
-    }
-    ApiResponse generated = target.getResponses().get("200");
-    Content shape = generated == null ? null : generated.getContent();
-    ApiResponses responses = new ApiResponses();
-    words.getResponses().forEach((status, response) -> {
-      if (shape != null && response.getContent() == null && response.get$ref() == null && !status.equals("204")) {
-        response.setContent(copy(shape));
-      }
-      responses.addApiResponse(status, response);
-    });
-    target.setResponses(responses);
-  }
-
-  private static String name(String reference) {
-    return reference.substring(reference.lastIndexOf('/') + 1);
-  }
-
-  private static Content copy(Content generated) {
-    Content content = new Content();
-    generated.forEach((type, media) -> content.addMediaType(type, new MediaType().schema(media.getSchema())));
-    return content;
-  }
-
-  private void exemplify(Operation operation, Components words, Examples examples) {
-    for (Parameter parameter : operation.getParameters() == null ? List.<Parameter>of() : operation.getParameters()) {
-      Parameter known = words.getParameters().get(parameter.getName());
-      if (parameter.getIn().equals("path") && known != null) {
-        Object example = parameter.getExample() == null ? known.getExample() : parameter.getExample();
-        parameter.description(known.getDescription())
-            .example(example == null ? clusterId.get() : examples.localise(example.toString()));
-      }
+    if (doc.body() != Void.class) {
+      operation.setRequestBody(new RequestBody().content(new Content().addMediaType(MediaTypes.natural(path),
+          new MediaType().schema(schema(doc.body(), components)))));
     }
     if (operation.getRequestBody() != null) {
-      operation.getRequestBody().getContent().values().forEach(media -> localise(media, examples));
+      MediaType body = operation.getRequestBody().getContent().values().iterator().next();
+      if (!doc.example().isEmpty()) {
+        body.setExample(Examples.parse(doc.example()));
+      }
+      for (ExampleObject one : doc.examples()) {
+        body.addExamples(one.name(), new Example().summary(one.summary()).value(Examples.parse(one.value())));
+      }
     }
-    operation.getResponses().values().stream().filter(response -> response.getContent() != null)
-        .flatMap(response -> response.getContent().values().stream()).forEach(media -> {
-          if (media.getExample() == null && media.getSchema().get$ref() != null) {
-            media.setExample(examples.of(name(media.getSchema().get$ref())));
-          }
-          localise(media, examples);
-        });
   }
 
-  private static void localise(MediaType media, Examples examples) {
-    if (media.getExample() != null) {
-      media.setExample(examples.localise(media.getExample()));
+  private static void describeSuccess(String status, ApiResponse response, ApiDoc doc) {
+    Arrays.stream(doc.headers()).forEach(header -> header.addTo(response));
+    if (status.equals("204")) {
+      response.setContent(null);
+    } else if (doc.records().length > 0) {
+      Content content = new Content();
+      for (EmbeddedFormat format : doc.records()) {
+        content.addMediaType(format.mediaType(), RecordSchemas.records(format));
+      }
+      content.putAll(Objects.requireNonNullElse(response.getContent(), Map.of()));
+      response.setContent(content);
     }
-    if (media.getExamples() != null) {
-      media.getExamples().values().forEach(example -> example.setValue(examples.localise(example.getValue())));
-    }
+  }
+
+  /** Adds the schema of a type to the components, and returns a reference to it. */
+  static Schema<?> schema(Class<?> type, Components components) {
+    ResolvedSchema resolved = ModelConverters.getInstance(true)
+        .resolveAsResolvedSchema(new AnnotatedType(type).resolveAsRef(true));
+    resolved.referencedSchemas.forEach(components.getSchemas()::putIfAbsent);
+    return resolved.schema;
+  }
+
+  /** Converts {@code RETRY_AFTER} to {@code RetryAfter} or {@code Retry-After}. */
+  static String capitalized(Enum<?> constant, String separator) {
+    return Arrays.stream(constant.name().toLowerCase(Locale.ROOT).split("_")).map(StringUtils::capitalize)
+        .collect(Collectors.joining(separator));
   }
 }

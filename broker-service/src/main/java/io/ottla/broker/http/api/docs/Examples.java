@@ -1,48 +1,92 @@
 package io.ottla.broker.http.api.docs;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swagger.v3.oas.models.examples.Example;
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.Operation;
+import io.swagger.v3.oas.models.media.MediaType;
+import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.parameters.Parameter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Examples that work on the cluster they are read from: written for brokers 101 to 103, as a local cluster has them,
- * and told for those in service here.
+ * Adapts the examples to the cluster that serves them. They are written for brokers 101 to 103 of a local cluster.
+ *
+ * @param brokers the IDs of the brokers in service
  */
-final class Examples {
-  private static final ObjectMapper JSON = new ObjectMapper();
+record Examples(String clusterId, List<Integer> brokers) {
+  private static final ObjectMapper JSON = JsonMapper.builder().enable(JsonReadFeature.ALLOW_SINGLE_QUOTES).build();
   private static final Pattern BROKER = Pattern.compile("\\b10([1-3])\\b");
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
-
   private static final String COLLECTION = "Collection";
 
-  private final Map<String, Example> byShape;
-  private final List<Integer> brokers;
-
-  Examples(Map<String, Example> byShape, List<Integer> brokers) {
-    this.byShape = byShape;
-    this.brokers = brokers;
+  static JsonNode parse(String json) {
+    try {
+      return JSON.readTree(json);
+    } catch (JsonProcessingException e) {
+      throw new IllegalStateException("This example is not valid JSON: " + json, e);
+    }
   }
 
-  /** The example of a shape; of a collection, one with the example of its element. */
-  @Nullable
-  JsonNode of(String shape) {
-    Example known = byShape.get(shape);
-    if (known != null) {
-      return JSON.valueToTree(known.getValue());
+  /** Describes the path parameters, copies each response's example from its schema, and adapts all examples. */
+  void addTo(Operation operation, Components components) {
+    if (operation.getParameters() != null) {
+      operation.getParameters().stream().filter(one -> one.getIn().equals("path")).forEach(this::describe);
     }
-    Example one = shape.startsWith(COLLECTION) ? byShape.get(shape.substring(COLLECTION.length())) : null;
-    if (one == null) {
-      return null;
+    if (operation.getRequestBody() != null) {
+      operation.getRequestBody().getContent().values().forEach(this::adapt);
     }
-    JsonNode element = JSON.valueToTree(one.getValue());
+    operation.getResponses().values().stream().filter(response -> response.getContent() != null)
+        .flatMap(response -> response.getContent().values().stream()).forEach(media -> {
+          if (media.getExample() == null && media.getSchema().get$ref() != null) {
+            media.setExample(of(media.getSchema().get$ref().replaceAll(".*/", ""), components));
+          }
+          adapt(media);
+        });
+  }
+
+  /** Removes a schema's example, which is not adapted, after the responses have copied it. */
+  static void removeFrom(Schema<?> schema) {
+    schema.setExample(null);
+    schema.setExampleSetFlag(false);
+  }
+
+  private void describe(Parameter parameter) {
+    switch (parameter.getName()) {
+      case "cluster" -> parameter.description("The cluster's ID, from `GET /v3/clusters`.").example(clusterId);
+      case "topic" -> describe(parameter, "The topic's name.", "orders");
+      case "partition" -> describe(parameter, "The partition's number, starting at 0.", "0");
+      case "group" -> describe(parameter, "The consumer group's name. Its first consumer creates it.", "readers");
+      case "instance", "consumer" -> describe(parameter, "The consumer's name in its group.", "reader-1");
+      case "broker" -> describe(parameter, "The broker's ID.", "101");
+      case "user" -> describe(parameter, "The user's name.", "alice");
+      case "key" -> describe(parameter, "The API key's ID.", "5f1d9a20c4e83b77");
+      case "name" -> describe(parameter, "The setting's name.", "retention.ms");
+      default -> throw new IllegalStateException("Describe the path parameter " + parameter.getName() + " here.");
+    }
+  }
+
+  private void describe(Parameter parameter, String description, String example) {
+    parameter.description(description)
+        .example(adapt(parameter.getExample() == null ? example : parameter.getExample().toString()));
+  }
+
+  /** Returns the example of a schema. For a collection, it contains the example of the element. */
+  private static @Nullable JsonNode of(String name, Components components) {
+    boolean isCollection = name.startsWith(COLLECTION);
+    Schema<?> schema = components.getSchemas().get(isCollection ? name.substring(COLLECTION.length()) : name);
+    JsonNode element = schema == null || schema.getExample() == null ? null : JSON.valueToTree(schema.getExample());
+    if (element == null || !isCollection) {
+      return element;
+    }
     String self = element.path("metadata").path("self").asText();
     ObjectNode collection = JSON.createObjectNode().put("kind", element.path("kind").asText() + "List");
     collection.putObject("metadata").put("self", self.substring(0, self.lastIndexOf('/'))).putNull("next");
@@ -50,23 +94,28 @@ final class Examples {
     return collection;
   }
 
-  /** An example as JSON. */
-  JsonNode localise(Object example) {
-    try {
-      return JSON.readTree(localise(JSON.writeValueAsString(example)));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("an example is not JSON", e);
+  private void adapt(MediaType media) {
+    if (media.getExample() != null) {
+      media.setExample(adaptJson(media.getExample()));
+    }
+    if (media.getExamples() != null) {
+      media.getExamples().values().forEach(example -> example.setValue(adaptJson(example.getValue())));
     }
   }
 
-  /** With fewer brokers than three, the last stands for the others too, once in each list. */
-  String localise(String text) {
+  /** Swagger leaves an annotation's example as a string if it has single quotes. */
+  private JsonNode adaptJson(Object example) {
+    return parse(adapt(example instanceof String text ? text : JSON.valueToTree(example).toString()));
+  }
+
+  /** With fewer than three brokers, the last one replaces the missing ones, and appears once in each list. */
+  private String adapt(String text) {
     if (brokers.isEmpty()) {
       return text;
     }
-    String told = BROKER.matcher(text).replaceAll(
+    String replaced = BROKER.matcher(text).replaceAll(
         found -> brokers.get(Math.min(Integer.parseInt(found.group(1)), brokers.size()) - 1).toString());
-    return BROKERS.matcher(told).replaceAll(
+    return BROKERS.matcher(replaced).replaceAll(
         found -> Arrays.stream(found.group(1).split(",")).distinct().collect(Collectors.joining(",", "[", "]")));
   }
 }

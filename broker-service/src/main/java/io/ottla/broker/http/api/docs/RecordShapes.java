@@ -10,6 +10,8 @@ import io.swagger.v3.core.jackson.ModelResolver;
 import io.swagger.v3.core.util.Json31;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.Schema;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,15 +21,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shapes of answers from the records that are written as JSON, with names as they are on the wire. Every component
- * is there; a {@code @Nullable} one may be null, or is left out where it says so, and in a request always.
+ * Derives OpenAPI schemas from records, with the field names that appear on the wire. Every component is required, with
+ * three exceptions: one with {@code @JsonInclude}, a {@code @Nullable} one in a request, and see {@link Required}.
  */
 public final class RecordShapes extends ModelResolver {
   private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =
       new PropertyNamingStrategies.SnakeCaseStrategy();
   private static final String REFERENCE = "#/components/schemas/";
 
-  /** Reads records as the API writes them. */
+  /** Lists the required fields of a record, in place of the default rule. */
+  @Retention(RetentionPolicy.RUNTIME)
+  public @interface Required {
+    String[] value();
+  }
+
   public RecordShapes() {
     super(mapper());
     openapi31(true);
@@ -48,6 +55,12 @@ public final class RecordShapes extends ModelResolver {
           : context.getDefinedModels().get(reference.substring(REFERENCE.length()));
       if (shape != null && shape.getProperties() != null) {
         complete(shape, raw.getRecordComponents(), raw.getName().contains("Request"));
+        if (raw.getAnnotation(Required.class) instanceof Required required) {
+          shape.setRequired(List.of(required.value()));
+        }
+        if (raw.getAnnotation(ApiDoc.class) instanceof ApiDoc doc) {
+          shape.setExample(Examples.parse(doc.example()));
+        }
       }
     }
     return resolved;

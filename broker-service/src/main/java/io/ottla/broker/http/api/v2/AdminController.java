@@ -2,12 +2,11 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.PerRequest;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.topics.TopicRequests;
 import io.ottla.common.wire.CreateTopicRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.validation.Valid;
 import java.util.Map;
 import org.springframework.http.HttpStatus;
@@ -16,26 +15,19 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The short way to create a topic that some clients of the record paths expect. */
+/** The short path for creating a topic, which some clients of the v2 API expect. */
 @RestController
 public final class AdminController {
-  private final PerRequest<TopicAdmin> admin;
-
-  /** Creates topics through {@code admin}. */
-  public AdminController(PerRequest<TopicAdmin> admin) {
-    this.admin = admin;
-  }
-
-  /** Creates a topic. */
-  @Operation(operationId = "createTopicShort", tags = "Metadata", summary = "Create a topic, in short")
-  @ApiResponse(responseCode = "200", description = "With `validate_only`: it could be created.",
+  @Operation(operationId = "createTopicShort", tags = "Metadata", summary = "Create a topic through the short path")
+  @ApiResponse(responseCode = "200", description = "With `validate_only`: the topic could be created.",
       useReturnTypeSchema = true)
-  @ApiResponse(responseCode = "201", description = "Created; an empty object.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "201", description = "The topic was created. The body is an empty object.",
+      useReturnTypeSchema = true)
+  @ApiDoc(example = "{'topic_name':'orders'}")
   @PostMapping(path = "/admin/topics", produces = MediaTypes.V2)
-  public ResponseEntity<Map<String, String>> create(@Valid @RequestBody TopicRequests.Create body,
-      HttpServletRequest request) {
-    CreateTopicRequest wanted = body.toCommand();
-    admin.of(request).create(wanted);
-    return ResponseEntity.status(wanted.validateOnly() ? HttpStatus.OK : HttpStatus.CREATED).body(Map.of());
+  ResponseEntity<Map<String, String>> create(TopicAdmin topics, @Valid @RequestBody TopicRequests.Create body) {
+    CreateTopicRequest request = body.toCommand();
+    topics.create(request);
+    return ResponseEntity.status(request.validateOnly() ? HttpStatus.OK : HttpStatus.CREATED).body(Map.of());
   }
 }

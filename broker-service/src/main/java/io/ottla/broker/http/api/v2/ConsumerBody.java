@@ -13,7 +13,6 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +25,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of a request about consumers. Clients of several proxies send them, each in its own way: where these do not
- * contradict, all are taken.
+ * The body of a consumer request. The clients of different REST proxies send different forms, and all forms that do not
+ * contradict each other are accepted.
  */
-final class ConsumerBody {
+public final class ConsumerBody {
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final String PARTITIONS = "partitions";
   private static final String OFFSETS = "offsets";
@@ -48,8 +47,8 @@ final class ConsumerBody {
     this.listener = listener;
   }
 
-  /** Reads the body; one that is not there is an empty object. */
-  static ConsumerBody read(BodyReader bodies, HttpServletRequest request) throws IOException {
+  /** Reads the body. An absent body counts as an empty object. */
+  public static ConsumerBody read(BodyReader bodies, HttpServletRequest request) throws IOException {
     byte[] body = bodies.read(request);
     String type = request.getContentType();
     if (body.length > 0 && type != null && !TYPES.matcher(MediaTypes.essence(type)).matches()) {
@@ -67,16 +66,13 @@ final class ConsumerBody {
     return new ConsumerCreation(json, listener);
   }
 
-  /** Adds a warning if the body has other fields than these. */
-  void warnOfOtherFields(HttpServletResponse response, String... used) {
+  /** Returns a warning if the body has other fields than these. */
+  List<String> ignoredFields(String... used) {
     List<String> ignored = json.properties().stream().filter(field -> !field.getValue().isNull())
         .map(Map.Entry::getKey).filter(name -> !List.of(used).contains(name)).toList();
-    if (!ignored.isEmpty()) {
-      Warnings.add(response, "These fields have no effect: " + UnknownNames.quoted(ignored) + ".");
-    }
+    return ignored.isEmpty() ? List.of()
+        : List.of("These fields have no effect: " + UnknownNames.quoted(ignored) + ".");
   }
-
-  // ---- what it reads
 
   Subscription subscription() {
     JsonNode topics = json.path("topics");
@@ -152,8 +148,6 @@ final class ConsumerBody {
     return value.asLong();
   }
 
-  // ---- offsets
-
   /**
    * Whether the body has no list of offsets, which commits everything that was delivered. An unknown field is rejected:
    * ignoring it would turn a misspelled commit of one offset into a commit of all delivered records.
@@ -188,21 +182,8 @@ final class ConsumerBody {
     });
   }
 
-  /** What a consumer commits; {@code offset} means what it does for the clients of this listener. */
-  List<OffsetCommit> commits() {
-    return commits(listener.commitsLastRecord());
-  }
-
-  /** Offsets to read on at. */
-  List<OffsetCommit> nextOffsets() {
-    return commits(false);
-  }
-
-  /**
-   * @param ofLastRecord whether {@code offset} is that of the last record, and not of the next; {@code next_offset} is
-   * always what it says
-   */
-  private List<OffsetCommit> commits(boolean ofLastRecord) {
+  /** @param ofLastRecord whether {@code offset} is that of the last processed record instead of the next record */
+  List<OffsetCommit> commits(boolean ofLastRecord) {
     List<OffsetCommit> commits = new ArrayList<>();
     for (JsonNode entry : commitList()) {
       rejectMisspellings(entry);
@@ -227,14 +208,14 @@ final class ConsumerBody {
     return value.asLong();
   }
 
-  /** Offsets to read on from. */
+  /** Returns the offsets of a seek. */
   SortedMap<TopicPartition, Long> offsets() {
     SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
     list(OFFSETS).forEach(entry -> offsets.put(partition(entry), wholeNumber(entry, "offset", Long.MAX_VALUE)));
     return offsets;
   }
 
-  /** Times to read on from, in milliseconds since 1970. */
+  /** Returns the times of a seek, in milliseconds since 1970. */
   Map<TopicPartition, Long> timestamps() {
     Map<TopicPartition, Long> times = new TreeMap<>();
     for (JsonNode entry : list("timestamps")) {

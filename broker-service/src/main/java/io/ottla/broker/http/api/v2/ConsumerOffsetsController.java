@@ -4,26 +4,32 @@ import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.Position;
 import io.ottla.broker.group.TopicPartition;
-import io.ottla.broker.http.api.ApiFilter;
-import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.PerRequest;
-import io.ottla.broker.http.api.QueryParameters;
-import io.ottla.broker.http.api.v2.CommittedView.CommittedOffsetView;
-import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.CommitRequest;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.PartitionsRequest;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.SeekRequest;
 import io.ottla.common.error.ErrorCode;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import io.ottla.common.memory.HeldMemory;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -31,162 +37,168 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Where groups are, and where their consumers read on. */
+/** Commits and lists the offsets of consumer groups, and changes the positions of consumers. */
 @RestController
 @RequestMapping(path = "/consumers/{group}", produces = MediaTypes.V2)
+@Tag(name = "Consumers")
 public final class ConsumerOffsetsController {
-  private final PerRequest<GroupGateway> groups;
-  private final PerRequest<RecordGateway> records;
-  private final BodyReader bodies;
+  private static final String FIRST_OFFSET = "{'offsets':[{'topic':'orders','partition':0,'offset':0}]}";
+  private static final String ONLY_TOPIC = "Only this topic.";
 
-  /** Asks {@code groups}, and {@code records} where partitions begin and end. */
-  public ConsumerOffsetsController(PerRequest<GroupGateway> groups, PerRequest<RecordGateway> records,
-      HttpLimits limits) {
-    this.groups = groups;
-    this.records = records;
-    this.bodies = new BodyReader(limits.maxBodyBytes());
-  }
+  @Parameter(description = "Only this partition of `topic`.",
+      schema = @Schema(implementation = Integer.class, minimum = "0"))
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface OnlyPartition {}
 
-  // ---- commits
-
-  /** Commits what was delivered, or the offsets in the body. */
+  @Operation(operationId = "commitOffsets", summary = "Commit offsets",
+      description = "Without a body, commits all records that were delivered to the consumer.")
+  @ApiResponse(responseCode = "204", description = "The offsets are committed. A listener that names the `confluent` "
+      + "dialect returns 200 with an empty array instead.")
+  @ApiDoc(body = CommitRequest.class, errors = ErrorResponse.CONSUMER_CONFLICT,
+      examples = {@ExampleObject(name = "delivered", summary = "All delivered records", value = "{}"),
+          @ExampleObject(name = "chosen", summary = "The last processed record", value = FIRST_OFFSET)})
   @PostMapping("/instances/{instance}/offsets")
-  public void commit(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
-      HttpServletResponse response) throws IOException {
-    ConsumerBody body = ConsumerBody.read(bodies, request);
+  ResponseEntity<List<Void>> commit(GroupGateway groups, ClientListener listener, @PathVariable String group,
+      @PathVariable String instance, @RequestBody(required = false) ConsumerBody body,
+      @Parameter(hidden = true) @RequestParam Map<String, String> query) {
     for (String name : List.of("topic", "partition", "offset", "next_offset")) {
-      if (QueryParameters.text(request, name) != null) {
-        throw ErrorCode.INVALID_QUERY_PARAMETER
-            .exception("A commit does not take the query parameter '" + name + "'. Send the body "
-                + ConsumerBody.COMMIT_EXAMPLE + ".");
+      if (query.containsKey(name)) {
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("A commit does not take the query parameter '" + name
+            + "'. Send the body " + ConsumerBody.COMMIT_EXAMPLE + ".");
       }
     }
-    groups.of(request).call(body.hasNoOffsets()
+    groups.call(body.hasNoOffsets()
         ? new GroupCall.CommitDelivered(group, instance)
-        : new GroupCall.Commit(group, instance, body.commits()));
-    if (ClientListener.namesConfluent(request)) {
-      response.setContentType(MediaTypes.V2);
-      response.getOutputStream().write(new byte[] {'[', ']'});
-    } else {
-      response.setStatus(HttpServletResponse.SC_NO_CONTENT);
-    }
+        : new GroupCall.Commit(group, instance, body.commits(listener.commitsLastRecord())));
+    return listener.namesConfluent() ? ResponseEntity.ok(List.of()) : ResponseEntity.noContent().build();
   }
 
-  /** What a consumer's group has committed. */
+  @Operation(operationId = "listCommittedOffsets", summary = "List the committed offsets of a consumer's group")
+  @ApiResponse(responseCode = "200", description = "The offset of the next record in each partition.")
   @GetMapping("/instances/{instance}/offsets")
-  public CommittedView committed(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
-      throws IOException {
-    groups.of(request).call(new GroupCall.DescribeMember(group, instance)); // it must be there
-    return committed(group, request);
+  CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
+      @PathVariable String instance, @RequestBody(required = false) ConsumerBody body,
+      @Parameter(description = ONLY_TOPIC) @RequestParam(required = false) @Nullable String topic,
+      @OnlyPartition @RequestParam(required = false) @Nullable String partition) {
+    groups.call(new GroupCall.DescribeMember(group, instance)); // fails if the consumer does not exist
+    return committed(groups, listener, memory, group, body, topic, partition);
   }
 
-  /** What a group has committed. */
+  @Operation(operationId = "listGroupOffsets", summary = "List the committed offsets of a group", description = "A "
+      + "client without a consumer keeps its position by reading from these offsets and committing new ones.")
+  @ApiResponse(responseCode = "200", description = "The offset of the next record in each partition.")
   @GetMapping("/offsets")
-  public CommittedView committed(@PathVariable String group, HttpServletRequest request) throws IOException {
-    SortedSet<TopicPartition> wanted = ConsumerBody.read(bodies, request).partitions();
-    String topic = request.getParameter("topic");
-    String partition = request.getParameter("partition");
+  CommittedView committed(GroupGateway groups, ClientListener listener, HeldMemory memory, @PathVariable String group,
+      @RequestBody(required = false) ConsumerBody body,
+      @Parameter(description = ONLY_TOPIC) @RequestParam(required = false) @Nullable String topic,
+      @OnlyPartition @RequestParam(required = false) @Nullable String partition) {
+    SortedSet<TopicPartition> wanted = body.partitions();
     if (partition != null && topic == null) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'partition' needs 'topic'.");
     }
-    @Nullable
     Integer number = partition == null ? null : Integer.valueOf(PathParameters.partition(partition));
     List<CommittedOffsetView> committed = new ArrayList<>();
-    GroupAdmin.charged(groups.of(request).call(new GroupCall.Committed(group)), ApiFilter.memory(request)).stream()
+    GroupAdmin.charged(groups.call(new GroupCall.Committed(group)), memory).stream()
         .filter(one -> wanted == null || wanted.remove(one.partition()))
         .filter(one -> topic == null || one.partition().topic().equals(topic))
         .filter(one -> number == null || one.partition().partition() == number)
-        .map(ConsumerOffsetsController::view).forEach(committed::add);
-    if (wanted != null && ClientListener.of(request).showsMissingCommits()) {
+        .forEach(one -> committed.add(new CommittedOffsetView(one.partition().topic(), one.partition().partition(),
+            one.position().offset(), one.metadata())));
+    if (wanted != null && listener.showsMissingCommits()) {
       wanted.forEach(one -> committed.add(new CommittedOffsetView(one.topic(), one.partition(), -1, "")));
     }
     return new CommittedView(committed);
   }
 
-  private static CommittedOffsetView view(OffsetCommit committed) {
-    return new CommittedOffsetView(committed.partition().topic(), committed.partition().partition(),
-        committed.position().offset(), committed.metadata());
-  }
-
-  /** Commits for a reader without a consumer. */
+  @Operation(operationId = "commitGroupOffsets", summary = "Commit offsets without a consumer", description = "Other "
+      + "partitions keep their offsets. The request is rejected while the group has subscribed consumers.")
+  @ApiResponse(responseCode = "204", description = "The offsets are committed.")
+  @ApiDoc(body = CommitRequest.class, example = "{'offsets':[{'topic':'orders','partition':0,'offset':43}]}",
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PutMapping("/offsets")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void commitForGroup(@PathVariable String group, HttpServletRequest request) throws IOException {
-    List<OffsetCommit> commits = ConsumerBody.read(bodies, request).nextOffsets();
+  void commitForGroup(GroupGateway groups, @PathVariable String group,
+      @RequestBody(required = false) ConsumerBody body) {
+    List<OffsetCommit> commits = body.commits(false);
     if (commits.isEmpty()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'offsets' is missing or empty.");
     }
-    groups.of(request).call(new GroupCall.CommitForGroup(group, commits));
+    groups.call(new GroupCall.CommitForGroup(group, commits));
   }
 
-  // ---- positions
-
-  /** Reads on at offsets, or at times. */
+  @Operation(operationId = "seek", summary = "Seek to offsets or times")
+  @ApiResponse(responseCode = "204", description = "The next poll starts at these positions.")
+  @ApiDoc(body = SeekRequest.class, example = FIRST_OFFSET, headers = ResponseHeader.CONSUMER_WARNING,
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/positions")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void seek(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException {
-    ConsumerBody body = ConsumerBody.read(bodies, request);
-    List<GroupCall.Target> targets = new ArrayList<>();
-    body.offsets().forEach((partition, offset) -> targets.add(target(partition, offset)));
-    var times = body.timestamps();
-    if (targets.isEmpty() && times.isEmpty()) {
+  ResponseEntity<Void> seek(GroupGateway groups, RecordGateway records, @PathVariable String group,
+      @PathVariable String instance, @RequestBody(required = false) ConsumerBody body) {
+    Map<TopicPartition, Long> offsets = body.offsets();
+    Map<TopicPartition, Long> times = body.timestamps();
+    SortedSet<TopicPartition> partitions = new TreeSet<>(offsets.keySet());
+    partitions.addAll(times.keySet());
+    if (partitions.isEmpty()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'offsets' and 'timestamps' are missing or empty.");
     }
-    Set<TopicPartition> all = new TreeSet<>(times.keySet());
-    targets.forEach(target -> all.add(target.partition()));
-    requireAssigned(group, instance, all, request);
-    times.forEach((partition, time) -> targets
-        .add(target(partition, records.of(request).offsetAt(partition.topic(), partition.partition(), time).offset())));
-    groups.of(request).call(new GroupCall.Seek(group, instance, targets));
-    body.warnOfOtherFields(response, "offsets", "timestamps");
+    seek(groups, group, instance, partitions, one -> times.get(one) instanceof Long time
+        ? records.offsetAt(one.topic(), one.partition(), time).offset()
+        : Objects.requireNonNull(offsets.get(one)));
+    return ResponseEntity.noContent().headers(Warnings.headers(body.ignoredFields("offsets", "timestamps"))).build();
   }
 
-  /** Reads on at the first records. */
+  @Operation(operationId = "seekToBeginning", summary = "Seek to the beginning")
+  @ApiResponse(responseCode = "204", description = "The next poll starts with the first record.")
+  @ApiDoc(body = PartitionsRequest.class, example = ConsumerSchemas.PARTITIONS_EXAMPLE,
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/positions/beginning")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void seekToBeginning(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
-      throws IOException {
-    seek(group, instance, request, one -> records.of(request).offsets(one.topic(), one.partition()).beginning());
+  void seekToBeginning(GroupGateway groups, RecordGateway records, @PathVariable String group,
+      @PathVariable String instance, @RequestBody(required = false) ConsumerBody body) {
+    seek(groups, group, instance, body.requiredPartitions(),
+        one -> records.offsets(one.topic(), one.partition()).beginning());
   }
 
-  /** Reads on with what comes from now on. */
+  @Operation(operationId = "seekToEnd", summary = "Seek to the end")
+  @ApiResponse(responseCode = "204", description = "The next poll waits for new records.")
+  @ApiDoc(body = PartitionsRequest.class, example = ConsumerSchemas.PARTITIONS_EXAMPLE,
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/positions/end")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void seekToEnd(@PathVariable String group, @PathVariable String instance, HttpServletRequest request)
-      throws IOException {
-    seek(group, instance, request, one -> records.of(request).offsets(one.topic(), one.partition()).end());
+  void seekToEnd(GroupGateway groups, RecordGateway records, @PathVariable String group, @PathVariable String instance,
+      @RequestBody(required = false) ConsumerBody body) {
+    seek(groups, group, instance, body.requiredPartitions(),
+        one -> records.offsets(one.topic(), one.partition()).end());
   }
 
-  private void seek(String group, String instance, HttpServletRequest request, ToLongFunction<TopicPartition> offset)
-      throws IOException {
-    SortedSet<TopicPartition> partitions = ConsumerBody.read(bodies, request).requiredPartitions();
-    requireAssigned(group, instance, partitions, request);
-    groups.of(request).call(new GroupCall.Seek(group, instance,
-        partitions.stream().map(partition -> target(partition, offset.applyAsLong(partition))).toList()));
-  }
-
-  private static GroupCall.Target target(TopicPartition partition, long offset) {
-    return new GroupCall.Target(partition, new Position(offset, -1));
-  }
-
-  /** Before anybody is asked about partitions that may not exist. */
-  private void requireAssigned(String group, String instance, Collection<TopicPartition> partitions,
-      HttpServletRequest request) {
-    Assignment assignment = groups.of(request).call(new GroupCall.AwaitAssignment(group, instance, 0));
-    Set<TopicPartition> assigned = assignment.parts().stream()
+  /** Checks the assignment before it looks up any offset, because the partitions may not exist. */
+  private static void seek(GroupGateway groups, String group, String instance, SortedSet<TopicPartition> partitions,
+      ToLongFunction<TopicPartition> offset) {
+    Set<TopicPartition> assigned = groups.call(new GroupCall.AwaitAssignment(group, instance, 0)).parts().stream()
         .map(part -> new TopicPartition(part.topic(), part.id().partition())).collect(Collectors.toSet());
-    partitions.stream().filter(partition -> !assigned.contains(partition)).findFirst().ifPresent(partition -> {
-      throw ErrorCode.PARTITION_NOT_ASSIGNED.exception("No current assignment for partition " + partition);
-    });
+    for (TopicPartition partition : partitions) {
+      if (!assigned.contains(partition)) {
+        throw ErrorCode.PARTITION_NOT_ASSIGNED.exception("No current assignment for partition " + partition);
+      }
+    }
+    groups.call(new GroupCall.Seek(group, instance,
+        partitions.stream().map(one -> new GroupCall.Target(one, new Position(offset.applyAsLong(one), -1))).toList()));
   }
+
+  @ApiDoc(example = "{'offsets':[{'topic':'orders','partition':0,'offset':43,'metadata':''}]}")
+  record CommittedView(List<CommittedOffsetView> offsets) {}
+
+  record CommittedOffsetView(String topic, int partition,
+      @Schema(description = "The offset of the next record to read.") long offset,
+      @Schema(description = "The metadata of the commit.") String metadata) {}
 }

@@ -16,14 +16,23 @@ import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.time.MonotonicClock;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -31,39 +40,49 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Consumers poll. */
+/** Serves polls. It writes the response itself, because records count as delivered only after they are flushed. */
 @RestController
+@Tag(name = "Consumers")
 public final class ConsumerRecordsController {
   private static final int SOON_MS = 100;
-  private static final int DEFAULT_MAX_BYTES = 1024 * 1024;
   private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
 
-  private final PerRequest<GroupGateway> groups;
-  private final PerRequest<RecordGateway> records;
-  private final PerRequest<OffsetReset> reset;
-  private final MonotonicClock clock;
+  private final MonotonicClock clock = MonotonicClock.system();
   private final HttpLimits limits;
 
-  /** Reads from {@code records} what {@code groups} give to each consumer. */
-  public ConsumerRecordsController(PerRequest<GroupGateway> groups, PerRequest<RecordGateway> records,
-      PerRequest<OffsetReset> reset, MonotonicClock clock,
-      HttpLimits limits) {
-    this.groups = groups;
-    this.records = records;
-    this.reset = reset;
-    this.clock = clock;
-    this.limits = limits;
+  ConsumerRecordsController(NodeConfig config) {
+    limits = config.http();
   }
 
-  /** A poll. */
+  @Operation(operationId = "poll", summary = "Poll for records", description = """
+      Each poll confirms that the consumer has processed the records of its previous poll. With auto commit, which is \
+      the default, their offsets are committed at that point.""")
+  @Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no record is "
+      + "available. The default is the consumer's setting.",
+      schema = @Schema(implementation = Integer.class, minimum = "0"))
+  @Parameter(name = "max_bytes", in = ParameterIn.QUERY, description = ReadLimits.MAX_BYTES,
+      schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1048576"))
+  @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records. The "
+      + "default is the consumer's `max.poll.records`.",
+      schema = @Schema(implementation = Integer.class, minimum = "1"))
+  @Parameter(name = "last_poll_id", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "The `Poll-Id` header of the last response that the client received, or `0` before the first one. "
+          + "The records of a later response are delivered again.")
+  @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
+  @ApiDoc(records = {EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT, EmbeddedFormat.AUTO},
+      headers = {ResponseHeader.GROUP_GENERATION, ResponseHeader.OFFSET_RESET, ResponseHeader.POLL_ID,
+          ResponseHeader.CONSUMER_WARNING},
+      errors = {ErrorResponse.CONSUMER_CONFLICT, ErrorResponse.UNDECODABLE_IN_POLL})
   @GetMapping("/consumers/{group}/instances/{instance}/records")
-  public void poll(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
+  void poll(GroupGateway groups, RecordGateway records, @PathVariable String group, @PathVariable String instance,
+      HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    MemberDescription consumer = groups.of(request).call(new GroupCall.DescribeMember(group, instance));
+    MemberDescription consumer = groups.call(new GroupCall.DescribeMember(group, instance));
     if (request.getMethod().equals("HEAD")) {
       // Spring routes HEAD here. The response would have no body, but its records would count as delivered.
       response.setHeader("Allow", "GET");
@@ -76,16 +95,17 @@ public final class ConsumerRecordsController {
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
         limits.maxPollWaitMs());
-    int maxBytes = limit(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
+    int maxBytes = limit(request, "max_bytes", ReadLimits.DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
     int maxRecords = limit(request, "max_records", settings.maxRecords(), 1, Integer.MAX_VALUE);
     if (consumer.subscription() instanceof Subscription.None) {
       throw ErrorCode.NOT_SUBSCRIBED.exception("Consumer is not subscribed to any topics or assigned any partitions");
     }
     HeldMemory memory = ApiFilter.memory(request);
-    try (ConsumerPoll poll = new ConsumerPoll(groups.of(request), records.of(request), reset.of(request), clock,
-        new ConsumerPoll.Request(group, instance,
-            settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
-            () -> AnyHostProtocol.isConnected(request)))) {
+    try (ConsumerPoll poll =
+        new ConsumerPoll(groups, records, new OffsetReset(groups, records, System::currentTimeMillis), clock,
+            new ConsumerPoll.Request(group, instance,
+                settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
+                () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = read(poll, memory, response);
       RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
       String problem = answer.problem();
@@ -103,8 +123,9 @@ public final class ConsumerRecordsController {
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
       if (consumer.fenced()) {
-        Warnings.add(response, "The consumer's session had expired, and this poll rejoined the group. Records may be "
-            + "delivered again. Poll more often, or raise 'session.timeout.ms'.");
+        response.addHeader(HttpHeaders.WARNING, Warnings.value("The consumer's session had expired, and this poll "
+            + "rejoined the group. Records may be "
+            + "delivered again. Poll more often, or raise 'session.timeout.ms'."));
       }
       warnOfOtherParameters(request, response);
       answer.writeTo(request, response);
@@ -151,7 +172,8 @@ public final class ConsumerRecordsController {
       List<String> ignored = request.getParameterMap().keySet().stream().filter(name -> !PARAMETERS.contains(name))
           .toList();
       if (!ignored.isEmpty()) {
-        Warnings.add(response, "These query parameters have no effect: " + UnknownNames.quoted(ignored) + ".");
+        response.addHeader(HttpHeaders.WARNING,
+            Warnings.value("These query parameters have no effect: " + UnknownNames.quoted(ignored) + "."));
       }
     }
   }

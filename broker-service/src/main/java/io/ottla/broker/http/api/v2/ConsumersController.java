@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
+import io.ottla.broker.access.ClientGateways;
+import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.GroupGateway;
@@ -8,91 +10,93 @@ import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.BaseUrl;
-import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.PerRequest;
-import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.AssignedPartition;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.CreateConsumerRequest;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.PartitionsRequest;
+import io.ottla.broker.http.api.v2.ConsumerSchemas.SubscriptionRequest;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Consumers come, say what they read, and go. Their groups' coordinators know them, so that any broker answers. */
+/** Creates, subscribes and deletes consumers. The group's coordinator holds their state, so any broker serves them. */
 @RestController
 @RequestMapping(path = "/consumers/{group}", produces = MediaTypes.V2)
+@Tag(name = "Consumers")
 public final class ConsumersController {
-  /** How long a subscription waits for partitions that others hold: their next polls give them up. */
+  /** How long a subscription waits for partitions of other consumers, which release them in their next poll. */
   private static final long JOIN_MS = 500;
 
-  private final PerRequest<GroupGateway> groups;
-  private final PerRequest<OffsetReset> reset;
-  private final PerRequest<BrokerView> view;
-  private final BodyReader bodies;
+  private final ClientGateways gateways;
   private final NodeConfig config;
 
-  /** Creates the controller. {@code view} shows which topics exist. */
-  public ConsumersController(PerRequest<GroupGateway> groups, PerRequest<OffsetReset> reset,
-      PerRequest<BrokerView> view, NodeConfig config) {
-    this.groups = groups;
-    this.reset = reset;
-    this.view = view;
+  ConsumersController(ClientGateways gateways, NodeConfig config) {
+    this.gateways = gateways;
     this.config = config;
-    this.bodies = new BodyReader(config.http().maxBodyBytes());
   }
 
-  /** Makes a consumer. */
+  @Operation(operationId = "createConsumer", summary = "Create a consumer",
+      description = "The consumer reads nothing until it subscribes, and expires after five minutes without a request.")
+  @ApiResponse(responseCode = "200", description = "The new consumer.")
+  @ApiDoc(body = CreateConsumerRequest.class, headers = ResponseHeader.CONSUMER_WARNING,
+      example = "{'name':'reader-1','format':'json','auto.offset.reset':'earliest'}",
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping
-  public ConsumerView create(@PathVariable String group, HttpServletRequest request, HttpServletResponse response)
-      throws IOException {
-    ConsumerCreation body = ConsumerBody.read(bodies, request).creation();
-    ConsumerSettings settings = body.settings(config.offsetReset(), config.groups());
-    String given = body.name();
-    String name = given == null ? "consumer-" + UUID.randomUUID() : given;
-    requirePrintable(group);
-    requirePrintable(name);
+  ResponseEntity<ConsumerView> create(GroupGateway groups, BaseUrl base, @PathVariable String group,
+      @RequestBody(required = false) ConsumerBody body) {
+    ConsumerCreation creation = body.creation();
+    ConsumerSettings settings = creation.settings(config.offsetReset(), config.groups());
+    String name = Objects.requireNonNullElseGet(creation.name(), () -> "consumer-" + UUID.randomUUID());
+    if ((group + name).chars().anyMatch(Character::isISOControl)) {
+      throw ErrorCode.INVALID_GROUP_ID.exception("Names of groups and consumers have no control characters.");
+    }
     try {
-      groups.of(request).call(new GroupCall.CreateMember(group, name, settings.toStored()));
+      groups.call(new GroupCall.CreateMember(group, name, settings.toStored()));
     } catch (OttlaException e) {
-      if (e.code() != ErrorCode.MEMBER_EXISTS || !isOwn(group, name, settings, request)) {
+      if (e.code() != ErrorCode.MEMBER_EXISTS || !isOwn(groups, group, name, settings)) {
         throw e;
       }
     }
-    body.warnings().forEach(warning -> Warnings.add(response, warning));
-    return new ConsumerView(name,
-        BaseUrl.of(request) + "/consumers/" + encoded(group) + "/instances/" + encoded(name));
+    return ResponseEntity.ok().headers(Warnings.headers(creation.warnings()))
+        .body(new ConsumerView(name, base.root() + "/consumers/" + encoded(group) + "/instances/" + encoded(name)));
   }
 
-  /**
-   * Whether a consumer that is there already was made by this very request, whose first answer was lost on the way
-   * here.
-   */
-  private boolean isOwn(String group, String name, ConsumerSettings settings, HttpServletRequest request) {
+  /** Returns whether this request created the existing consumer, and only the coordinator's response was lost. */
+  private static boolean isOwn(GroupGateway groups, String group, String name, ConsumerSettings settings) {
     try {
-      MemberDescription there = groups.of(request).call(new GroupCall.DescribeMember(group, name));
-      return ConsumerSettings.of(there.settings()).creation().equals(settings.creation());
+      MemberDescription existing = groups.call(new GroupCall.DescribeMember(group, name));
+      return ConsumerSettings.of(existing.settings()).creation().equals(settings.creation());
     } catch (OttlaException e) {
-      return false; // somebody else's
-    }
-  }
-
-  private static void requirePrintable(String name) {
-    if (name.chars().anyMatch(Character::isISOControl)) {
-      throw new OttlaException(ErrorCode.INVALID_GROUP_ID,
-          "Names of groups and consumers have no control characters.");
+      return false;
     }
   }
 
@@ -100,76 +104,108 @@ public final class ConsumersController {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /** Ends a consumer. */
+  @Operation(operationId = "deleteConsumer", summary = "Delete a consumer")
+  @ApiResponse(responseCode = "204", description = "The group assigns its partitions to the other consumers.")
   @DeleteMapping("/instances/{instance}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void delete(@PathVariable String group, @PathVariable String instance, HttpServletRequest request) {
-    groups.of(request).call(new GroupCall.DeleteMember(group, instance));
+  void delete(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {
+    groups.call(new GroupCall.DeleteMember(group, instance));
   }
 
-  /** Subscribes to topics. */
+  @Operation(operationId = "subscribe", summary = "Subscribe to topics", description = "Replaces the previous "
+      + "subscription. The group assigns each partition of these topics to one of its consumers.")
+  @ApiResponse(responseCode = "204", description = "The consumer has its partitions, or gets them on their release.")
+  @ApiDoc(body = SubscriptionRequest.class, headers = ResponseHeader.CONSUMER_WARNING,
+      examples = {@ExampleObject(name = "names", summary = "By name", value = "{'topics':['orders']}"),
+          @ExampleObject(name = "pattern", summary = "By pattern", value = "{'topic_pattern':'order.*'}")},
+      errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/subscription")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void subscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException {
-    ConsumerBody body = ConsumerBody.read(bodies, request);
-    read(group, instance, body.subscription(), request, response);
-    body.warnOfOtherFields(response, "topics", "topic_pattern");
+  ResponseEntity<Void> subscribe(RequestContext context, @PathVariable String group, @PathVariable String instance,
+      @RequestBody(required = false) ConsumerBody body) {
+    return join(context, group, instance, body.subscription(), body.ignoredFields("topics", "topic_pattern"));
   }
 
-  /** What a consumer has subscribed to. */
+  @Operation(operationId = "describeSubscription", summary = "Describe a consumer's subscription")
+  @ApiResponse(responseCode = "200", description = "The topics and partitions.")
   @GetMapping("/instances/{instance}/subscription")
-  public SubscriptionView subscription(@PathVariable String group, @PathVariable String instance,
-      HttpServletRequest request) {
-    return SubscriptionView.of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)));
+  SubscriptionView subscription(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {
+    MemberDescription member = groups.call(new GroupCall.DescribeMember(group, instance));
+    SortedMap<String, List<Integer>> assigned = new TreeMap<>();
+    member.assigned()
+        .forEach(one -> assigned.computeIfAbsent(one.topic(), _ -> new ArrayList<>()).add(one.partition()));
+    SortedSet<String> topics = new TreeSet<>(assigned.keySet());
+    if (member.subscription() instanceof Subscription.Names(SortedSet<String> names)) {
+      topics.addAll(names);
+    }
+    return new SubscriptionView(List.copyOf(topics),
+        assigned.entrySet().stream().map(one -> Map.of(one.getKey(), one.getValue())).toList());
   }
 
-  /** Ends a subscription, or an assignment. */
+  @Operation(operationId = "unsubscribe", summary = "End a subscription or an assignment")
+  @ApiResponse(responseCode = "204", description = "The consumer has no partitions.")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @DeleteMapping("/instances/{instance}/subscription")
   @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void unsubscribe(@PathVariable String group, @PathVariable String instance, HttpServletRequest request) {
-    groups.of(request).call(new GroupCall.Subscribe(group, instance, new Subscription.None()));
+  void unsubscribe(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {
+    groups.call(new GroupCall.Subscribe(group, instance, new Subscription.None()));
   }
 
-  /** Chooses partitions, whoever else reads them. */
+  @Operation(operationId = "assignPartitions", summary = "Assign partitions manually", description = "Instead of a "
+      + "subscription: the consumer reads exactly these partitions, even if other consumers also read them.")
+  @ApiResponse(responseCode = "204", description = "The consumer has these partitions.")
+  @ApiDoc(body = PartitionsRequest.class, example = ConsumerSchemas.PARTITIONS_EXAMPLE,
+      headers = ResponseHeader.CONSUMER_WARNING, errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping("/instances/{instance}/assignments")
-  @ResponseStatus(HttpStatus.NO_CONTENT)
-  public void assign(@PathVariable String group, @PathVariable String instance, HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException {
-    ConsumerBody body = ConsumerBody.read(bodies, request);
-    read(group, instance, new Subscription.Partitions(body.requiredPartitions()), request, response);
-    body.warnOfOtherFields(response, "partitions");
+  ResponseEntity<Void> assign(RequestContext context, @PathVariable String group, @PathVariable String instance,
+      @RequestBody(required = false) ConsumerBody body) {
+    return join(context, group, instance, new Subscription.Partitions(body.requiredPartitions()),
+        body.ignoredFields("partitions"));
   }
 
-  /** The partitions that a consumer has. */
+  @Operation(operationId = "listAssignments", summary = "List a consumer's partitions")
+  @ApiResponse(responseCode = "200", description = "The partitions that the consumer or its group has assigned.")
   @GetMapping("/instances/{instance}/assignments")
-  public AssignmentsView assignments(@PathVariable String group, @PathVariable String instance,
-      HttpServletRequest request) {
-    return AssignmentsView.of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)).assigned());
+  AssignmentsView assignments(GroupGateway groups, @PathVariable String group, @PathVariable String instance) {
+    return new AssignmentsView(groups.call(new GroupCall.DescribeMember(group, instance)).assigned().stream()
+        .map(one -> new AssignedPartition(one.topic(), one.partition())).toList());
   }
 
-  /** Afterwards the consumer has its partitions, and a place in each: what is written from now on is not missed. */
-  private void read(String group, String instance, Subscription subscription, HttpServletRequest request,
-      HttpServletResponse response) {
+  /** Gives the consumer its partitions and a position in each, so that it receives every record produced later. */
+  private ResponseEntity<Void> join(RequestContext context, String group, String instance, Subscription subscription,
+      List<String> bodyWarnings) {
     SubscriptionCheck.requireLegalNames(subscription);
-    ConsumerSettings settings = ConsumerSettings
-        .of(groups.of(request).call(new GroupCall.DescribeMember(group, instance)).settings());
-    Assignment assignment = groups.of(request).call(new GroupCall.Subscribe(group, instance, subscription));
+    GroupGateway groups = gateways.groups(context);
+    ConsumerSettings settings =
+        ConsumerSettings.of(groups.call(new GroupCall.DescribeMember(group, instance)).settings());
+    Assignment assignment = groups.call(new GroupCall.Subscribe(group, instance, subscription));
     if (!assignment.complete()) {
-      assignment = groups.of(request).call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
+      assignment = groups.call(new GroupCall.AwaitAssignment(group, instance, JOIN_MS));
     }
     if (!settings.offsetReset().equals(OffsetReset.NONE)) {
-      assignment = reset.of(request).begin(group, instance, settings, assignment);
+      assignment = new OffsetReset(groups, gateways.records(context), System::currentTimeMillis).begin(group, instance,
+          settings, assignment);
     }
-    SubscriptionCheck.warning(subscription, view.of(request).image())
-        .ifPresent(warning -> Warnings.add(response, warning));
+    List<String> warnings = new ArrayList<>();
+    SubscriptionCheck.warning(subscription, gateways.view(context).image()).ifPresent(warnings::add);
     List<String> unplaced = assignment.parts().stream().filter(part -> part.position() == null)
         .map(part -> part.topic() + "-" + part.id().partition()).toList();
     if (settings.offsetReset().equals("latest") && !unplaced.isEmpty()) {
-      Warnings.add(response, "These partitions have no leader: " + UnknownNames.quoted(unplaced)
+      warnings.add("These partitions have no leader: " + UnknownNames.quoted(unplaced)
           + ". The consumer will start at the end that a later poll finds there.");
     }
+    warnings.addAll(bodyWarnings);
+    return ResponseEntity.noContent().headers(Warnings.headers(warnings)).build();
   }
+
+  @ApiDoc(example = "{'instance_id':'reader-1',"
+      + "'base_uri':'http://localhost:8081/consumers/readers/instances/reader-1'}")
+  record ConsumerView(@Schema(description = "The consumer's name.") String instanceId,
+      @Schema(description = "The consumer's URL. Every other broker serves the same path.") String baseUri) {}
+
+  @ApiDoc(example = "{'topics':['orders'],'partitions':[{'orders':[0,1,2]}]}")
+  record SubscriptionView(@Schema(description = "The subscribed and the assigned topics.") List<String> topics,
+      @Schema(description = "The assigned partitions, by topic.") List<Map<String, List<Integer>>> partitions) {}
+
+  @ApiDoc(example = ConsumerSchemas.PARTITIONS_EXAMPLE)
+  record AssignmentsView(List<AssignedPartition> partitions) {}
 }

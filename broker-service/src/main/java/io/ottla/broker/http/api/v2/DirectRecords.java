@@ -1,6 +1,10 @@
 package io.ottla.broker.http.api.v2;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.access.ClientGateways;
+import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.Accept;
+import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.QueryInterceptor;
@@ -15,14 +19,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The short way to the handlers that write and read records: every request pays for what Spring MVC does before a
- * handler, and these need none of it. Whatever is unusual about a path is left to Spring MVC, which calls the same
- * handlers.
+ * The fast path for produce and read requests. It calls their controllers directly, because Spring MVC's dispatch costs
+ * more than they do. Requests with unusual paths go through Spring MVC to the same controllers.
  */
 public final class DirectRecords implements DirectHandler {
-  /** Only names that mean themselves in a path. */
+  /** Matches only names that need no decoding. */
   private static final Pattern PATH = Pattern.compile("/topics/([\\w.-]+)(?:/partitions/([\\w.-]+))?(/records)?");
 
+  private final ClientGateways gateways;
   private final ProduceController produces;
   private final RecordsController reads;
   private final TopicRecordsController topicReads;
@@ -30,15 +34,15 @@ public final class DirectRecords implements DirectHandler {
   private final ErrorAdvice errors;
   private final RequestTimers timers;
 
-  /** Calls these handlers once {@code started} lets a request in. */
-  public DirectRecords(ProduceController produces, RecordsController reads,
-      TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, RequestTimers timers) {
+  DirectRecords(ClientGateways gateways, ProduceController produces, RecordsController reads,
+      TopicRecordsController topicReads, StartedInterceptor started, ErrorAdvice errors, MeterRegistry meters) {
+    this.gateways = gateways;
     this.produces = produces;
     this.reads = reads;
     this.topicReads = topicReads;
     this.started = started;
     this.errors = errors;
-    this.timers = timers;
+    timers = new RequestTimers(meters);
   }
 
   @Override
@@ -75,14 +79,15 @@ public final class DirectRecords implements DirectHandler {
     if (!read) {
       Accept.requireJson(request);
     }
+    RecordGateway records = gateways.records(ClientEntrance.context(request));
     if (partition == null && read) {
-      topicReads.read(topic, request, response);
+      topicReads.read(records, topic, request, response);
     } else if (partition == null) {
-      produces.produce(topic, request, response);
+      produces.produce(records, topic, request, response);
     } else if (read) {
-      reads.read(topic, partition, request, response);
+      reads.read(records, topic, partition, request, response);
     } else {
-      produces.produceToPartition(topic, partition, request, response);
+      produces.produceToPartition(records, topic, partition, request, response);
     }
   }
 }

@@ -1,13 +1,17 @@
 package io.ottla.broker.http.api.v2;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.ottla.broker.access.Access;
+import io.ottla.broker.access.RequestContext;
+import io.ottla.broker.gateway.OffsetLookup;
+import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
@@ -17,111 +21,140 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
-import jakarta.servlet.http.HttpServletRequest;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Brokers, topics and partitions as this broker's image of the metadata shows them. */
+/** Describes brokers, topics and partitions from this broker's metadata. */
 @RestController
+@RequestMapping(produces = MediaTypes.V2)
+@Tag(name = "Metadata")
 public final class MetadataController {
-  private final PerRequest<BrokerView> cluster;
-  private final PerRequest<RecordGateway> records;
+  private static final String PARTITION_EXAMPLE =
+      "{'partition':0,'leader':101,'replicas':[{'broker':101,'leader':true,'in_sync':true}]}";
+
   private final Access access;
 
-  /**
-   * Reads the image of {@code cluster}, and offsets from the partitions' leaders.
-   *
-   * @param access who may see settings
-   */
-  public MetadataController(PerRequest<BrokerView> cluster, PerRequest<RecordGateway> records, Access access) {
-    this.cluster = cluster;
-    this.records = records;
+  MetadataController(Access access) {
     this.access = access;
   }
 
-  /** Says that this is the API. */
-  @Operation(operationId = "root", tags = "Metadata", summary = "Nothing but a sign of life")
-  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.",
-      useReturnTypeSchema = true)
-  @GetMapping(path = "/", produces = MediaTypes.V2)
-  public Map<String, String> root(HttpServletRequest request) {
-    return ClientListener.of(request).reportsBridgeVersion()
-        ? Map.of("bridge_version", MetadataLevel.VERSION)
-        : Map.of();
+  @Operation(operationId = "root", summary = "Check that the API responds")
+  @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.")
+  @GetMapping("/")
+  Map<String, String> root(ClientListener listener) {
+    return listener.reportsBridgeVersion() ? Map.of("bridge_version", MetadataLevel.VERSION) : Map.of();
   }
 
-  /** Ids of the brokers in service. */
-  @Operation(operationId = "listBrokers", tags = "Metadata", summary = "Ids of the brokers in service")
-  @ApiResponse(responseCode = "200", description = "In order.", useReturnTypeSchema = true)
-  @GetMapping(path = "/brokers", produces = MediaTypes.V2)
-  public BrokersView brokers(HttpServletRequest request) {
-    return new BrokersView(cluster.of(request).image().brokers().values().stream().filter(broker -> !broker.fenced())
+  @Operation(operationId = "listBrokers", summary = "List the IDs of the brokers in service")
+  @ApiResponse(responseCode = "200", description = "Sorted by ID.")
+  @GetMapping("/brokers")
+  BrokersView brokers(BrokerView view) {
+    return new BrokersView(view.image().brokers().values().stream().filter(broker -> !broker.fenced())
         .map(BrokerRegistration::brokerId).toList());
   }
 
-  /** Names of the topics that are not internal. */
-  @GetMapping(path = "/topics", produces = MediaTypes.V2)
-  public List<String> topics(HttpServletRequest request) {
-    MetadataImage image = cluster.of(request).image();
+  @Operation(operationId = "listTopics", summary = "List the names of the topics")
+  @ApiResponse(responseCode = "200", description = "Sorted by name, without internal topics.",
+      useReturnTypeSchema = true, content = @Content(examples = @ExampleObject("[\"orders\"]")))
+  @GetMapping("/topics")
+  List<String> topics(BrokerView view) {
+    MetadataImage image = view.image();
     String internal = image.offsetsTopic().map(TopicImage::name).orElse(null);
     return image.topicIdsByName().keySet().stream().filter(name -> !name.equals(internal)).toList();
   }
 
-  /** A topic with its partitions and the settings in force. */
-  @Operation(operationId = "describeTopic", tags = "Metadata",
-      summary = "A topic with its partitions and all settings in force")
-  @ApiResponse(responseCode = "200", description = "The topic.", useReturnTypeSchema = true)
-  @GetMapping(path = "/topics/{topic}", produces = MediaTypes.V2)
-  public TopicView topic(@PathVariable String topic, HttpServletRequest request) {
-    MetadataImage image = cluster.of(request).image();
+  @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
+  @ApiResponse(responseCode = "200", description = "The topic.")
+  @GetMapping("/topics/{topic}")
+  TopicView topic(BrokerView view, RequestContext context, @PathVariable String topic) {
+    MetadataImage image = view.image();
     TopicImage found = image.topic(topic).orElseThrow(PathParameters::unhosted);
-    return new TopicView(topic,
-        access.allows(ClientEntrance.context(request), AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic)
-            ? image.effectiveTopicConfigs(found.id())
-            : Collections.emptySortedMap(),
-        PartitionView.of(found));
+    boolean showsConfigs = access.allows(context, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
+    return new TopicView(topic, showsConfigs ? image.effectiveTopicConfigs(found.id()) : Collections.emptySortedMap(),
+        partitions(found));
   }
 
-  /** The partitions of a topic. */
-  @Operation(operationId = "listPartitions", tags = "Metadata", summary = "The partitions of a topic")
-  @ApiResponse(responseCode = "200", description = "By number.", useReturnTypeSchema = true)
-  @GetMapping(path = "/topics/{topic}/partitions", produces = MediaTypes.V2)
-  public List<PartitionView> partitions(@PathVariable String topic, HttpServletRequest request) {
-    return PartitionView.of(requireTopic(topic, request));
+  @Operation(operationId = "listPartitions", summary = "List the partitions of a topic")
+  @ApiResponse(responseCode = "200", description = "Sorted by number.")
+  @GetMapping("/topics/{topic}/partitions")
+  List<PartitionView> partitions(BrokerView view, @PathVariable String topic) {
+    return partitions(requireTopic(view, topic));
   }
 
-  /** One partition. */
-  @Operation(operationId = "describePartition", tags = "Metadata", summary = "One partition")
-  @ApiResponse(responseCode = "200", description = "The partition.", useReturnTypeSchema = true)
-  @GetMapping(path = "/topics/{topic}/partitions/{partition}", produces = MediaTypes.V2)
-  public PartitionView partition(@PathVariable String topic, @PathVariable String partition,
-      HttpServletRequest request) {
+  private static List<PartitionView> partitions(TopicImage topic) {
+    List<PartitionView> views = new ArrayList<>();
+    topic.partitions().forEach(state -> views.add(PartitionView.of(views.size(), state)));
+    return views;
+  }
+
+  @Operation(operationId = "describePartition", summary = "Describe a partition")
+  @ApiResponse(responseCode = "200", description = "The partition.")
+  @GetMapping("/topics/{topic}/partitions/{partition}")
+  PartitionView partition(BrokerView view, @PathVariable String topic, @PathVariable String partition) {
     int number = PathParameters.partition(partition);
-    return PartitionView.of(number, requirePartition(topic, number, request));
+    return PartitionView.of(number, requireTopic(view, topic).partition(number)
+        .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(number))));
   }
 
-  /** The readable range of a partition; with {@code timestamp} also the first record at or after that time. */
-  @GetMapping(path = "/topics/{topic}/partitions/{partition}/offsets", produces = MediaTypes.V2)
-  public OffsetsView offsets(@PathVariable String topic, @PathVariable String partition, HttpServletRequest request) {
-    int number = PathParameters.partition(partition);
-    requirePartition(topic, number, request);
-    Long timestamp = QueryParameters.timestamp(request);
-    return timestamp == null
-        ? OffsetsView.of(records.of(request).offsets(topic, number))
-        : OffsetsView.of(records.of(request).offsetAt(topic, number, timestamp));
+  @Operation(operationId = "partitionOffsets", summary = "Get the readable range of a partition")
+  @Parameter(name = "timestamp", description = "Milliseconds since 1970, or an ISO-8601 time. The response then "
+      + "also has the `offset` and `timestamp` of the first record at or after that time.")
+  @ApiResponse(responseCode = "200", description = "From the log start to the offset of the next record.")
+  @GetMapping("/topics/{topic}/partitions/{partition}/offsets")
+  OffsetsView offsets(BrokerView view, RecordGateway records, @PathVariable String topic,
+      @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp) {
+    int number = partition(view, topic, partition).partition();
+    if (timestamp == null) {
+      PartitionOffsets range = records.offsets(topic, number);
+      return new OffsetsView(range.beginning(), range.end(), null, null);
+    }
+    OffsetLookup found = records.offsetAt(topic, number, QueryParameters.timestamp(timestamp));
+    return new OffsetsView(found.range().beginning(), found.range().end(), found.offset(), found.timestamp());
   }
 
-  private TopicImage requireTopic(String topic, HttpServletRequest request) {
-    return cluster.of(request).image().topic(topic).orElseThrow(() -> PathParameters.unknownTopic(topic));
+  private static TopicImage requireTopic(BrokerView view, String topic) {
+    return view.image().topic(topic).orElseThrow(() -> PathParameters.unknownTopic(topic));
   }
 
-  private PartitionState requirePartition(String topic, int partition, HttpServletRequest request) {
-    return requireTopic(topic, request).partition(partition)
-        .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(partition)));
+  @ApiDoc(example = "{'brokers':[101,102,103]}")
+  record BrokersView(@Schema(description = "Broker IDs.") List<Integer> brokers) {}
+
+  @ApiDoc(example = "{'name':'orders','configs':{'cleanup.policy':'delete','retention.ms':'604800000'},"
+      + "'partitions':[" + PARTITION_EXAMPLE + "]}")
+  record TopicView(String name, @Schema(description = "All effective settings.") SortedMap<String, String> configs,
+      List<PartitionView> partitions) {}
+
+  @ApiDoc(example = PARTITION_EXAMPLE)
+  record PartitionView(int partition, @Schema(description = "A broker ID, or -1 for none.") int leader,
+      @Schema(description = "The preferred leader is the first.") List<ReplicaView> replicas) {
+    static PartitionView of(int number, PartitionState state) {
+      return new PartitionView(number, state.leader(), state.replicas().stream()
+          .map(broker -> new ReplicaView(broker, broker == state.leader(), state.isr().contains(broker))).toList());
+    }
+  }
+
+  record ReplicaView(int broker, boolean leader, boolean inSync) {}
+
+  @ApiDoc(example = "{'beginning_offset':0,'end_offset':43}")
+  record OffsetsView(long beginningOffset, @Schema(description = "The offset of the next record.") long endOffset,
+      @Schema(description = OffsetsView.AT_TIME) @JsonInclude(Include.NON_NULL) @Nullable Long offset,
+      @Schema(description = OffsetsView.OF_RECORD) @JsonInclude(Include.NON_NULL) @Nullable Long timestamp) {
+    static final String AT_TIME = "With `timestamp`: the first record at or after that time, or else the end.";
+    static final String OF_RECORD = "The timestamp of that record. Absent if there is no such record.";
   }
 }

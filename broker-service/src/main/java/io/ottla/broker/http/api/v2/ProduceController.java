@@ -12,14 +12,16 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.memory.HeldMemory;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -31,34 +33,38 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Writes records. The hot path: bytes are read, parsed and answered here directly, without message converters in
- * between; the thread is a virtual one and blocks until the acks are in.
+ * Produces records. This is the hot path, so it parses and writes bytes without message converters. The request's
+ * virtual thread blocks until the records are acknowledged.
  */
 @RestController
+@Tag(name = "Records")
 public final class ProduceController {
-  private final PerRequest<RecordGateway> records;
   private final BrokerView cluster;
   private final HttpLimits limits;
   private final BodyReader bodies;
 
-  /** Writes to {@code records}, within the limits. */
-  public ProduceController(PerRequest<RecordGateway> records, BrokerView cluster, HttpLimits limits) {
-    this.records = records;
+  ProduceController(BrokerView cluster, NodeConfig config) {
     this.cluster = cluster;
-    this.limits = limits;
+    limits = config.http();
     bodies = new BodyReader(limits.maxBodyBytes());
   }
 
-  /** Produce to a topic. */
+  @Operation(operationId = "produce", summary = "Produce records to a topic", description = """
+      The records of a partition are written in the order of the request. The Content-Type selects the encoding of \
+      keys and values: any JSON (`application/json`), base64 (binary) or plain strings (text). A JSON value is stored \
+      as compact text, with its numbers unchanged.""")
+  @ProduceOperation
   @PostMapping("/topics/{topic}")
-  public void produce(@PathVariable String topic, HttpServletRequest request, HttpServletResponse response)
-      throws IOException {
-    produce(topic, null, request, response);
+  void produce(RecordGateway records, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException {
+    produce(records, topic, null, request, response);
   }
 
-  /** Produce to one partition. */
+  @Operation(operationId = "produceToPartition", summary = "Produce records to a partition",
+      description = "Like producing to the topic. A record may name the same partition, but not another one.")
+  @ProduceOperation
   @PostMapping("/topics/{topic}/partitions/{partition}")
-  public void produceToPartition(@PathVariable String topic, @PathVariable String partition,
+  void produceToPartition(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
       HttpServletRequest request, HttpServletResponse response) throws IOException {
     int number = PathParameters.partition(partition);
     cluster.image().topic(topic).ifPresent(known -> {
@@ -66,12 +72,12 @@ public final class ProduceController {
         throw PathParameters.unknownPartition(partition);
       }
     });
-    produce(topic, number, request, response);
+    produce(records, topic, number, request, response);
   }
 
-  private void produce(String topic, @Nullable Integer partition, HttpServletRequest request,
+  private void produce(RecordGateway records, String topic, @Nullable Integer partition, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
-    records.of(request).admitProduce();
+    records.admitProduce();
     EmbeddedFormat format = EmbeddedFormat.ofContentType(request.getContentType());
     boolean async = QueryParameters.flag(request, "async", false);
     Acks acks = async ? Acks.NONE : acks(QueryParameters.text(request, "acks"));
@@ -81,7 +87,7 @@ public final class ProduceController {
     List<ProducerRecord> parsed = parse(request, format, textKeys, partition, memory);
     ClientListener listener = ClientListener.of(request);
     RecordResults results = RecordResults
-        .of(produce(new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener, request));
+        .of(produce(records, new ProduceCommand(topic, parsed, acks, timeoutMs), memory, listener));
     for (int i = 0; i < results.size(); i++) {
       RecordResult.Failed failed = results.failure(i);
       if (failed != null) {
@@ -102,10 +108,10 @@ public final class ProduceController {
     answer.body().writeTo(response.getOutputStream());
   }
 
-  private List<RecordResult> produce(ProduceCommand command, HeldMemory memory, ClientListener listener,
-      HttpServletRequest request) {
+  private static List<RecordResult> produce(RecordGateway records, ProduceCommand command, HeldMemory memory,
+      ClientListener listener) {
     try {
-      return records.of(request).produce(command, memory);
+      return records.produce(command, memory);
     } catch (OttlaException e) {
       if (e.code() != ErrorCode.UNKNOWN_TOPIC || !listener.failsRecordsOfUnknownTopics()) {
         throw e;
@@ -114,7 +120,7 @@ public final class ProduceController {
     }
   }
 
-  /** The records, which lie in the body; memory is held for both. */
+  /** Returns the records, which point into the body. The request holds memory for both. */
   private List<ProducerRecord> parse(HttpServletRequest request, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer partition, HeldMemory memory) throws IOException {
     byte[] body = bodies.readBytes(request);

@@ -2,11 +2,37 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.common.config.NodeConfig.HttpLimits;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.Parameters;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.servlet.http.HttpServletRequest;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.UUID;
 
-/** How much a read asks for, and how long it waits. */
+/** How much a read requests, and how long it waits. */
 record ReadLimits(int timeoutMs, int maxBytes, int minBytes, int maxRecords) {
-  private static final int DEFAULT_MAX_BYTES = 1024 * 1024;
+  static final int DEFAULT_MAX_BYTES = 1024 * 1024;
+  static final String MAX_BYTES = "The limit for the bytes of keys and values. A response has at least one record if "
+      + "one is available.";
+
+  /** The OpenAPI description of the parameters that both read endpoints share. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @Parameters({@Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no "
+      + "record is available.",
+      schema = @Schema(implementation = Integer.class, minimum = "0", defaultValue = "0")),
+      @Parameter(name = "max_bytes", in = ParameterIn.QUERY, description = MAX_BYTES,
+          schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1048576")),
+      @Parameter(name = "min_bytes", in = ParameterIn.QUERY, description = "Return as soon as this many bytes are "
+          + "available.",
+          schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1")),
+      @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records.",
+          schema = @Schema(implementation = Integer.class, minimum = "1")),
+      @Parameter(name = "topic_id", in = ParameterIn.QUERY, schema = @Schema(implementation = UUID.class),
+          description = "The expected ID of the topic, from the header `Topic-Id`. A cursor also contains it. If the name now "
+              + "belongs to another topic, the response is 404 (40403).")})
+  @interface Described {}
 
   static ReadLimits of(HttpServletRequest request, HttpLimits limits) {
     return new ReadLimits(QueryParameters.number(request, "timeout", 0, 0, limits.maxPollWaitMs()),

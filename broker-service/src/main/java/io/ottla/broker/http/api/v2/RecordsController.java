@@ -14,14 +14,24 @@ import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PacedOutput;
 import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -35,41 +45,57 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Reads records of one partition from any offset, without any state on the server; waits for new ones when asked to.
- */
+/** Reads one partition from any offset, without state on the server. A read can be a long poll. */
 @RestController
+@Tag(name = "Records")
 public final class RecordsController {
-  private final PerRequest<RecordGateway> records;
   private final HttpLimits limits;
 
-  /** Reads from {@code records}, within the limits. */
-  public RecordsController(PerRequest<RecordGateway> records, HttpLimits limits) {
-    this.records = records;
-    this.limits = limits;
+  RecordsController(NodeConfig config) {
+    limits = config.http();
   }
 
-  /** Stateless fetch. */
+  @Operation(operationId = "readRecords", summary = "Read records from any offset", description = """
+      The broker keeps no state: the headers `Next-Offset` and `Link` with `rel=next` describe the next request. With \
+      `timeout`, the request waits for the first record. `Accept` selects the encoding of keys and values, and the \
+      default is binary. The `auto` format can represent every record: it returns JSON as JSON and anything else as \
+      text or base64, and names the encoding. Only records that are on every in-sync replica are returned.""")
+  @Parameter(name = "offset", in = ParameterIn.QUERY, example = "earliest",
+      description = "A number, `earliest`, `latest`, or `-N` for N records before the end.",
+      schema = @Schema(implementation = String.class, defaultValue = "latest"))
+  @Parameter(name = "timestamp", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. The read starts at the first "
+          + "record at or after that time, or else at the end.")
+  @ReadLimits.Described
+  @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
+      content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
+          description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
+              + "response between two batches.")))
+  @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
+      headers = {ResponseHeader.START_OFFSET, ResponseHeader.NEXT_OFFSET, ResponseHeader.HIGH_WATERMARK,
+          ResponseHeader.LOG_START_OFFSET, ResponseHeader.TOPIC_ID, ResponseHeader.LINK},
+      errors = {ErrorResponse.TRIMMED, ErrorResponse.OUT_OF_RANGE, ErrorResponse.UNDECODABLE})
   @GetMapping("/topics/{topic}/partitions/{partition}/records")
-  public void read(@PathVariable String topic, @PathVariable String partition, HttpServletRequest request,
+  void read(RecordGateway records, @PathVariable String topic, @PathVariable String partition,
+      HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     int number = PathParameters.partition(partition);
     if (Accept.prefersBatches(request)) {
-      readBatches(command(topic, number, request), request, response);
+      readBatches(records, command(topic, number, request), request, response);
       return;
     }
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
-    ReadResult result = read(command, () -> records.of(request).read(command, memory), response, request);
+    ReadResult result = read(records, command, () -> records.read(command, memory), response, request);
     RecordsAnswer answer = RecordsAnswer.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
     String problem = answer.problem();
     long nextOffset = answer.shown() == result.records().size() ? result.nextOffset()
         : result.records().get(answer.shown()).offset();
     if (problem != null && answer.shown() == 0) {
-      // a client that follows the headers of the refusal gets past this record
+      // a client that follows the headers of the error response skips this record
       ReadOn.at(nextOffset + 1, result, request, response);
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
@@ -77,9 +103,10 @@ public final class RecordsController {
     answer.writeTo(request, response);
   }
 
-  private void readBatches(ReadCommand command, HttpServletRequest request, HttpServletResponse response)
+  private static void readBatches(RecordGateway records, ReadCommand command, HttpServletRequest request,
+      HttpServletResponse response)
       throws IOException {
-    BatchPage page = read(command, () -> records.of(request).readBatches(command, ApiFilter.memory(request)), response,
+    BatchPage page = read(records, command, () -> records.readBatches(command, ApiFilter.memory(request)), response,
         request);
     ReadOn.at(page, request, response);
     ByteBuffer batches = page.batches();
@@ -96,9 +123,10 @@ public final class RecordsController {
         bounds.timeoutMs(), QueryParameters.uuid(request, ReadOn.TOPIC_ID_PARAMETER));
   }
 
-  /** Where to begin: at {@code offset}, or at the first record of {@code timestamp} or later. */
+  /** Returns the start position: {@code offset}, or the first record at or after {@code timestamp}. */
   private static OffsetSpec start(HttpServletRequest request) {
-    Long timestamp = QueryParameters.timestamp(request);
+    String time = request.getParameter("timestamp");
+    Long timestamp = time == null ? null : QueryParameters.timestamp(time);
     String offset = request.getParameter("offset");
     if (timestamp != null && offset != null) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' exclude each "
@@ -126,12 +154,13 @@ public final class RecordsController {
     }
   }
 
-  private <A> A read(ReadCommand command, Supplier<A> read, HttpServletResponse response, HttpServletRequest request) {
+  private static <A> A read(RecordGateway records, ReadCommand command, Supplier<A> read, HttpServletResponse response,
+      HttpServletRequest request) {
     try {
       return read.get();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_TRIMMED || e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
-        PartitionOffsets range = records.of(request).offsets(command.topic(), command.partition());
+        PartitionOffsets range = records.offsets(command.topic(), command.partition());
         response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
         response.setHeader("High-Watermark", Long.toString(range.end()));
         ErrorCode code =
@@ -144,7 +173,7 @@ public final class RecordsController {
     }
   }
 
-  /** @param past how to go on without this record */
+  /** @param past how to skip this record */
   static OttlaException undecodable(String problem, String topic, int partition, long offset, String past) {
     Map<String, Object> where = new LinkedHashMap<>();
     where.put("topic", topic);

@@ -8,14 +8,23 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Record;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Parameter;
+import io.swagger.v3.oas.annotations.enums.ParameterIn;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -29,33 +38,46 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/**
- * Reads records of all partitions of a topic, without any state on the server: the cursor in each answer says where the
- * next begins.
- */
+/** Reads all partitions of a topic, without state on the server. Each response has the cursor for the next request. */
 @RestController
+@Tag(name = "Records")
 public final class TopicRecordsController {
-  private final PerRequest<RecordGateway> records;
   private final HttpLimits limits;
 
-  /** Reads from {@code records}, within the limits. */
-  public TopicRecordsController(PerRequest<RecordGateway> records, HttpLimits limits) {
-    this.records = records;
-    this.limits = limits;
+  TopicRecordsController(NodeConfig config) {
+    limits = config.http();
   }
 
-  /** Stateless fetch from a whole topic. */
+  @Operation(operationId = "readTopicRecords", summary = "Read records from all partitions", description = """
+      Like reading one partition, with a cursor instead of the offset. The headers `Next-Cursor` and `Link` with \
+      `rel=next` contain the cursor for the next request. Partitions are served round-robin, and partitions that are \
+      added later are read from their start. If a position is no longer in its log, the error response has headers \
+      that skip the lost records.""")
+  @Parameter(name = "cursor", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "The header `Next-Cursor` of the previous response.")
+  @Parameter(name = "offset", in = ParameterIn.QUERY, description = "Without a cursor: `earliest` or `latest`.",
+      example = "earliest", schema = @Schema(implementation = String.class, defaultValue = "latest"))
+  @Parameter(name = "timestamp", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
+      description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. In each partition, the read "
+          + "starts at the first record at or after that time.")
+  @ReadLimits.Described
+  @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
+  @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
+      headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
+          ResponseHeader.LINK},
+      errors = {ErrorResponse.TRIMMED_IN_TOPIC, ErrorResponse.OUT_OF_RANGE_IN_TOPIC,
+          ErrorResponse.UNDECODABLE_IN_TOPIC})
   @GetMapping("/topics/{topic}/records")
-  public void read(@PathVariable String topic, HttpServletRequest request, HttpServletResponse response)
+  void read(RecordGateway records, @PathVariable String topic, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
     long beganMs = System.currentTimeMillis();
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     TopicReadCommand command = command(topic, request);
     HeldMemory memory = ApiFilter.memory(request);
-    TopicReadResult result = records.of(request).readTopic(command, memory);
+    TopicReadResult result = records.readTopic(command, memory);
     if (result.lost() != null) {
-      // a client that follows the headers of the refusal gets past what is lost
+      // a client that follows the headers of the error response skips the lost records
       ReadOn.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
       throw result.lost();
     }
@@ -91,11 +113,10 @@ public final class TopicRecordsController {
         bounds.minBytes(), bounds.maxRecords(), bounds.timeoutMs(), cursor == null ? topicId : cursor.topicId());
   }
 
-  /**
-   * Where partitions begin that the cursor does not name: they are new since. Without a cursor, what the request says.
-   */
+  /** Returns the start of partitions that the cursor does not name. With a cursor, these partitions are new. */
   private static OffsetSpec start(HttpServletRequest request, @Nullable TopicCursor cursor) {
-    Long timestamp = QueryParameters.timestamp(request);
+    String time = request.getParameter("timestamp");
+    Long timestamp = time == null ? null : QueryParameters.timestamp(time);
     String offset = request.getParameter("offset");
     if ((cursor == null ? 0 : 1) + (timestamp == null ? 0 : 1) + (offset == null ? 0 : 1) > 1) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' exclude "
@@ -114,7 +135,7 @@ public final class TopicRecordsController {
         "Query parameter 'offset' must be earliest or latest where all partitions are read; 'cursor' names offsets.");
   }
 
-  /** Where to go on when only the first records of a result were shown. */
+  /** Returns the next positions if the response contains only the first records of a result. */
   private static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
     List<ReadPosition> next = new ArrayList<>(result.next());
     int before = 0;

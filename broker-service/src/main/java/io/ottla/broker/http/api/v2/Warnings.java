@@ -1,6 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
-import jakarta.servlet.http.HttpServletResponse;
+import java.util.List;
 import org.springframework.http.HttpHeaders;
 
 /** Writes {@code Warning} headers with the code 299. */
@@ -9,10 +9,16 @@ final class Warnings {
   }
 
   /**
-   * Adds a warning. The text may contain a client's input: characters that a quoted string cannot hold unescaped become
-   * {@code ?}.
+   * Returns the value of a header. The text may contain a client's input: characters that a quoted string cannot hold
+   * unescaped become {@code ?}.
    */
-  static void add(HttpServletResponse response, String text) {
-    response.addHeader(HttpHeaders.WARNING, "299 - \"" + text.replaceAll("[^ -~]|[\"\\\\]", "?") + '"');
+  static String value(String text) {
+    return "299 - \"" + text.replaceAll("[^ -~]|[\"\\\\]", "?") + '"';
+  }
+
+  static HttpHeaders headers(List<String> texts) {
+    HttpHeaders headers = new HttpHeaders();
+    texts.forEach(text -> headers.add(HttpHeaders.WARNING, value(text)));
+    return headers;
   }
 }

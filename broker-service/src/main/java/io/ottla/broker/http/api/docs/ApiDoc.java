@@ -1,0 +1,34 @@
+package io.ottla.broker.http.api.docs;
+
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * A short form for the parts of an operation that need deeply nested Swagger annotations. Examples are JSON, and may
+ * use single quotes. They name brokers 101 to 103, which {@link Examples} replaces with the cluster's own.
+ */
+@Target({ElementType.METHOD, ElementType.TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+public @interface ApiDoc {
+  /** The schema of a request body that is parsed by hand. */
+  Class<?> body() default Void.class;
+
+  /** On a method, an example of the request body. On a record, the example for all responses of that type. */
+  String example() default "";
+
+  /** Named examples of the request body. */
+  ExampleObject[] examples() default {};
+
+  /** The headers of a successful response. */
+  ResponseHeader[] headers() default {};
+
+  /** The formats in which a successful response contains records. Swagger UI requests the first. */
+  EmbeddedFormat[] records() default {};
+
+  /** The errors in addition to those that every operation of this kind can return. */
+  ErrorResponse[] errors() default {};
+}

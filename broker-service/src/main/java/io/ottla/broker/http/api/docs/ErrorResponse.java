@@ -1,0 +1,149 @@
+package io.ottla.broker.http.api.docs;
+
+import static io.ottla.broker.http.api.docs.ResponseHeader.HIGH_WATERMARK;
+import static io.ottla.broker.http.api.docs.ResponseHeader.LINK;
+import static io.ottla.broker.http.api.docs.ResponseHeader.LOG_START_OFFSET;
+import static io.ottla.broker.http.api.docs.ResponseHeader.NEXT_CURSOR;
+import static io.ottla.broker.http.api.docs.ResponseHeader.RETRY_AFTER;
+import static io.ottla.broker.http.api.docs.ResponseHeader.TOPIC_ID;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.http.HttpError;
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.Operation;
+import io.swagger.v3.oas.models.PathItem.HttpMethod;
+import io.swagger.v3.oas.models.media.Content;
+import io.swagger.v3.oas.models.media.JsonSchema;
+import io.swagger.v3.oas.models.media.MediaType;
+import io.swagger.v3.oas.models.responses.ApiResponse;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** The error responses in the OpenAPI document. Each has a description, and the code and message of an example. */
+@SuppressWarnings("ImmutableEnumChecker") // the list of headers is immutable
+public enum ErrorResponse {
+  BAD_REQUEST("The request has malformed JSON, wrong types, unknown fields or an invalid query parameter (400). Or "
+      + "the cluster rejects it (40002), for example because the topic exists or there are fewer brokers than "
+      + "replicas.", ErrorCode.MALFORMED_BODY, "Malformed JSON at line 1, column 12: 'NaN' is not expected."),
+  UNAUTHENTICATED("The request needs credentials of a kind that `WWW-Authenticate` names (40101).",
+      ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API."),
+  UNAUTHORIZED("No ACL allows the request (40301). A topic that the client may not describe is reported like one "
+      + "that does not exist.", ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs WRITE on topic orders."),
+  NOT_FOUND("The topic (40401, 40403), the partition (40402) or another resource in the path (404) does not exist.",
+      ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
+  NOT_ACCEPTABLE("The Accept header allows none of the available media types.", ErrorCode.NOT_ACCEPTABLE,
+      "This path answers with application/json, which the Accept header does not allow."),
+  TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
+  CONFLICT("The cluster's current state does not allow the change (40901): the preferred leader is not in sync, "
+      + "only the brokers to be removed have all records, or the broker is in service.", ErrorCode.BROKER_IN_USE,
+      "Broker 103 is in service; decommission it, then stop it."),
+  CONSUMER_CONFLICT("The name is in use (40902). Or the state of the consumer or its group does not allow the "
+      + "request (40903): the consumer has no subscription, the partition is not assigned to it, another poll is in "
+      + "progress, the group still has other consumers, the position is outside the log and the reset policy is "
+      + "`none`, or the committed offset is not the expected one.", ErrorCode.PARTITION_NOT_ASSIGNED,
+      "No current assignment for partition orders-7."),
+  TRIMMED("The offset is before the log start (41001). Continue at `Log-Start-Offset`.", ErrorCode.OFFSET_TRIMMED,
+      "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK),
+  TRIMMED_IN_TOPIC("The position in a partition is before its log start (41001). `Next-Cursor` and `Link` continue "
+      + "at the first remaining record.", ErrorCode.OFFSET_TRIMMED,
+      "Offset 3 of partition 0 was removed; the cursor of this answer goes on at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
+  TOO_LARGE("The body or the number of records exceeds the limit.", ErrorCode.REQUEST_TOO_LARGE,
+      "A request may hold 10000 records."),
+  UNSUPPORTED_TYPE("The Content-Type is not one of those listed, or names an unknown charset.",
+      ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json."),
+  OUT_OF_RANGE("The offset is beyond the end, and the request does not wait (41601).", ErrorCode.OFFSET_OUT_OF_RANGE,
+      "Offset 99 is beyond the end; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET,
+      HIGH_WATERMARK),
+  OUT_OF_RANGE_IN_TOPIC("The position in a partition is beyond its end, so records were lost (41601). `Next-Cursor` "
+      + "and `Link` continue at the end.", ErrorCode.OFFSET_OUT_OF_RANGE,
+      "Offset 99 of partition 0 is beyond the end; the cursor of this answer goes on at 43.", NEXT_CURSOR, TOPIC_ID,
+      LINK),
+  INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206).",
+      ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
+  UNDECODABLE(undecodable("`Next-Offset` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
+      undecodableMessage("read from offset 8"), ResponseHeader.NEXT_OFFSET, HIGH_WATERMARK, LOG_START_OFFSET, TOPIC_ID,
+      LINK),
+  UNDECODABLE_IN_TOPIC(undecodable("`Next-Cursor` and `Link` skip it."), ErrorCode.UNDECODABLE_RECORD,
+      undecodableMessage("follow the Link header"), NEXT_CURSOR, TOPIC_ID, LINK),
+  UNDECODABLE_IN_POLL(undecodable("The consumer's position stays before it."), ErrorCode.UNDECODABLE_RECORD,
+      undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
+  THROTTLED("A quota is exceeded or too many authentications have failed (42901), or the broker receives more "
+      + "produce requests than it can serve (42902).", ErrorCode.THROTTLED,
+      "The quota producer_byte_rate is used up. Try again in 3 s.", RETRY_AFTER),
+  FAILED("An internal error. The broker's log has the details under `request_id`.", ErrorCode.INTERNAL,
+      "Internal server error."),
+  UNAVAILABLE("The leader or the controller is not available (50302). Or too few replicas are in sync, or the "
+      + "outcome is unknown (50003).", ErrorCode.LEADER_NOT_AVAILABLE, "The leader is not available.", RETRY_AFTER);
+
+  private final String description;
+  private final ErrorCode code;
+  private final String message;
+  private final List<ResponseHeader> headers;
+
+  ErrorResponse(String description, ErrorCode code, String message, ResponseHeader... headers) {
+    this.description = description;
+    this.code = code;
+    this.message = message;
+    this.headers = List.of(headers);
+  }
+
+  private static String undecodable(String next) {
+    return "The first record, which `topic`, `partition` and `offset` identify, cannot be represented in this format. "
+        + "The `auto` format can represent it. " + next;
+  }
+
+  private static String undecodableMessage(String next) {
+    return "value deserialization error for format json at offset 7. To see every record, ask for "
+        + "application/vnd.ottla.auto.v2+json in the Accept header; to go on without this one, " + next + ".";
+  }
+
+  /** Adds the errors that follow from the kind of an operation, and its specific ones, after its success responses. */
+  static void addAll(String path, HttpMethod method, Operation operation, List<ErrorResponse> specific,
+      Components components) {
+    boolean v3 = path.startsWith("/v3");
+    List<ErrorResponse> errors = new ArrayList<>(
+        List.of(BAD_REQUEST, UNAUTHENTICATED, UNAUTHORIZED, NOT_ACCEPTABLE, THROTTLED, FAILED, UNAVAILABLE));
+    errors.addAll(path.contains("{") ? List.of(NOT_FOUND) : List.of());
+    errors.addAll(v3 && method != HttpMethod.GET ? List.of(CONFLICT) : List.of());
+    if (operation.getRequestBody() != null) {
+      errors.addAll(List.of(TOO_SLOW, TOO_LARGE, UNSUPPORTED_TYPE, INCOMPLETE));
+    }
+    errors.addAll(specific);
+    errors.sort(Comparator.comparing(error -> HttpError.of(error.code).status()));
+
+    // An error has the media type of the success, or the path's default type if it occurs before the negotiation.
+    Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.natural(path)));
+    ApiResponse success = operation.getResponses().get("200");
+    if (success != null && success.getContent() != null) {
+      types.addAll(success.getContent().keySet());
+    }
+    String produce = operation.getResponses().containsKey("204") && path.startsWith("/topics") ? "Produce" : "";
+    for (ErrorResponse error : errors) {
+      String name = ApiDescription.capitalized(error, "") + (v3 ? "Resource" : types.size() > 1 ? "Records" : produce);
+      components.addResponses(name, error.response(types, produce + "Error"));
+      operation.getResponses().put("" + HttpError.of(error.code).status(), new ApiResponse().$ref(name));
+    }
+  }
+
+  private ApiResponse response(Set<String> types, String schema) {
+    ObjectNode example = JsonNodeFactory.instance.objectNode().put("error_code", HttpError.of(code).errorCode())
+        .put("message", message).put("outcome", code.outcome().name().toLowerCase(Locale.ROOT));
+    if (code == ErrorCode.UNDECODABLE_RECORD) {
+      example.put("topic", "orders").put("partition", 0).put("offset", 7);
+    } else if (code == ErrorCode.INTERNAL) {
+      example.put("request_id", "f3b1c7de-0c3c-4b5c-9f57-6f3a1f1f0f63");
+    }
+    ApiResponse response = new ApiResponse().description(description).content(new Content());
+    types.forEach(type -> response.getContent().addMediaType(type,
+        new MediaType().schema(new JsonSchema().$ref(schema)).example(example)));
+    headers.forEach(header -> header.addTo(response));
+    return response;
+  }
+}

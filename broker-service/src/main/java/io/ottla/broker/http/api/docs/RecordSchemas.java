@@ -1,0 +1,126 @@
+package io.ottla.broker.http.api.docs;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.ottla.broker.http.api.EmbeddedFormat;
+import io.ottla.broker.http.api.docs.RecordShapes.Required;
+import io.swagger.v3.oas.annotations.media.ArraySchema;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.media.JsonSchema;
+import io.swagger.v3.oas.models.media.MediaType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The OpenAPI schemas of records and errors. The broker parses and writes these bodies without data binding, so the
+ * types are never instantiated. The tests validate real responses against them.
+ */
+public final class RecordSchemas {
+  /** The description of a timestamp in a request. */
+  public static final String TIME = "Milliseconds since 1970, or a time such as 2026-12-31T23:59:59Z.";
+  private static final String CODE = "The HTTP status, or a five-digit number that starts with it.";
+  private static final String MESSAGE = "What failed, and what to do.";
+  private static final String REQUEST_ID = "With status 500: the ID of the request in the broker's log.";
+
+  private RecordSchemas() {
+  }
+
+  @Schema(enumAsRef = true, description = "`refused`: the request changed nothing. `unknown`: the request may have "
+      + "taken effect, so check before you retry it.")
+  enum Outcome {
+    @JsonProperty("refused")
+    REFUSED,
+    @JsonProperty("unknown")
+    UNKNOWN
+  }
+
+  @Schema(name = "Error")
+  @Required({"error_code", "message", "outcome"})
+  record ErrorBody(@Schema(description = CODE) int errorCode, @Schema(description = MESSAGE) String message,
+      Outcome outcome, @Schema(description = REQUEST_ID) String requestId,
+      @Schema(description = "With status 422 of a read: the topic of the undecodable record.") String topic,
+      int partition, long offset) {}
+
+  @Schema(description = "No record was written, or the outcome is unknown. `offsets` is present if the records "
+      + "failed individually.")
+  @Required({"error_code", "message", "outcome"})
+  record ProduceError(@Schema(description = CODE) int errorCode, @Schema(description = MESSAGE) String message,
+      Outcome outcome, @Schema(description = REQUEST_ID) String requestId, List<ProduceResult> offsets,
+      @Nullable Integer keySchemaId, @Nullable Integer valueSchemaId) {}
+
+  public record ProduceRequest(@ArraySchema(minItems = 1) List<ProduceRecord> records) {}
+
+  @Required({})
+  record ProduceRecord(
+      @Schema(description = "Any JSON value (json), a base64 string (binary) or a string (text). Null or absent for "
+          + "no key. Equal values are the same key in any spelling, and go to the same partition.") Object key,
+      @Schema(description = "Encoded like the key. Null or absent for a tombstone.") Object value,
+      @Schema(description = "By default the key selects the partition, or else chance.") @Nullable Integer partition,
+      @Schema(types = {"integer", "string", "null"}, format = "int64",
+          description = TIME + " The default is the time of arrival.") Object timestamp,
+      List<ProducedHeader> headers){}
+
+  @Required("key")
+  record ProducedHeader(String key, @Nullable String value, @Schema(allowableValues = {"base64", "text"},
+      defaultValue = "base64", description = "The encoding of `value`.") String valueEncoding){}
+
+  public record ProduceResponse(
+      @Schema(description = "One entry per record, in the order of the request.") List<ProduceResult> offsets,
+      @Schema(description = "Always null.") @Nullable Integer keySchemaId,
+      @Schema(description = "Always null.") @Nullable Integer valueSchemaId) {}
+
+  @Required({"partition", "offset", "error_code", "error"})
+  record ProduceResult(@Nullable Integer partition,
+      @Schema(description = "Null if the record was not written.") @Nullable Long offset,
+      @Schema(description = "Null if the record was written.") @Nullable Integer errorCode, @Nullable String error,
+      @Schema(description = "The same as `error`. Absent if the record was written.") String message,
+      Outcome outcome) {}
+
+  @Schema(enumAsRef = true, description = "In the `auto` format: the encoding of a key or value that is not JSON and "
+      + "is returned as a string. Absent for JSON.")
+  enum Encoding {
+    @JsonProperty("text")
+    TEXT,
+    @JsonProperty("base64")
+    BASE64
+  }
+
+  @Schema(name = "Record")
+  @Required({"topic", "key", "value", "partition", "offset", "timestamp"})
+  record FetchedRecord(String topic, @Schema(description = "Null for no key.") Object key, Encoding keyEncoding,
+      @Schema(description = "Null for a tombstone.") Object value, Encoding valueEncoding, int partition, long offset,
+      @Schema(description = "Milliseconds since 1970.") long timestamp,
+      @Schema(description = "Absent if the record has no headers.") List<RecordHeader> headers) {}
+
+  @Required("key")
+  record RecordHeader(String key, @Schema(description = "Base64.") @Nullable String value) {}
+
+  /** Adds the schemas that no annotation refers to, and the parts that annotations cannot express. */
+  static void declare(Components components) {
+    List.of(ErrorBody.class, ProduceError.class, ProduceRequest.class)
+        .forEach(type -> ApiDescription.schema(type, components));
+    components.addSchemas("RecordList", type("array").items(ApiDescription.schema(FetchedRecord.class, components)));
+    components.getSchemas().get("ProduceRecord").addProperty("headers",
+        new JsonSchema().description("An array with base64 values, or an object with text values.")
+            .addOneOfItem(type("array").items(new JsonSchema().$ref("ProducedHeader")))
+            .addOneOfItem(type("object").additionalProperties(type("string", "null"))).addOneOfItem(type("null")));
+  }
+
+  private static JsonSchema type(String... types) {
+    JsonSchema schema = new JsonSchema();
+    List.of(types).forEach(schema::addType);
+    return schema;
+  }
+
+  /** Returns the schema and an example of a list of records. */
+  static MediaType records(EmbeddedFormat format) {
+    String fields = switch (format) {
+      case JSON -> "'key':'user-7','value':{'amount':12},'headers':[{'key':'trace','value':'YWJj'}]";
+      case BINARY -> "'key':'dXNlci03','value':'eyJhbW91bnQiOjEyfQ=='";
+      case TEXT -> "'key':'user-7','value':'hello'";
+      case AUTO -> "'key':'user-7','value':'/w==','value_encoding':'base64'";
+    };
+    return new MediaType().schema(new JsonSchema().$ref("RecordList")).example(
+        Examples.parse("[{'topic':'orders'," + fields + ",'partition':0,'offset':42,'timestamp':1700000000000}]"));
+  }
+}

@@ -1,0 +1,50 @@
+package io.ottla.broker.http.api.docs;
+
+import io.swagger.v3.oas.models.Components;
+import io.swagger.v3.oas.models.headers.Header;
+import io.swagger.v3.oas.models.media.JsonSchema;
+import io.swagger.v3.oas.models.responses.ApiResponse;
+import java.util.Set;
+
+/** The response headers in the OpenAPI document. */
+public enum ResponseHeader {
+  RETRY_AFTER("int32", false, "The number of seconds after which a retry may succeed."),
+  START_OFFSET("int64", false, "For record batches: the requested offset. The first batch may start before it."),
+  NEXT_OFFSET("int64", true, "The offset for the next request."),
+  HIGH_WATERMARK("int64", true, "The end of the readable records."),
+  LOG_START_OFFSET("int64", true, "The first offset that is still in the log."),
+  TOPIC_ID("uuid", true, "The topic's ID. A topic that is deleted and re-created has a new ID and its own offsets."),
+  CONSUMER_WARNING("", false, "A part of the request has no effect or matches nothing yet, or the session expired."),
+  OFFSET_RESET("", false, "The positions that were outside their logs and that this poll has reset, such as "
+      + "`orders-0;from=2;to=10`, separated by commas."),
+  POLL_ID("", false, "Identifies this response, for the parameter `last_poll_id` of the next poll. Absent while a "
+      + "broker of an earlier release coordinates the group."),
+  GROUP_GENERATION("int64", true, "The version of the consumer's assignment. It increases with every change."),
+  WARNING("", false, "One for each given setting that is stored but has no effect, with the reason."),
+  LINK("", true, "The URL for the next request, with `rel=\"next\"`."),
+  NEXT_CURSOR("", true, "The next position in each partition, for the parameter `cursor`."),
+  UNAVAILABLE_PARTITIONS("", false, "The partitions that could not be read, usually because they have no leader. "
+      + "The cursor keeps their positions."),
+  LOCATION("uri", true, "The URL of the created resource.");
+
+  private final String format;
+  private final boolean required;
+  private final String description;
+
+  ResponseHeader(String format, boolean required, String description) {
+    this.format = format;
+    this.required = required;
+    this.description = description;
+  }
+
+  void declare(Components components) {
+    components.addHeaders(ApiDescription.capitalized(this, ""),
+        new Header().description(description).required(required ? true : null).schema(new JsonSchema()
+            .types(Set.of(format.startsWith("int") ? "integer" : "string")).format(format.isEmpty() ? null : format)));
+  }
+
+  void addTo(ApiResponse response) {
+    response.addHeaderObject(ApiDescription.capitalized(this == CONSUMER_WARNING ? WARNING : this, "-"),
+        new Header().$ref(ApiDescription.capitalized(this, "")));
+  }
+}
