@@ -1,17 +1,22 @@
 package io.ottla.broker.boot;
 
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.docs.ApiDescription;
-import io.ottla.broker.http.api.docs.CrudOrder;
 import io.ottla.broker.http.api.docs.RecordShapes;
-import io.ottla.broker.http.api.docs.SecuritySchemes;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.Mechanism;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.metadata.BrokerRegistration;
+import io.swagger.v3.core.jackson.mixin.ExtensionsMixin;
+import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.PathItem;
+import io.swagger.v3.oas.models.security.SecurityRequirement;
+import io.swagger.v3.oas.models.security.SecurityScheme;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springdoc.core.customizers.ServerBaseUrlCustomizer;
 import org.springdoc.core.providers.ObjectMapperProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -20,7 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.server.ServletServerHttpRequest;
 
-/** The API's description at {@code /openapi} and the page to try it at {@code /swagger-ui.html}. */
+/** Serves the OpenAPI document at {@code /openapi} and Swagger UI at {@code /swagger-ui.html}. */
 @Configuration(proxyBeanMethods = false)
 class ClientApiDocumentation {
   @Bean
@@ -29,9 +34,23 @@ class ClientApiDocumentation {
         .filter(broker -> !broker.fenced()).map(BrokerRegistration::brokerId).toList());
   }
 
+  /** Declares the enabled mechanisms, so that Swagger UI offers <i>Authorize</i> and generated clients authenticate. */
   @Bean
-  SecuritySchemes securitySchemes(NodeConfig config) {
-    return new SecuritySchemes(config.security().mechanisms());
+  OpenApiCustomizer securitySchemes(NodeConfig config) {
+    return api -> {
+      if (config.security().mechanisms().contains(Mechanism.BASIC)) {
+        declare(api, "basic", "A user name and password, or the ID and secret of an API key.");
+      }
+      if (config.security().mechanisms().contains(Mechanism.BEARER)) {
+        declare(api, "bearer", "An access token, or an API key in the form `ID.SECRET`.");
+      }
+    };
+  }
+
+  private static void declare(OpenAPI api, String scheme, String description) {
+    api.schemaRequirement(scheme,
+        new SecurityScheme().type(SecurityScheme.Type.HTTP).scheme(scheme).description(description))
+        .addSecurityItem(new SecurityRequirement().addList(scheme));
   }
 
   /** The server URL is relative, so it keeps the scheme and the host under which the client fetched the description. */
@@ -61,9 +80,12 @@ class ClientApiDocumentation {
     return new RecordShapes();
   }
 
-  /** Puts the operations of a path in order when the description is written. */
+  /** Sorts the operations of a path in the order in which a user tries them: create, read, change, delete. */
   @Bean
   SmartInitializingSingleton orderedOperations(ObjectMapperProvider mappers) {
     return () -> mappers.jsonMapper().addMixIn(PathItem.class, CrudOrder.class);
   }
+
+  @JsonPropertyOrder({"post", "get", "put", "patch", "delete"})
+  private abstract static class CrudOrder extends ExtensionsMixin {}
 }

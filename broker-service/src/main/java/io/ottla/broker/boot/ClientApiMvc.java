@@ -1,31 +1,32 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.http.api.AcceptInterceptor;
+import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClusterInterceptor;
 import io.ottla.broker.http.api.JsonBodyResolver;
-import io.ottla.broker.http.api.QueryInterceptor;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.format.FormatterRegistry;
 import org.springframework.http.MediaType;
 import org.springframework.web.method.support.HandlerMethodArgumentResolver;
+import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.config.annotation.ContentNegotiationConfigurer;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
-/**
- * How Spring MVC serves the client API: each path has one natural type, and the API's own rules decide whether it is
- * acceptable.
- */
+/** Configures Spring MVC for the client API. {@link Accept} replaces Spring's content negotiation. */
 @Configuration(proxyBeanMethods = false)
 class ClientApiMvc implements WebMvcConfigurer {
   private static final List<String> API = List.of("/", "/brokers", "/topics", "/topics/**", "/consumers/**",
@@ -54,11 +55,21 @@ class ClientApiMvc implements WebMvcConfigurer {
   @Override
   public void addInterceptors(InterceptorRegistry registry) {
     registry.addInterceptor(started).addPathPatterns(API);
-    registry.addInterceptor(new QueryInterceptor()).addPathPatterns(API);
-    registry.addInterceptor(new AcceptInterceptor()).addPathPatterns(API)
+    registry.addInterceptor(check(QueryParameters::requireDecodable)).addPathPatterns(API);
+    registry.addInterceptor(check(Accept::requireJson)).addPathPatterns(API)
         .excludePathPatterns("/topics/*/partitions/*/records", "/topics/*/records",
             "/consumers/*/instances/*/records");
     registry.addInterceptor(new ClusterInterceptor(view)).addPathPatterns("/v3/**");
+  }
+
+  private static HandlerInterceptor check(Consumer<HttpServletRequest> check) {
+    return new HandlerInterceptor() {
+      @Override
+      public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        check.accept(request);
+        return true;
+      }
+    };
   }
 
   /** Spring prefers its own resolver for {@code @RequestBody} to custom ones, so these must come first. */

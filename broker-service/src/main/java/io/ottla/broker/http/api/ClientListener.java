@@ -4,16 +4,17 @@ import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.HttpError;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An address where clients are served. It knows all that Kafka's REST proxies answer differently, and is asked wherever
- * that counts; where it says nothing they agree, or there is one answer that suits all clients.
+ * A listener for clients, with the dialect of the REST proxy that it imitates. Together with {@link HttpError}, this
+ * class holds all differences between the dialects.
  *
- * @param published where clients are told to find it, null when they are told the address that they used themselves
+ * @param published the advertised address, or null if links use the address to which the client connected
  * @param named whether the operator chose the dialect explicitly
  */
 public record ClientListener(Dialect dialect, @Nullable Listener published, boolean named) {
@@ -22,8 +23,8 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
 
   private static final ClientListener STANDARD = new ClientListener(Dialect.CONFLUENT, null);
 
-  /** What is said of consumers by {@code error_code}: some clients compare it. */
-  private static final Map<Integer, String> WORDS_OF_STRIMZI = Map.of(40403,
+  /** Strimzi's messages about consumers, by {@code error_code}. Some clients compare them. */
+  private static final Map<Integer, String> STRIMZI_MESSAGES = Map.of(40403,
       "The specified consumer instance was not found.", 40902,
       "A consumer instance with the specified name already exists in the Kafka Bridge.", 40601,
       "Consumer format does not match the embedded format requested by the Accept header.");
@@ -52,15 +53,14 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
         && !ApiPath.isV3(request.getRequestURI()) ? listener : STANDARD;
   }
 
-  /** The number of an error in a body. */
-  public int errorCode(int status, int errorCode) {
-    return dialect == Dialect.STRIMZI ? status : errorCode;
+  /** Returns the {@code error_code} for a response body. */
+  public int errorCode(HttpError error) {
+    return dialect == Dialect.STRIMZI ? error.status() : error.errorCode();
   }
 
-  /** The message of an error. */
   String message(HttpServletRequest request, int errorCode, String message) {
     return dialect == Dialect.STRIMZI && request.getRequestURI().startsWith("/consumers/")
-        ? WORDS_OF_STRIMZI.getOrDefault(errorCode, message)
+        ? STRIMZI_MESSAGES.getOrDefault(errorCode, message)
         : message;
   }
 
@@ -81,7 +81,7 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Whether a commit names the last record that was worked through, and not the next one. */
+  /** Whether a commit names the last record that was processed instead of the next one. */
   public boolean commitsLastRecord() {
     return dialect == Dialect.CONFLUENT;
   }
@@ -108,18 +108,18 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
 
   /**
    * Whether {@code fetch.min.bytes} and {@code consumer.request.timeout.ms} are for the proxy's own connections, and
-   * polls answer soon without them.
+   * polls return soon without them.
    */
   public boolean answersPollsSoon() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Whether a poll is refused, instead of giving one record, when not even that fits {@code max_bytes}. */
+  /** Whether a poll is rejected if its first record alone exceeds {@code max_bytes}. */
   public boolean refusesLargeRecords() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** With the port where this dialect always has one, and otherwise where it is not the scheme's own. */
+  /** Strimzi's URLs always have a port. The other dialects omit the scheme's default port. */
   String authority(String scheme, String given) {
     String standard = scheme.equals("https") ? ":443" : ":80";
     boolean hasPort = given.matches(".*:\\d+");

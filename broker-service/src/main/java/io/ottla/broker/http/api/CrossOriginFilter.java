@@ -13,19 +13,16 @@ import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.filter.CorsFilter;
 
-/**
- * Lets web pages from other hosts call a listener that names them. Elsewhere their browsers are told that no such call
- * is known.
- */
+/** CORS for the listeners that allow origins. The other listeners reject preflight requests. */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
-  private static final List<String> ANSWERED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
+  private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
       "Start-Offset", "Next-Offset", "Next-Cursor", "Topic-Id", "High-Watermark", "Log-Start-Offset",
       "Unavailable-Partitions", "Group-Generation", "Offset-Reset", "Poll-Id");
 
   private final IntFunction<List<String>> origins;
 
-  /** @param origins of the pages that may call, by the listener's port */
+  /** @param origins the allowed origins, by the listener's port */
   public CrossOriginFilter(IntFunction<List<String>> origins) {
     super(request -> configuration(origins.apply(request.getLocalPort())));
     this.origins = origins;
@@ -39,11 +36,11 @@ public final class CrossOriginFilter extends CorsFilter {
     allowed.setAllowedOrigins(origins);
     allowed.setAllowedMethods(METHODS);
     allowed.addAllowedHeader(CorsConfiguration.ALL);
-    allowed.setExposedHeaders(ANSWERED);
+    allowed.setExposedHeaders(EXPOSED);
     return allowed;
   }
 
-  /** Only browsers name an origin; others are not held up. */
+  /** Only browsers send an origin, so other clients skip this filter. */
   @Override
   protected boolean shouldNotFilter(HttpServletRequest request) {
     return request.getHeader("Origin") == null;

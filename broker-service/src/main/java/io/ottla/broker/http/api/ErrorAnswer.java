@@ -1,82 +1,72 @@
 package io.ottla.broker.http.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The shape of every error: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. {@code outcome} says
- * whether the request changed anything: certainly not ({@code refused}), or that is not known ({@code unknown}).
+ * Writes error responses: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. The outcome is
+ * {@code refused} if the request certainly changed nothing, and otherwise {@code unknown}.
  */
 public final class ErrorAnswer {
-  /** Request attribute with the media type the success would have had, when it is not the path's natural one. */
+  /** Request attribute with the media type of the successful response, if it is not the path's default. */
   public static final String ANSWER_TYPE = "io.ottla.answer.type";
 
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final byte[] CODE = JsonBytes.ascii("{\"error_code\":");
   private static final byte[] MESSAGE = JsonBytes.ascii(",\"message\":");
   private static final byte[] REFUSED = JsonBytes.ascii(",\"outcome\":\"refused\"");
   private static final byte[] UNKNOWN = JsonBytes.ascii(",\"outcome\":\"unknown\"");
-  /** Requests that change nothing, whatever becomes of them. */
+  /** These methods never change anything, so their outcome is never unknown. */
   private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
   private ErrorAnswer() {
   }
 
-  /** The member that tells the outcome, with a comma before it. */
+  /** Returns the field {@code outcome} with a leading comma. */
   public static byte[] outcome(Outcome outcome) {
     return outcome == Outcome.REFUSED ? REFUSED : UNKNOWN;
   }
 
-  /** The members that every error has, without the brace at the end. */
+  /** Returns the fields that every error has, without the closing brace. */
   public static JsonBytes begin(int errorCode, String message, Outcome outcome) {
     return new JsonBytes(256).raw(CODE).number(errorCode).raw(MESSAGE).string(message).raw(outcome(outcome));
   }
 
-  /** The body of an error. */
-  static JsonBytes body(int errorCode, String message, Outcome outcome, Map<String, Object> details) {
+  /** Returns the complete body of an error. */
+  public static JsonBytes body(int errorCode, String message, Outcome outcome, Map<String, Object> details) {
     JsonBytes body = begin(errorCode, message, outcome);
-    details.forEach((name, value) -> {
-      body.raw(',').string(name).raw(':');
-      switch (value) {
-        case Number number -> body.number(number.longValue());
-        case List<?> texts -> texts(body, texts);
-        default -> body.string(value.toString());
-      }
-    });
+    details.forEach(
+        (name, value) -> body.raw(',').string(name).raw(':').raw(JSON.valueToTree(value).toString().getBytes(UTF_8)));
     return body.raw('}');
   }
 
-  private static void texts(JsonBytes body, List<?> texts) {
-    char before = '[';
-    for (Object text : texts) {
-      body.raw(before).string(text.toString());
-      before = ',';
-    }
-    body.raw(']');
+  /** Replaces the response with an error in the listener's dialect, unless the response is already committed. */
+  public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
+      throws IOException {
+    write(request, response, HttpError.of(failure.code(), ClientListener.of(request).dialect()), failure);
   }
 
-  /**
-   * Replaces whatever was about to be answered; nothing happens when the answer is on its way already.
-   *
-   * @param outcome what is known about a request that could have changed something
-   */
-  static void write(HttpServletRequest request, HttpServletResponse response, int status, int errorCode,
-      String message, Outcome outcome, Map<String, Object> details) throws IOException {
+  static void write(HttpServletRequest request, HttpServletResponse response, HttpError error, OttlaException failure)
+      throws IOException {
     if (response.isCommitted()) {
       return;
     }
-    ApiFilter.countError(request, errorCode);
+    ApiFilter.countError(request, error.errorCode());
     response.resetBuffer();
-    Outcome told = SAFE_METHODS.contains(request.getMethod()) ? Outcome.REFUSED : outcome;
+    Outcome outcome = SAFE_METHODS.contains(request.getMethod()) ? Outcome.REFUSED : failure.code().outcome();
     ClientListener listener = ClientListener.of(request);
-    JsonBytes body = body(listener.errorCode(status, errorCode), listener.message(request, errorCode, message), told,
-        details);
+    JsonBytes body = body(listener.errorCode(error), listener.message(request, error.errorCode(), failure.getMessage()),
+        outcome, listener.details(failure));
+    int status = error.status();
     response.setStatus(status);
     response.setContentType(type(request, status));
     response.setContentLength(body.length());
@@ -87,17 +77,29 @@ public final class ErrorAnswer {
     response.flushBuffer();
   }
 
-  /** Writes the error response for a failure, in the dialect of the request's listener. */
-  public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
-      throws IOException {
-    ClientListener listener = ClientListener.of(request);
-    HttpError error = HttpError.of(failure.code(), listener.dialect());
-    write(request, response, error.status(), error.errorCode(), failure.getMessage(), failure.code().outcome(),
-        listener.details(failure));
-  }
-
   private static String type(HttpServletRequest request, int status) {
     Object chosen = status == 406 || status == 415 ? null : request.getAttribute(ANSWER_TYPE);
     return chosen instanceof String type ? type : MediaTypes.natural(request.getRequestURI());
+  }
+
+  /** Returns the message for a request that Tomcat or Spring rejects before a controller sees it. */
+  public static String message(int status) {
+    return switch (status) {
+      case 400 -> "The request cannot be understood.";
+      case 404 -> "There is nothing at this path.";
+      case 405 -> "This method is not allowed on this path.";
+      case 406 -> "None of the types in the Accept header can be given.";
+      case 408 -> "The request took too long to arrive.";
+      case 413 -> "The request is too large.";
+      case 414 -> "The request target is too long.";
+      case 415 -> "The content type is not supported here.";
+      case 417 -> "The expectation cannot be met.";
+      case 431 -> "The request line and headers exceed the limit of 16 KB. If the request has an access token,"
+          + " configure the issuer to put fewer groups or claims in it.";
+      case 501 -> "This method is not implemented.";
+      case 503 -> "The server cannot take the request now.";
+      case 505 -> "This HTTP version is not supported.";
+      default -> status < 500 ? "The request was refused." : "Internal server error.";
+    };
   }
 }

@@ -98,7 +98,7 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     public @Nullable JsonToken nextToken() throws IOException {
       JsonToken token = super.nextToken();
       if (token == JsonToken.VALUE_NULL && getParsingContext().getParent().inRoot()) {
-        FieldFault.refuseNull(currentName());
+        JsonErrors.refuseNull(currentName());
       }
       return token;
     }

@@ -40,7 +40,7 @@ public final class JsonErrorReportValve extends ErrorReportValve {
       Writer writer = response.getReporter();
       if (writer != null) {
         Outcome outcome = status < 500 ? Outcome.REFUSED : Outcome.UNKNOWN;
-        writer.write(ErrorAnswer.body(status, StatusMessages.of(status), outcome, Map.of()).toString());
+        writer.write(ErrorAnswer.body(status, ErrorAnswer.message(status), outcome, Map.of()).toString());
         response.finishResponse();
       }
     } catch (IOException e) {

@@ -56,7 +56,7 @@ public final class JsonInput {
       }
       return result;
     } catch (JsonProcessingException e) {
-      throw ErrorCode.MALFORMED_BODY.exception(JsonFault.describe(e));
+      throw ErrorCode.MALFORMED_BODY.exception(JsonErrors.describe(e));
     } catch (IOException | IllegalStateException e) {
       // the parser reads an array: only its guard against colliding names is left
       throw ErrorCode.MALFORMED_BODY.exception("Malformed JSON.");

@@ -1,25 +1,27 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.formats.Timestamps;
 import jakarta.servlet.http.HttpServletRequest;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Query parameters with the API's refusals: 400/400 naming the parameter. */
+/** Parses query parameters. An error names the parameter. */
 public final class QueryParameters {
+  private static final int MAX_PARAMETERS = 1000;
+
   private QueryParameters() {
   }
 
-  /**
-   * As it was sent, null when absent. Most requests have no query, and the server would look for a form in their
-   * bodies.
-   */
+  /** Returns null if absent. Without a query it avoids Tomcat, which would look for a form in the body. */
   public static @Nullable String text(HttpServletRequest request, String name) {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
 
-  /** {@code true} or {@code false}. */
+  /** Parses {@code true} or {@code false}. */
   public static boolean flag(HttpServletRequest request, String name, boolean absent) {
     String text = text(request, name);
     if (text == null) {
@@ -29,7 +31,7 @@ public final class QueryParameters {
       case "true", "TRUE", "True" -> true;
       case "false", "FALSE", "False" -> false;
       default ->
-          throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be true or false.");
+          throw invalid(name, "true or false.");
     };
   }
 
@@ -42,18 +44,17 @@ public final class QueryParameters {
     }
   }
 
-  /** The id of a thing, null when absent. */
+  /** Parses an ID, or returns null if it is absent. */
   public static @Nullable UUID uuid(HttpServletRequest request, String name) {
     String text = request.getParameter(name);
     try {
       return text == null ? null : UUID.fromString(text);
     } catch (IllegalArgumentException e) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be an id such "
-          + "as " + new UUID(0, 0) + ".");
+      throw invalid(name, "an id such as " + new UUID(0, 0) + ".");
     }
   }
 
-  /** A whole number of at least {@code min}; what lies above {@code cap} counts as {@code cap}. */
+  /** Parses a whole number of at least {@code min}. A value above {@code cap} counts as {@code cap}. */
   public static int number(HttpServletRequest request, String name, int absent, int min, int cap) {
     String text = text(request, name);
     if (text == null) {
@@ -65,9 +66,41 @@ public final class QueryParameters {
         return (int) Math.min(value, cap);
       }
     } catch (NumberFormatException e) {
-      // told below
+      // rejected below
     }
-    throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be a whole number of at "
-        + "least " + min + ".");
+    throw invalid(name, "a whole number of at least " + min + ".");
+  }
+
+  /**
+   * Rejects parameters that Tomcat would silently drop because it cannot decode them, or because there are too many.
+   */
+  public static void requireDecodable(HttpServletRequest request) {
+    String query = request.getQueryString();
+    if (query == null) {
+      return;
+    }
+    String[] parameters = query.split("&", -1);
+    if (parameters.length > MAX_PARAMETERS) {
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("There are more than " + MAX_PARAMETERS + " query parameters.");
+    }
+    for (String parameter : parameters) {
+      if (parameter.indexOf('%') >= 0 && !decodes(parameter)) {
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + parameter.split("=", 2)[0]
+            + "' is not percent-encoded UTF-8; a percent sign itself is written %25.");
+      }
+    }
+  }
+
+  private static boolean decodes(String parameter) {
+    try {
+      // the decoder replaces invalid UTF-8
+      return URLDecoder.decode(parameter, StandardCharsets.UTF_8).indexOf('\uFFFD') < 0;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private static OttlaException invalid(String name, String expected) {
+    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' must be " + expected);
   }
 }

@@ -107,7 +107,7 @@ public final class ConsumerRecordsController {
                 settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
                 () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = read(poll, memory, response);
-      RecordsAnswer answer = RecordsAnswer.of(found, format, memory);
+      RecordsJson answer = RecordsJson.of(found, format, memory);
       String problem = answer.problem();
       if (problem != null && answer.shown() == 0) {
         throw undecodable(problem, found.getFirst());
@@ -118,7 +118,7 @@ public final class ConsumerRecordsController {
             + "receive");
       }
       if (!poll.deliver(answer.shown())) {
-        answer = RecordsAnswer.of(poll.given(), format, memory);
+        answer = RecordsJson.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));

@@ -7,7 +7,7 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
-import io.ottla.broker.http.api.QueryInterceptor;
+import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.metrics.RequestTimers;
 import jakarta.servlet.ServletException;
@@ -63,9 +63,9 @@ public final class DirectRecords implements DirectHandler {
     try {
       handle(topic, partition, read, request, response);
     } catch (Exception e) { // as Spring MVC does for its handlers
-      errors.answer(e, request, response);
+      errors.handle(e, request, response);
     } catch (Error e) {
-      errors.answer(new ServletException("a handler failed", e), request, response);
+      errors.handle(new ServletException("a handler failed", e), request, response);
     } finally {
       sample.stop(response.getStatus());
     }
@@ -75,7 +75,7 @@ public final class DirectRecords implements DirectHandler {
   private void handle(String topic, @Nullable String partition, boolean read, HttpServletRequest request,
       HttpServletResponse response) throws IOException, InterruptedException {
     started.admit(request, topic, partition);
-    QueryInterceptor.check(request.getQueryString());
+    QueryParameters.requireDecodable(request);
     if (!read) {
       Accept.requireJson(request);
     }

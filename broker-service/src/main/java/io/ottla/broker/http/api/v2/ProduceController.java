@@ -94,7 +94,7 @@ public final class ProduceController {
         ApiFilter.countError(request, HttpError.of(failed.code()).errorCode());
       }
     }
-    ProduceAnswer answer = ProduceAnswer.of(results, listener);
+    ProduceJson answer = ProduceJson.of(results, listener);
     if (async && answer.failure() == null) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;

@@ -89,17 +89,17 @@ public final class RecordsController {
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(records, command, () -> records.read(command, memory), response, request);
-    RecordsAnswer answer = RecordsAnswer.of(topic,
+    RecordsJson answer = RecordsJson.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
     String problem = answer.problem();
     long nextOffset = answer.shown() == result.records().size() ? result.nextOffset()
         : result.records().get(answer.shown()).offset();
     if (problem != null && answer.shown() == 0) {
       // a client that follows the headers of the error response skips this record
-      ReadOn.at(nextOffset + 1, result, request, response);
+      PaginationHeaders.at(nextOffset + 1, result, request, response);
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
-    ReadOn.at(nextOffset, result, request, response);
+    PaginationHeaders.at(nextOffset, result, request, response);
     answer.writeTo(request, response);
   }
 
@@ -108,7 +108,7 @@ public final class RecordsController {
       throws IOException {
     BatchPage page = read(records, command, () -> records.readBatches(command, ApiFilter.memory(request)), response,
         request);
-    ReadOn.at(page, request, response);
+    PaginationHeaders.at(page, request, response);
     ByteBuffer batches = page.batches();
     response.setContentType(MediaTypes.BATCHES);
     response.setContentLength(batches.remaining());
@@ -120,7 +120,7 @@ public final class RecordsController {
     OffsetSpec from = start(request);
     ReadLimits bounds = ReadLimits.of(request, limits);
     return new ReadCommand(topic, partition, from, bounds.maxBytes(), bounds.minBytes(), bounds.maxRecords(),
-        bounds.timeoutMs(), QueryParameters.uuid(request, ReadOn.TOPIC_ID_PARAMETER));
+        bounds.timeoutMs(), QueryParameters.uuid(request, PaginationHeaders.TOPIC_ID_PARAMETER));
   }
 
   /** Returns the start position: {@code offset}, or the first record at or after {@code timestamp}. */

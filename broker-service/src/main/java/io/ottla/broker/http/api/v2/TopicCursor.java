@@ -85,8 +85,7 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
     }
     if (text.length() > LONGEST) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("This topic has too many partitions to be read with one "
-          + "cursor; read each at "
-          + "/topics/{topic}/partitions/{partition}/records.");
+          + "cursor; read each at /topics/{topic}/partitions/{partition}/records.");
     }
     return text.append('@').append(topicId).toString();
   }

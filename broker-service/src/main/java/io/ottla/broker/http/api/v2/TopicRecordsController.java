@@ -78,20 +78,20 @@ public final class TopicRecordsController {
     TopicReadResult result = records.readTopic(command, memory);
     if (result.lost() != null) {
       // a client that follows the headers of the error response skips the lost records
-      ReadOn.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
+      PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
       throw result.lost();
     }
-    RecordsAnswer answer = RecordsAnswer.of(topic, result.records(), format, memory);
+    RecordsJson answer = RecordsJson.of(topic, result.records(), format, memory);
     List<ReadPosition> next = next(result, answer.shown(), answer.problem() != null);
     String problem = answer.problem();
     if (problem != null && answer.shown() == 0) {
       ReadPosition at = next.getFirst();
       long offset = ((OffsetSpec.At) at.from()).offset();
       next.set(0, new ReadPosition(at.partition(), new OffsetSpec.At(offset + 1)));
-      ReadOn.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
+      PaginationHeaders.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
       throw RecordsController.undecodable(problem, topic, at.partition(), offset, "follow the Link header");
     }
-    ReadOn.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
+    PaginationHeaders.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
     if (!result.unavailable().isEmpty()) {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
@@ -102,7 +102,7 @@ public final class TopicRecordsController {
   private TopicReadCommand command(String topic, HttpServletRequest request) {
     String text = request.getParameter(TopicCursor.PARAMETER);
     TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
-    UUID topicId = QueryParameters.uuid(request, ReadOn.TOPIC_ID_PARAMETER);
+    UUID topicId = QueryParameters.uuid(request, PaginationHeaders.TOPIC_ID_PARAMETER);
     if (cursor != null && topicId != null && !topicId.equals(cursor.topicId())) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor' and 'topic_id' name different "
           + "topics.");

@@ -133,7 +133,7 @@ class AllocationTest {
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
         EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);
-    expect(315, "produce", () -> ProduceAnswer.of(gateway.produce(command), LISTENER));
+    expect(315, "produce", () -> ProduceJson.of(gateway.produce(command), LISTENER));
   }
 
   private static MetadataImage oneTopic() {
@@ -188,7 +188,7 @@ class AllocationTest {
     counted.forEach((format, bytes) -> expect(bytes, "write " + format,
         () -> {
           try {
-            RecordsAnswer.of("orders", parts, format, HeldMemory.unlimited()).writeTo(OutputStream.nullOutputStream());
+            RecordsJson.of("orders", parts, format, HeldMemory.unlimited()).writeTo(OutputStream.nullOutputStream());
           } catch (IOException e) {
             throw new UncheckedIOException(e);
           }

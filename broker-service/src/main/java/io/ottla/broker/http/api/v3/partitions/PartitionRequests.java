@@ -1,6 +1,6 @@
 package io.ottla.broker.http.api.v3.partitions;
 
-import io.ottla.broker.http.api.FieldFault;
+import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.broker.http.api.Incomplete;
 import io.ottla.common.wire.ElectLeadersRequest;
 import io.ottla.common.wire.ReassignPartitionsRequest.Target;
@@ -29,7 +29,7 @@ final class PartitionRequests {
   record Reassign(
       @NotNull(message = "'replicas' is missing; DELETE this path to cancel a reassignment.")
       @Schema(description = "Broker ids, the preferred leader first.")
-      List<@NotNull(message = FieldFault.NO_BROKER_ID) Integer> replicas) {}
+      List<@NotNull(message = JsonErrors.NO_BROKER_ID) Integer> replicas) {}
 
   @Schema(name = "ReassignPartitionsRequest")
   record ReassignMany(
@@ -49,7 +49,7 @@ final class PartitionRequests {
       @NotNull(message = INCOMPLETE)
       @ArraySchema(schema = @Schema(implementation = Integer.class), arraySchema = @Schema(types = {"array", "null"},
           description = "Broker ids, the preferred leader first. Null cancels the reassignment."))
-      Optional<List<@NotNull(message = FieldFault.NO_BROKER_ID) Integer>> replicas) {}
+      Optional<List<@NotNull(message = JsonErrors.NO_BROKER_ID) Integer>> replicas) {}
 
   @Schema(name = "DeleteRecordsRequest")
   record DeleteRecords(

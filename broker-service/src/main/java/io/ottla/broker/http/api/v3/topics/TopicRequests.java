@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api.v3.topics;
 
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import io.ottla.broker.http.api.FieldFault;
+import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.broker.http.api.v3.configs.ConfigRequests;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -30,8 +30,8 @@ public final class TopicRequests {
       @Schema(description = CLUSTER_DEFAULT) @Nullable Integer partitionsCount,
       @Schema(description = CLUSTER_DEFAULT) @Nullable Integer replicationFactor,
       @Schema(description = "Broker ids by partition number, the preferred leader first, instead of the two counts.")
-      @Nullable Map<String, @NotNull(message = FieldFault.NO_BROKERS) List<
-          @NotNull(message = FieldFault.NO_BROKER_ID) Integer>> replicasAssignments,
+      @Nullable Map<String, @NotNull(message = JsonErrors.NO_BROKERS) List<
+          @NotNull(message = JsonErrors.NO_BROKER_ID) Integer>> replicasAssignments,
       @Nullable List<@NotNull(message = "An element of 'configs' must be an object with 'name' and 'value'.")
           @Valid Config> configs,
       @Schema(description = "Only checks the request.", defaultValue = "false") @Nullable Boolean validateOnly) {

@@ -9,7 +9,7 @@ import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ProduceAnswerTest {
+class ProduceJsonTest {
   private static final ClientListener LISTENER = new ClientListener(Dialect.CONFLUENT, null);
   private static final RecordResult WRITTEN = new RecordResult.Written(0, 7, 0);
   private static final RecordResult TOO_LARGE = new RecordResult.Failed(0, ErrorCode.RECORD_TOO_LARGE, "large");
@@ -18,7 +18,7 @@ class ProduceAnswerTest {
 
   @Test
   void whateverIsWrittenMakesTheRequestASuccess() {
-    ProduceAnswer answer = ProduceAnswer.of(List.of(TOO_LARGE, LATE, WRITTEN), LISTENER);
+    ProduceJson answer = ProduceJson.of(List.of(TOO_LARGE, LATE, WRITTEN), LISTENER);
     assertThat(answer.status()).isEqualTo(200);
     assertThat(answer.body().toString()).startsWith("{\"offsets\":[").contains("\"outcome\":\"refused\"},")
         .contains("\"outcome\":\"unknown\"},");
@@ -26,19 +26,19 @@ class ProduceAnswerTest {
 
   @Test
   void aRequestOfWhichNothingIsWrittenHasTheStatusOfItsFirstRefusal() {
-    ProduceAnswer tooLarge = ProduceAnswer.of(List.of(TOO_LARGE, NO_LEADER), LISTENER);
+    ProduceJson tooLarge = ProduceJson.of(List.of(TOO_LARGE, NO_LEADER), LISTENER);
     assertThat(tooLarge.status()).isEqualTo(413);
     assertThat(tooLarge.isWorthRepeating()).isFalse();
     assertThat(tooLarge.body().toString())
         .startsWith("{\"error_code\":413,\"message\":\"large\",\"outcome\":\"refused\",\"offsets\":[");
-    ProduceAnswer noLeader = ProduceAnswer.of(List.of(NO_LEADER, NO_LEADER), LISTENER);
+    ProduceJson noLeader = ProduceJson.of(List.of(NO_LEADER, NO_LEADER), LISTENER);
     assertThat(noLeader.status()).isEqualTo(503);
     assertThat(noLeader.isWorthRepeating()).isTrue();
   }
 
   @Test
   void oneRecordOfUnknownOutcomeMakesTheWholeUnknown() {
-    ProduceAnswer answer = ProduceAnswer.of(List.of(NO_LEADER, LATE), LISTENER);
+    ProduceJson answer = ProduceJson.of(List.of(NO_LEADER, LATE), LISTENER);
     assertThat(answer.status()).isEqualTo(503);
     assertThat(answer.isWorthRepeating()).isFalse();
     assertThat(answer.body().toString())

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Records as a JSON array in one format, up to the first that the format cannot show. Its length is known beforehand,
  * and it is written to the client through one small buffer: the JSON is never in memory as a whole. One use.
  */
-final class RecordsAnswer {
+final class RecordsJson {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final EmbeddedFormat format;
@@ -29,20 +29,20 @@ final class RecordsAnswer {
   private long recordBytes;
   private @Nullable String problem;
 
-  private RecordsAnswer(EmbeddedFormat format) {
+  private RecordsJson(EmbeddedFormat format) {
     this.format = format;
   }
 
-  static RecordsAnswer of(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
-    RecordsAnswer answer = new RecordsAnswer(format);
+  static RecordsJson of(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
+    RecordsJson answer = new RecordsJson(format);
     answer.add(topic, parts);
     memory.add(answer.bufferBytes());
     return answer;
   }
 
   /** Records of several topics. */
-  static RecordsAnswer of(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
-    RecordsAnswer answer = new RecordsAnswer(format);
+  static RecordsJson of(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
+    RecordsJson answer = new RecordsJson(format);
     topics.forEach(topic -> answer.add(topic.topic(), topic.parts()));
     memory.add(answer.bufferBytes());
     return answer;
@@ -97,7 +97,7 @@ final class RecordsAnswer {
       throw e.getCause();
     }
     if (out.length() != length()) {
-      throw new IllegalStateException("an answer of " + length() + " bytes has become one of " + out.length());
+      throw new IllegalStateException("the response was measured at " + length() + " bytes, but has " + out.length());
     }
     out.writeTo(client);
   }

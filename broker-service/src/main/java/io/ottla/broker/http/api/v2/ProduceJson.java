@@ -12,12 +12,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a produce: one entry per record, in the request's order. When no record was written it is an error as
- * well, with the status and the members of one.
+ * The response to a produce request: one entry per record, in the order of the request. If no record was written, it
+ * also has the status and the fields of an error.
  *
- * @param failure what the whole request failed with, null when anything was written
+ * @param failure the error of the whole request, or null if any record was written
  */
-record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
+record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
   private static final byte[] OFFSETS = JsonBytes.ascii("\"offsets\":[");
   private static final byte[] PARTITION = JsonBytes.ascii("{\"partition\":");
   private static final byte[] OFFSET = JsonBytes.ascii(",\"offset\":");
@@ -28,7 +28,7 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
   private static final byte[] END = JsonBytes.ascii("],\"key_schema_id\":null,\"value_schema_id\":null}");
   private static final int BYTES_PER_ENTRY = 72;
 
-  static ProduceAnswer of(List<RecordResult> list, ClientListener listener) {
+  static ProduceJson of(List<RecordResult> list, ClientListener listener) {
     RecordResults results = RecordResults.of(list);
     RecordResult.Failed failure = failure(results, listener);
     JsonBytes out = failure == null
@@ -46,13 +46,10 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
         failed(out, failed, listener);
       }
     }
-    return new ProduceAnswer(failure, out.raw(END));
+    return new ProduceJson(failure, out.raw(END));
   }
 
-  /**
-   * When nothing was certainly written: the first failure of unknown outcome, since it decides for the whole, else the
-   * first.
-   */
+  /** If all records failed, returns the first failure with an unknown outcome, or else the first failure. */
   private static RecordResult.@Nullable Failed failure(RecordResults results, ClientListener listener) {
     RecordResult.Failed failure = null;
     for (int i = 0; i < results.size(); i++) {
@@ -70,7 +67,7 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
   }
 
   private static int number(RecordResult.Failed failed, ClientListener listener) {
-    return listener.errorCode(HttpError.of(failed.code()).status(), HttpError.of(failed.code()).errorCode());
+    return listener.errorCode(HttpError.of(failed.code()));
   }
 
   private static boolean isRefused(RecordResult.Failed failed) {
@@ -93,7 +90,7 @@ record ProduceAnswer(RecordResult.@Nullable Failed failure, JsonBytes body) {
     return failure == null ? 200 : HttpError.of(failure.code()).status();
   }
 
-  /** Whether the same request may simply be sent again a little later. */
+  /** Whether the same request can be retried safely. */
   boolean isWorthRepeating() {
     return failure != null && status() == 503 && isRefused(failure);
   }

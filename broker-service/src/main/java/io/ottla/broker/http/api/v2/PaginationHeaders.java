@@ -12,27 +12,27 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The headers that say how to read on: with them a client is a loop of three lines (RFC 8288). They name the topic's
- * id, so that a reader that repeats it learns when the topic was deleted and made again.
+ * Writes the headers that describe the next read request (RFC 8288). They include the topic's ID, so that a client that
+ * sends it back notices when the topic was deleted and re-created.
  */
-final class ReadOn {
+final class PaginationHeaders {
   static final String TOPIC_ID = "Topic-Id";
   static final String TOPIC_ID_PARAMETER = "topic_id";
-  /** What a reader wants to keep from page to page. */
+  /** The parameters that the next request repeats. */
   private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records");
   private static final int LONGEST_VALUE = 20;
   private static final String NEXT = ">; rel=\"next\"";
 
-  private ReadOn() {
+  private PaginationHeaders() {
   }
 
-  /** Sets the headers for a reader that goes on at {@code nextOffset}. */
+  /** Sets the headers for a client that continues at {@code nextOffset}. */
   static void at(long nextOffset, ReadResult result, HttpServletRequest request, HttpServletResponse response) {
     at(nextOffset, new PartitionOffsets(result.logStartOffset(), result.highWatermark()), result.topicId(), request,
         response);
   }
 
-  /** Sets the headers for a reader of batches, who skips the records before {@code Start-Offset}. */
+  /** Sets the headers for a client that reads batches and skips the records before {@code Start-Offset}. */
   static void at(BatchPage page, HttpServletRequest request, HttpServletResponse response) {
     response.setHeader("Start-Offset", Long.toString(page.startOffset()));
     at(page.nextOffset(), new PartitionOffsets(page.logStartOffset(), page.highWatermark()), page.topicId(), request,
@@ -49,7 +49,7 @@ final class ReadOn {
         .append('&').append(TOPIC_ID_PARAMETER).append('=').append(topicId).append(NEXT).toString());
   }
 
-  /** Sets the headers for a reader of a whole topic. */
+  /** Sets the headers for a client that reads a whole topic. */
   static void at(TopicCursor cursor, long beganMs, HttpServletRequest request, HttpServletResponse response) {
     String text = cursor.text(beganMs);
     response.setHeader("Next-Cursor", text);

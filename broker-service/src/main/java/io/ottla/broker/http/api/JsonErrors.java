@@ -1,36 +1,97 @@
 package io.ottla.broker.http.api;
 
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.formats.json.JsonLimits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with a field of a request body, and what to write instead. */
-public final class FieldFault {
+/** Translates Jackson's exceptions to messages that state what is wrong, where, and what to send instead. */
+public final class JsonErrors {
+  /** Matches the unexpected character or token in Jackson's message. */
+  private static final Pattern FOUND = Pattern
+      .compile(
+          "(?s)(?:Unexpected character \\(.*?\\(code (?<code>\\d+)|(?:Unrecognized|Non-standard) token "
+              + "'(?<word>.*?)').*");
+
   private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
   /** Fields that hold more than one value. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
       "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
       "replicas_assignments",
       "an object of broker ids by partition");
-  /** Said of what should be a list of brokers. */
+  /** The message for an invalid list of brokers. */
   public static final String NO_BROKERS =
       "The brokers of a partition must be an array of their ids, such as [101, 102].";
 
-  /** Said of what should be a broker in such a list. */
+  /** The message for an invalid element of such a list. */
   public static final String NO_BROKER_ID = "A broker id must be a whole number, without quotation marks.";
 
-  private FieldFault() {
+  private JsonErrors() {
   }
 
-  /** @throws OttlaException if null means nothing for a field of the body itself */
+  static String describe(JsonProcessingException e) {
+    if (e instanceof JsonMappingException field) {
+      return switch (e.getCause()) {
+        case JsonProcessingException cause -> describe(cause);
+        case OttlaException cause -> String.valueOf(cause.getMessage());
+        case null, default -> describeField(field);
+      };
+    }
+    String message = String.valueOf(e.getOriginalMessage());
+    if (e instanceof StreamConstraintsException) {
+      return "The JSON body exceeds a limit (" + JsonLimits.MAX_DEPTH + " levels, numbers of "
+          + JsonLimits.MAX_NUMBER_LENGTH + " characters, names of " + JsonLimits.MAX_NAME_LENGTH + ")" + at(e) + ".";
+    }
+    if (e instanceof InputCoercionException) {
+      return "A number is out of range" + at(e) + ".";
+    }
+    if (message.startsWith("Duplicate field")) {
+      return "A name occurs twice in one object" + at(e) + ".";
+    }
+    return "Malformed JSON" + at(e) + cause(message) + ".";
+  }
+
+  private static String at(JsonProcessingException e) {
+    JsonLocation location = e.getLocation();
+    return location == null ? "" : " at line " + location.getLineNr() + ", column " + location.getColumnNr();
+  }
+
+  private static String cause(String message) {
+    if (message.startsWith("Unexpected end-of-input")) {
+      return ": it breaks off";
+    }
+    if (message.startsWith("Illegal unquoted character")) {
+      return ": a line break or another control character stands in a string, where it must be escaped";
+    }
+    Matcher found = FOUND.matcher(message);
+    if (!found.matches()) {
+      return "";
+    }
+    return ": " + (found.group("code") == null
+        ? "'" + found.group("word") + "'"
+        : character(Integer.parseInt(found.group("code")))) + " is not expected";
+  }
+
+  private static String character(int code) {
+    boolean isVisible = code > ' ' && !Character.isISOControl(code) && !Character.isSpaceChar(code);
+    return isVisible ? "'" + Character.toString(code) + "'" : "the invisible character U+%04X".formatted(code);
+  }
+
+  /** Rejects null for a top-level field for which it has no meaning. */
   static void refuseNull(@Nullable String field) {
     switch (field) {
       case "data", "reassignments" ->
@@ -43,7 +104,7 @@ public final class FieldFault {
     }
   }
 
-  static String describe(JsonMappingException fault) {
+  private static String describeField(JsonMappingException fault) {
     if (fault instanceof UnrecognizedPropertyException unknown) {
       return "Unknown field '" + unknown.getPropertyName() + "'; there " + fields(unknown.getReferringClass());
     }
