@@ -10,6 +10,7 @@ import io.ottla.common.error.OttlaException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.io.ClassPathResource;
 
 /**
  * The OpenAPI document tells the truth. {@link ApiServer} compares every answer that any test gets with it; here every
@@ -68,6 +70,21 @@ class ApiDescriptionTest {
     });
     assertThat(document.operations()).extracting(operation -> operation.node().path("operationId").asText())
         .doesNotHaveDuplicates().contains(RELEASED_OPERATIONS.split("\\s+"));
+  }
+
+  /** Users generate clients from the document. Add lines to the file for new operations, and never change one. */
+  @Test
+  void pathsOperationIdsParametersAndSchemasKeepTheNamesThatGeneratedClientsUse() throws Exception {
+    ApiDocument document = ApiServer.document();
+    List<String> names = new ArrayList<>();
+    for (Operation operation : document.operations()) {
+      StringBuilder line = new StringBuilder(operation + " " + operation.node().path("operationId").asText());
+      operation.node().path("parameters").forEach(one -> line.append(' ').append(one.path("name").asText()));
+      names.add(line.toString());
+    }
+    document.json().at("/components/schemas").fieldNames().forEachRemaining(name -> names.add("schema " + name));
+    assertThat(names).containsAll(new ClassPathResource("generated-names.txt", getClass())
+        .getContentAsString(StandardCharsets.UTF_8).lines().toList());
   }
 
   @Test

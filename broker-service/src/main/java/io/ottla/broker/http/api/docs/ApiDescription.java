@@ -102,7 +102,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
     Examples local = examples.get();
     Paths ordered = new Paths();
     api.getPaths().entrySet().stream().sorted(Map.Entry.comparingByKey())
-        .sorted(Comparator.comparing(path -> position(path.getValue())))
+        .sorted(Comparator.comparingInt(path -> position(path.getValue())))
         .forEach(path -> ordered.put(path.getKey(), path.getValue()));
     ordered.forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
       ApiDoc doc = Objects.requireNonNull(docs.get(operation.getOperationId()));
@@ -122,7 +122,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
 
   private static void describeRequest(String path, Operation operation, ApiDoc doc, Components components) {
     if (operation.getParameters() != null) { // generated clients take their arguments in this order
-      operation.setParameters(operation.getParameters().stream().sorted(Comparator.comparing(
+      operation.setParameters(operation.getParameters().stream().sorted(Comparator.comparingInt(
           (Parameter one) -> one.getIn().equals("path") ? path.indexOf("{" + one.getName() + "}") : path.length()))
           .toList());
     }
