@@ -116,7 +116,7 @@ public enum ErrorResponse {
       errors.addAll(List.of(TOO_SLOW, TOO_LARGE, UNSUPPORTED_TYPE, INCOMPLETE));
     }
     errors.addAll(specific);
-    errors.sort(Comparator.comparing(error -> HttpError.of(error.code).status()));
+    errors.sort(Comparator.comparingInt(error -> HttpError.of(error.code).status()));
 
     // An error has the media type of the success, or the path's default type if it occurs before the negotiation.
     Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.natural(path)));

@@ -99,7 +99,8 @@ record Examples(String clusterId, List<Integer> brokers) {
       media.setExample(adaptJson(media.getExample()));
     }
     if (media.getExamples() != null) {
-      media.getExamples().values().forEach(example -> example.setValue(adaptJson(example.getValue())));
+      // Swagger copies the name of an example into its description.
+      media.getExamples().values().forEach(example -> example.description(null).value(adaptJson(example.getValue())));
     }
   }
 

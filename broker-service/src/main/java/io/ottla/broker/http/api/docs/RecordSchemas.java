@@ -118,7 +118,7 @@ public final class RecordSchemas {
       case JSON -> "'key':'user-7','value':{'amount':12},'headers':[{'key':'trace','value':'YWJj'}]";
       case BINARY -> "'key':'dXNlci03','value':'eyJhbW91bnQiOjEyfQ=='";
       case TEXT -> "'key':'user-7','value':'hello'";
-      case AUTO -> "'key':'user-7','value':'/w==','value_encoding':'base64'";
+      case AUTO -> "'key':'user-7','key_encoding':'text','value':{'amount':12}";
     };
     return new MediaType().schema(new JsonSchema().$ref("RecordList")).example(
         Examples.parse("[{'topic':'orders'," + fields + ",'partition':0,'offset':42,'timestamp':1700000000000}]"));

@@ -55,11 +55,11 @@ public final class RecordShapes extends ModelResolver {
           : context.getDefinedModels().get(reference.substring(REFERENCE.length()));
       if (shape != null && shape.getProperties() != null) {
         complete(shape, raw.getRecordComponents(), raw.getName().contains("Request"));
-        if (raw.getAnnotation(Required.class) instanceof Required required) {
-          shape.setRequired(List.of(required.value()));
+        if (raw.isAnnotationPresent(Required.class)) {
+          shape.setRequired(List.of(raw.getAnnotation(Required.class).value()));
         }
-        if (raw.getAnnotation(ApiDoc.class) instanceof ApiDoc doc) {
-          shape.setExample(Examples.parse(doc.example()));
+        if (raw.isAnnotationPresent(ApiDoc.class)) {
+          shape.setExample(Examples.parse(raw.getAnnotation(ApiDoc.class).example()));
         }
       }
     }
