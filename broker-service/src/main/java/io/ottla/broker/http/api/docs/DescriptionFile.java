@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.docs;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ottla.broker.http.api.MediaTypes;
 import io.swagger.v3.core.util.Yaml31;
 import io.swagger.v3.oas.models.Components;
@@ -33,11 +35,12 @@ final class DescriptionFile {
     Components shared = file.getComponents() == null ? new Components() : file.getComponents();
     orEmpty(shared.getSchemas()).forEach(api.getComponents()::addSchemas);
     orEmpty(shared.getExamples())
-        .forEach((name, example) -> api.getComponents().getSchemas().get(name).setExample(example.getValue()));
+        .forEach((name, example) -> requireNonNull(api.getComponents().getSchemas().get(name))
+            .setExample(example.getValue()));
     api.getPaths().values().stream().flatMap(item -> item.readOperations().stream()).forEach(operation -> {
       RequestBody body = orEmpty(shared.getRequestBodies()).get(operation.getOperationId());
       if (body != null) {
-        MediaType examples = body.getContent().get(MediaTypes.JSON);
+        MediaType examples = requireNonNull(body.getContent().get(MediaTypes.JSON));
         operation.getRequestBody().getContent().values().forEach(media -> {
           media.setExamples(examples.getExamples());
           if (examples.getExample() != null) {
@@ -47,7 +50,7 @@ final class DescriptionFile {
       }
     });
     orEmpty(file.getPaths()).forEach((path, item) -> item.readOperationsMap().forEach((method, written) -> {
-      Operation target = api.getPaths().get(path).readOperationsMap().get(method);
+      Operation target = requireNonNull(requireNonNull(api.getPaths().get(path)).readOperationsMap().get(method));
       docs.put(written.getOperationId(), docs.get(target.getOperationId()));
       target.summary(written.getSummary()).description(written.getDescription()).tags(written.getTags())
           .operationId(written.getOperationId()).requestBody(written.getRequestBody());

@@ -9,6 +9,7 @@ import io.swagger.v3.oas.models.Components;
 import io.swagger.v3.oas.models.media.JsonSchema;
 import io.swagger.v3.oas.models.media.MediaType;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +101,7 @@ public final class RecordSchemas {
     List.of(ErrorBody.class, ProduceError.class, ProduceRequest.class)
         .forEach(type -> ApiDescription.schema(type, components));
     components.addSchemas("RecordList", type("array").items(ApiDescription.schema(FetchedRecord.class, components)));
-    components.getSchemas().get("ProduceRecord").addProperty("headers",
+    Objects.requireNonNull(components.getSchemas().get("ProduceRecord")).addProperty("headers",
         new JsonSchema().description("An array with base64 values, or an object with text values.")
             .addOneOfItem(type("array").items(new JsonSchema().$ref("ProducedHeader")))
             .addOneOfItem(type("object").additionalProperties(type("string", "null"))).addOneOfItem(type("null")));

@@ -151,8 +151,8 @@ public final class ConsumerOffsetsController {
     if (partitions.isEmpty()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("'offsets' and 'timestamps' are missing or empty.");
     }
-    seek(groups, group, instance, partitions, one -> times.get(one) instanceof Long time
-        ? records.offsetAt(one.topic(), one.partition(), time).offset()
+    seek(groups, group, instance, partitions, one -> times.containsKey(one)
+        ? records.offsetAt(one.topic(), one.partition(), times.get(one)).offset()
         : Objects.requireNonNull(offsets.get(one)));
     return ResponseEntity.noContent().headers(Warnings.headers(body.ignoredFields("offsets", "timestamps"))).build();
   }
