@@ -10,11 +10,8 @@ public enum ErrorCode {
   INVALID_REQUEST(Outcome.REFUSED, false),
   /** Well-formed, but something required is missing. */
   INCOMPLETE_REQUEST(Outcome.REFUSED, false),
-  /** A topic of that name lives already. */
   TOPIC_EXISTS(Outcome.REFUSED, false),
-  /**
-   * A name outside {@code [a-zA-Z0-9._-]{1,249}}, or {@code .} or {@code ..}, or one that collides with another topic.
-   */
+  /** The name is not {@code [a-zA-Z0-9._-]{1,249}}, is "." or "..", or collides with another topic. */
   INVALID_TOPIC_NAME(Outcome.REFUSED, false),
   INVALID_PARTITIONS(Outcome.REFUSED, false),
   INVALID_REPLICATION_FACTOR(Outcome.REFUSED, false),
@@ -22,9 +19,7 @@ public enum ErrorCode {
   INVALID_CONFIG(Outcome.REFUSED, false),
   UNKNOWN_TOPIC(Outcome.REFUSED, false),
   UNKNOWN_PARTITION(Outcome.REFUSED, false),
-  /**
-   * A topic was deleted after the sender had chosen this id, so it may have been used already: another must be chosen.
-   */
+  /** A topic was deleted after the sender chose this ID, so the ID may have been used. The sender must pick another. */
   STALE_TOPIC_ID(Outcome.REFUSED, true),
   /** No topic has this id, or it was deleted. */
   UNKNOWN_TOPIC_ID(Outcome.REFUSED, false),
@@ -54,7 +49,7 @@ public enum ErrorCode {
   REQUEST_TIMED_OUT(Outcome.UNKNOWN, true),
   /** Leadership was lost, or the connection broke, after the request may have taken effect. */
   INDETERMINATE(Outcome.UNKNOWN, true),
-  /** Too much in flight; nothing was taken. */
+  /** Too many requests or bytes are in flight; nothing was accepted. */
   BUSY(Outcome.REFUSED, true),
   STORAGE_FULL(Outcome.REFUSED, true),
   /** An idempotent producer's batch does not continue what it wrote before; nothing was appended. */
@@ -82,7 +77,7 @@ public enum ErrorCode {
   NEW_LEADER_ELECTED(Outcome.REFUSED, true),
   /** The preferred replica is not in sync, or its broker not in service, so it cannot lead now. */
   PREFERRED_LEADER_NOT_AVAILABLE(Outcome.REFUSED, true),
-  /** No reassignment is under way that could be cancelled. */
+  /** There is no reassignment to cancel. */
   NO_REASSIGNMENT(Outcome.REFUSED, false),
   /** The replicas to be removed are the only ones known to hold everything committed. */
   WOULD_LOSE_DATA(Outcome.REFUSED, true),
@@ -90,7 +85,7 @@ public enum ErrorCode {
   BROKER_IN_USE(Outcome.REFUSED, true),
   /** This broker does not coordinate the consumer group. */
   NOT_COORDINATOR(Outcome.REFUSED, true),
-  /** The consumer group's coordinator has not read yet what its predecessors wrote. */
+  /** The group's coordinator is still loading its partition of the offsets topic. */
   COORDINATOR_LOAD_IN_PROGRESS(Outcome.REFUSED, true),
   /** A name that no consumer group and no member can have. */
   INVALID_GROUP_ID(Outcome.REFUSED, false),
@@ -99,24 +94,24 @@ public enum ErrorCode {
   UNKNOWN_MEMBER_ID(Outcome.REFUSED, false),
   /** The consumer group has a member of that name. */
   MEMBER_EXISTS(Outcome.REFUSED, false),
-  /** Another poll of the member is under way, or has taken the place of this one. */
+  /** Another poll of the member is in progress, or has replaced this one. */
   CONCURRENT_POLL(Outcome.REFUSED, false),
   /** The member, or its group, is not in a state in which this can be done. */
   ILLEGAL_GROUP_STATE(Outcome.REFUSED, false),
-  /** Who sends this has not said who it is, or could not prove it. */
+  /** The credentials are missing or invalid. */
   AUTHENTICATION_FAILED(Outcome.REFUSED, false),
   /** No access control list allows this, or one denies it. */
   NOT_AUTHORIZED(Outcome.REFUSED, false),
-  /** A quota is used up, or too many logins have failed. */
+  /** A quota is exceeded, or too many authentications have failed. */
   THROTTLED(Outcome.REFUSED, true),
   /** The broker receives more produce requests than it can serve. */
   OVERLOADED(Outcome.REFUSED, true),
-  /** The cluster's metadata have too low a level for this, or a node does not support the level asked for. */
+  /** The cluster's metadata level is too low, or a node does not support the requested level. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, false),
   /** A user of that name exists, with another password. */
   USER_EXISTS(Outcome.REFUSED, false),
   UNKNOWN_USER(Outcome.REFUSED, false),
-  /** Nobody would be left who may change the cluster. */
+  /** The change would leave no principal that may alter the cluster. */
   LAST_ADMINISTRATOR(Outcome.REFUSED, false),
   /** A bug, reported without internals. */
   INTERNAL(Outcome.UNKNOWN, false),

@@ -1,6 +1,6 @@
 package io.ottla.common.error;
 
-/** What an error says about the effect of the request that got it. One code never belongs to two outcomes. */
+/** Whether a failed request took effect. Each error code has exactly one outcome. */
 public enum Outcome {
   /** Certainly no effect. */
   REFUSED,

@@ -1,4 +1,4 @@
-/** The catalogue of error codes, and the three kinds of answer: refused, failed, unknown. */
+/** The error catalogue, independent of any client protocol. */
 @NullMarked
 package io.ottla.common.error;
 

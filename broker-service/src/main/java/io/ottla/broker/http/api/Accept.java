@@ -14,31 +14,27 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client is willing to read. The generic types are always acceptable and get an endpoint's natural type; naming
- * only types an endpoint cannot give is refused with 406.
+ * Content negotiation. Unlike in Spring's, {@code application/json} and the v2 type count as wildcards, and an invalid
+ * header entry is ignored. The wildcards select an endpoint's default type.
  */
 public final class Accept {
   private static final List<String> GENERIC = List.of("*/*", "application/*", MediaTypes.JSON, MediaTypes.V2);
 
-  /** In the order in which they are offered to a client that excludes the natural one. */
+  /** The order of preference if a client excludes the default format. */
   private static final List<EmbeddedFormat> ALL = List.of(EmbeddedFormat.AUTO, EmbeddedFormat.JSON,
       EmbeddedFormat.TEXT, EmbeddedFormat.BINARY);
 
   private Accept() {
   }
 
-  /** @param quality from 0, never, to 1 */
+  /** @param quality the weight, from 0 (not acceptable) to 1 */
   private record Range(String type, float quality) {
     boolean isGeneric() {
       return GENERIC.contains(type);
     }
   }
 
-  /**
-   * Refuses a client that cannot read the one type an endpoint gives.
-   *
-   * @throws OttlaException 406
-   */
+  /** Rejects a request that does not accept the endpoint's only media type. */
   public static void requireJson(HttpServletRequest request) {
     String header = header(request);
     if (header == null || GENERIC.contains(header)) {
@@ -52,9 +48,9 @@ public final class Accept {
   }
 
   /**
-   * The format for the records of an answer: the one the client prefers, {@code natural} when it leaves the choice.
+   * Returns the record format that the client prefers, or {@code natural} if it has no preference.
    *
-   * @throws OttlaException 406 when it allows none of them
+   * @throws OttlaException NOT_ACCEPTABLE if the client accepts no format
    */
   public static EmbeddedFormat embedded(HttpServletRequest request, EmbeddedFormat natural) {
     String header = header(request);
@@ -82,7 +78,7 @@ public final class Accept {
     return best;
   }
 
-  /** Whether the client names record batches, and prefers nothing else. One that leaves the choice gets JSON. */
+  /** Returns whether the client names record batches and prefers no other type. A wildcard selects JSON. */
   public static boolean prefersBatches(HttpServletRequest request) {
     String header = header(request);
     if (header == null || !header.toLowerCase(Locale.ROOT).contains(MediaTypes.BATCHES)) {
@@ -97,13 +93,13 @@ public final class Accept {
     return batches > 0 && batches >= best;
   }
 
-  /** Whether the client takes records in this format; one that leaves the choice does. */
+  /** Returns whether the client accepts this format, by name or through a wildcard. */
   public static boolean allows(HttpServletRequest request, EmbeddedFormat format) {
     String header = header(request);
     return header == null || quality(format.mediaType(), ranges(header)) > 0;
   }
 
-  /** What the client thinks of a type: the range that names it counts more than those that leave the choice. */
+  /** Returns the weight of a type. A range that names the type overrides the wildcards. */
   private static float quality(String type, List<Range> ranges) {
     float generic = 0;
     for (Range range : ranges) {
@@ -115,14 +111,14 @@ public final class Accept {
     return generic;
   }
 
-  /** All Accept headers as one, or null. */
+  /** Joins all Accept headers. Returns null if there is none. */
   private static @Nullable String header(HttpServletRequest request) {
     List<String> values = Collections.list(request.getHeaders("Accept"));
     String joined = values.size() == 1 ? values.getFirst() : String.join(",", values);
     return joined.isBlank() ? null : joined;
   }
 
-  /** The entries in the client's order, those it does not want with quality 0. */
+  /** Returns the ranges in the client's order. */
   private static List<Range> ranges(String header) {
     List<Range> ranges = new ArrayList<>();
     for (String entry : header.toLowerCase(Locale.ROOT).split(",", -1)) {
@@ -142,7 +138,7 @@ public final class Accept {
     return 1;
   }
 
-  /** RFC 9110 12.4.2, and {@code .2}, as Java's own client writes it; what is not a weight weighs nothing. */
+  /** Accepts RFC 9110 12.4.2, and {@code .2}, which Java's own client sends. An invalid weight counts as 0. */
   private static float parseQuality(String text) {
     return text.matches("0(\\.[0-9]{0,3})?|\\.[0-9]{1,3}|1(\\.0{0,3})?") ? Float.parseFloat(text) : 0;
   }

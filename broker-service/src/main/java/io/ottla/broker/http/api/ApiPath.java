@@ -3,10 +3,7 @@ package io.ottla.broker.http.api;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/**
- * Request paths as the rest of the API sees them: without trailing slashes, and with the resource paths at {@code /v3}
- * even when they were called at {@code /kafka/v3}.
- */
+/** Normalizes request paths: removes trailing slashes and the prefix of {@code /kafka/v3}, and resolves aliases. */
 final class ApiPath {
   private static final String V3 = "/v3";
   private static final String MOUNT = "/kafka";
@@ -14,24 +11,23 @@ final class ApiPath {
   private static final Pattern OF_GROUPS = Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
-  /** Other names of a path, as clients of other proxies know them. */
+  /** The paths that clients of other REST proxies use. */
   private static final Map<String, String> ALIASES = Map.of("/healthy", "/livez", "/_health", "/livez", "/ready",
       "/readyz", "/status/ready", "/readyz", "/openapi/v3", "/openapi");
 
   private ApiPath() {
   }
 
-  /** Whether a normalised path belongs to the resource-style API. */
+  /** Returns whether a path belongs to the v3 API. */
   static boolean isV3(String path) {
     return startsWithSegment(path, V3) || isMounted(path);
   }
 
-  /** Whether a path is below {@code /kafka/v3}. */
   static boolean isMounted(String path) {
     return path.startsWith(MOUNT) && startsWithSegment(path.substring(MOUNT.length()), V3);
   }
 
-  /** The path to serve; the same object when nothing changes. */
+  /** Returns the normalized path, which is the same object if nothing changes. */
   static String normalise(String path) {
     int end = path.length();
     while (end > 1 && path.charAt(end - 1) == '/') {
@@ -41,15 +37,12 @@ final class ApiPath {
     return isMounted(stripped) ? stripped.substring(MOUNT.length()) : ALIASES.getOrDefault(stripped, stripped);
   }
 
-  /**
-   * Whether a name in the path has a slash, other than those of consumers and their groups: it may mean a step to some
-   * other path.
-   */
+  /** Returns whether a name other than that of a consumer or group has an encoded slash, a possible path traversal. */
   static boolean hasForeignSlash(String path) {
     return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
   }
 
-  /** Where {@code /v3} was found: empty, or {@code /kafka}. */
+  /** Returns the prefix before {@code /v3}: empty, or {@code /kafka}. */
   static String mount(String path) {
     return isMounted(path) ? MOUNT : "";
   }

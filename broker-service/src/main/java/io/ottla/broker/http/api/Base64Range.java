@@ -6,10 +6,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * Base64 of a part of an array, written into a part of another. The JDK's codec takes only whole ones, which would cost
- * two copies of each record.
- */
+/** A base64 codec for ranges of arrays. The JDK's codec takes only whole arrays, which would copy each record twice. */
 public final class Base64Range {
   private static final byte[] DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
       .getBytes(StandardCharsets.US_ASCII);
@@ -17,7 +14,7 @@ public final class Base64Range {
   /** The two digits for twelve bits. */
   private static final char[] PAIRS = new char[1 << 12];
 
-  /** Of each byte as a digit; -1 if it is none. */
+  /** The value of each byte as a digit, or -1. */
   private static final byte[] VALUES = new byte[256];
 
   static {
@@ -55,9 +52,9 @@ public final class Base64Range {
   }
 
   /**
-   * Decodes whole groups of four digits, of which the last may be padded, over their own beginning.
+   * Decodes groups of four digits in place. The last group may be padded.
    *
-   * @return where the bytes end; -1 for anything else, which is spoilt then
+   * @return the end of the decoded bytes, or -1 for invalid input, which is then partly overwritten
    */
   public static int decodeInPlace(byte[] bytes, int from, int to) {
     if ((to - from) % 4 != 0) {

@@ -1,11 +1,10 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How keys and values are written inside the JSON of a request or an answer. */
+/** The encoding of keys and values in the JSON of a request or a response. */
 public enum EmbeddedFormat {
   /** Any JSON value; stored as its compact text. */
   JSON("application/vnd.kafka.json.v2+json"),
@@ -13,7 +12,7 @@ public enum EmbeddedFormat {
   BINARY("application/vnd.kafka.binary.v2+json"),
   /** Plain strings; stored as their UTF-8 bytes. */
   TEXT("application/vnd.kafka.text.v2+json"),
-  /** For reading only: JSON where it is JSON, else text or Base64, marked as such. Shows every record. */
+  /** Only for reading: JSON if possible, otherwise text or base64 with a marker. It can represent every record. */
   AUTO("application/vnd.ottla.auto.v2+json");
 
   private final String mediaType;
@@ -22,7 +21,6 @@ public enum EmbeddedFormat {
     this.mediaType = mediaType;
   }
 
-  /** The media type that names the format. */
   public String mediaType() {
     return mediaType;
   }
@@ -37,16 +35,12 @@ public enum EmbeddedFormat {
     return null;
   }
 
-  /** The name without what all of them share: {@code json}, {@code binary}, {@code text} or {@code auto}. */
+  /** Returns {@code json}, {@code binary}, {@code text} or {@code auto}. */
   public String shortName() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /**
-   * The format of a produce request. Plain {@code application/json} means JSON.
-   *
-   * @throws OttlaException 415 for a missing or other type
-   */
+  /** Returns the format of a produce request. Plain {@code application/json} means JSON. */
   public static EmbeddedFormat ofContentType(@Nullable String header) {
     String essence = MediaTypes.essence(header);
     EmbeddedFormat format = essence.equals(MediaTypes.JSON) ? JSON : named(essence);

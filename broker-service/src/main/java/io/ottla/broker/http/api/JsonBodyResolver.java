@@ -13,7 +13,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.Objects;
@@ -30,9 +29,8 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * Reads {@code @RequestBody} records, in place of Spring's message converters: within the memory for requests, in every
- * encoding that the API takes, and strictly, so that a number in quotation marks or a misspelt field is refused with
- * what to write instead.
+ * Binds {@code @RequestBody} records in place of Spring's message converters. It charges the request's memory, accepts
+ * all encodings of the API, and is strict: a quoted number or a misspelled field is rejected with a correction.
  */
 public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(
@@ -49,7 +47,6 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
 
   private final BodyReader bodies;
 
-  /** Reads through {@code bodies}. */
   public JsonBodyResolver(BodyReader bodies) {
     this.bodies = bodies;
   }
@@ -88,7 +85,7 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     return value;
   }
 
-  /** Refuses null for what may be left out but not be nothing; a record could not tell the two apart. */
+  /** Rejects null for a field that may be absent but not null, which a record cannot distinguish. */
   private static final class NullIsNotAbsent extends JsonParserDelegate {
     NullIsNotAbsent(JsonParser json) {
       super(json);
@@ -104,7 +101,7 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     }
   }
 
-  /** @throws OttlaException 415 when the body is not what this path takes */
+  /** Rejects a request whose Content-Type is not a JSON type that this path accepts. */
   public static void requireJson(HttpServletRequest request) {
     String type = MediaTypes.essence(request.getContentType());
     if (ApiPath.isV3(request.getRequestURI())) {

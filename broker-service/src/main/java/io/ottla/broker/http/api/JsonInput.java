@@ -8,22 +8,18 @@ import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.json.DupDetector;
 import com.fasterxml.jackson.core.json.JsonReadContext;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
 import io.ottla.formats.json.JsonLimits;
 import io.ottla.formats.json.JsonSyntax;
 import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * JSON from clients: strict, in UTF-8, within {@link JsonLimits}. Nothing that breaks these rules gets further than the
- * parser.
- */
+/** Parses JSON from clients strictly, in UTF-8 and within {@link JsonLimits}. */
 public final class JsonInput {
-  /** A record's value stands in an object in an array in an object. */
+  /** The nesting around a record's value: an object in an array in an object. */
   private static final int ENVELOPE = 3;
   private static final JsonFactory STRICT = JsonLimits.parsers(ENVELOPE);
-  /** For what is stored already: whatever is JSON may be shown as JSON. */
+  /** Stored values have no limits: any valid JSON can be returned as JSON. */
   private static final JsonFactory LENIENT = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(10_000)
           .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
@@ -33,18 +29,13 @@ public final class JsonInput {
   private JsonInput() {
   }
 
-  /** What is done with a parser. */
   @FunctionalInterface
   public interface Reading<T extends @Nullable Object> {
-    /** Reads the body; the parser stands before its first token. */
+    /** Reads the body. The parser is positioned before the first token. */
     T read(JsonParser parser) throws IOException;
   }
 
-  /**
-   * Reads a request body.
-   *
-   * @throws OttlaException 400 for what is not JSON, or breaks a limit
-   */
+  /** Reads a request body, and throws MALFORMED_BODY if it is not JSON or exceeds a limit. */
   public static <T extends @Nullable Object> T read(byte[] body, Reading<T> reading) {
     if (!Utf8.isValid(body)) {
       throw ErrorCode.MALFORMED_BODY.exception("The body is not valid UTF-8.");

@@ -5,9 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The media types of the API. */
 public final class MediaTypes {
-  /** Control and metadata answers, and produce answers. */
+  /** Responses of the v2 API that contain no records. */
   public static final String V2 = "application/vnd.kafka.v2+json";
-  /** Answers under {@code /v3}. */
+  /** Responses of the v3 API. */
   public static final String JSON = "application/json";
 
   /** Record batches as they are stored. */
@@ -38,7 +38,7 @@ public final class MediaTypes {
     return null;
   }
 
-  /** What an error on a path is written as when nothing better is known: the type its success has. */
+  /** Returns the default media type of the responses on a path, including errors. */
   public static String natural(String path) {
     return ApiPath.isV3(path) ? JSON : V2;
   }

@@ -3,16 +3,12 @@ package io.ottla.broker.http.api;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
-/** Numbers in paths. */
+/** Parses numbers in paths, and creates the errors for path segments that name nothing. */
 public final class PathParameters {
   private PathParameters() {
   }
 
-  /**
-   * The number of a partition; it may be negative or too large, which only the topic can tell.
-   *
-   * @throws OttlaException 404/404 for what is not a number
-   */
+  /** Parses a partition number. The caller must check that the topic has this partition. */
   public static int partition(String text) {
     try {
       return Integer.parseInt(text);
@@ -21,11 +17,7 @@ public final class PathParameters {
     }
   }
 
-  /**
-   * The id of a broker.
-   *
-   * @throws OttlaException 404/404 for what is not a number
-   */
+  /** Parses a broker ID. */
   public static int broker(String text) {
     try {
       return Integer.parseInt(text);

@@ -13,9 +13,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Lets a request in when this broker knows enough to answer it. Before its metadata include its own registration it
- * would deny topics that exist. After it slept, and when a path names something it does not know, it first asks the
- * controllers: another broker may have acknowledged it a moment ago.
+ * Delays a request until this broker's metadata is recent enough to serve it. Until the metadata includes the broker's
+ * own registration, it may lack topics that exist. After a pause, or if a path names an unknown topic or partition, the
+ * broker first catches up with the controllers: another broker may just have acknowledged its creation.
  */
 public final class StartedInterceptor implements HandlerInterceptor {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -24,11 +24,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
   private final BiConsumer<HttpServletRequest, String> known;
   private volatile boolean started;
 
-  /**
-   * Watches {@code view}.
-   *
-   * @param known refuses topics of which the client may not know whether they exist
-   */
+  /** @param known rejects a topic that the client may not describe */
   public StartedInterceptor(BrokerView view, BiConsumer<HttpServletRequest, String> known) {
     this.view = view;
     this.known = known;
@@ -45,11 +41,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
     return true;
   }
 
-  /**
-   * Waits until a request can be answered that names this topic and partition, if any.
-   *
-   * @throws OttlaException when that takes too long
-   */
+  /** Waits until the broker can serve a request for this topic and partition, and fails if that takes too long. */
   public void admit(HttpServletRequest request, @Nullable String topic, @Nullable String partition)
       throws InterruptedException {
     boolean first = !started;

@@ -7,14 +7,14 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Takes a JSON value out of a request as its compact text: the client's own characters without the white space between
- * them. Nothing is decoded and encoded again, so numbers and escapes stay as they were written.
+ * Extracts a JSON value from a request without its white space. Nothing is re-encoded, so numbers and escapes stay as
+ * the client wrote them.
  */
 public final class CompactJson {
   private CompactJson() {
   }
 
-  /** The value whose first token the parser stands on; afterwards it stands on the last. */
+  /** Returns the value at the current token, and leaves the parser at its last token. */
   public static byte[] take(JsonParser parser, byte[] body) throws IOException {
     int from = (int) parser.currentTokenLocation().getByteOffset();
     JsonInput.skipValue(parser);
@@ -29,9 +29,7 @@ public final class CompactJson {
     return length == copy.length ? copy : Arrays.copyOf(copy, length);
   }
 
-  /**
-   * Takes the insignificant white space out of the valid JSON value that begins there, and returns where it ends then.
-   */
+  /** Removes the white space from the valid JSON value at {@code from}, and returns its new end. */
   static int compactInPlace(byte[] json, int from) {
     int out = from;
     int depth = 0;
@@ -58,7 +56,7 @@ public final class CompactJson {
     return out;
   }
 
-  /** The quote that closes a string; the length of the body if there is none. */
+  /** Returns the index of the closing quote, or the length of the body if there is none. */
   static int endOfString(byte[] body, int quote) {
     int i = ByteScan.escaped(body, quote + 1, body.length);
     while (i < body.length && body[i] != '"') {

@@ -1,21 +1,20 @@
 package io.ottla.broker.http.api.v2;
 
 /**
- * Finds what parsing takes at most for one record of a produce request, before anything is made of it. Text exists as
- * characters, as a string and as bytes for a moment; names and small values are objects, many times as large as they
- * are written.
+ * Estimates the peak memory for parsing one record of a produce request, before the parser runs. Text briefly exists as
+ * characters, as a string and as bytes. Names and small values become objects that are much larger than their text.
  */
 final class CostliestRecord {
   private static final int PER_BYTE = 4;
   private static final int PER_QUOTE = 32;
   private static final int PER_ELEMENT = 16;
-  /** A record stands in an array in an object. */
+  /** A record is an object in an array in an object. */
   private static final int DEPTH = 3;
 
   private CostliestRecord() {
   }
 
-  /** Bytes of memory; of JSON that breaks off, or is none, for the whole. */
+  /** Returns the bytes for the costliest record. Truncated or invalid JSON counts as one record. */
   static long in(byte[] body) {
     long costliest = 0;
     long cost = 0;

@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeaderFields {
   private final JsonParser json;
-  private final Function<String, OttlaException> refusal;
+  private final Function<String, OttlaException> error;
 
-  /** @param refusal what to throw, given what is wrong */
-  public HeaderFields(JsonParser json, Function<String, OttlaException> refusal) {
+  /** @param error creates the exception for a message */
+  public HeaderFields(JsonParser json, Function<String, OttlaException> error) {
     this.json = json;
-    this.refusal = refusal;
+    this.error = error;
   }
 
-  /** The headers that begin with this token. */
+  /** Reads the headers that start at this token. */
   public List<Header> read(JsonToken token) throws IOException {
     return switch (token) {
       case VALUE_NULL -> List.of();
       case START_ARRAY -> array();
       case START_OBJECT -> object();
-      default -> throw refusal.apply("'headers' must be an array or an object");
+      default -> throw error.apply("'headers' must be an array or an object");
     };
   }
 
@@ -49,7 +49,7 @@ public final class HeaderFields {
     List<Header> headers = new ArrayList<>();
     for (JsonToken element = json.nextToken(); element != JsonToken.END_ARRAY; element = json.nextToken()) {
       if (element != JsonToken.START_OBJECT) {
-        throw refusal.apply("A header must be an object with 'key' and 'value'");
+        throw error.apply("A header must be an object with 'key' and 'value'");
       }
       headers.add(header());
     }
@@ -65,17 +65,17 @@ public final class HeaderFields {
       switch (name) {
         case "key", "name" -> {
           if (token != JsonToken.VALUE_STRING || key != null) {
-            throw refusal.apply("A header's key must be one string");
+            throw error.apply("A header's key must be one string");
           }
           key = text(json.getText());
         }
         case "value" -> value = scalar(token);
         case "value_encoding" -> encoding = json.getText();
-        default -> throw refusal.apply("Unknown field '" + name + "' in a header");
+        default -> throw error.apply("Unknown field '" + name + "' in a header");
       }
     }
     if (key == null) {
-      throw refusal.apply("A header has no 'key'");
+      throw error.apply("A header has no 'key'");
     }
     return new Header(key, value == null ? null : bytes(value, encoding));
   }
@@ -89,16 +89,16 @@ public final class HeaderFields {
         try {
           return Base64.getDecoder().decode(value);
         } catch (IllegalArgumentException e) {
-          throw refusal.apply("A header value is not base64 (add \"value_encoding\":\"text\" to send text)");
+          throw error.apply("A header value is not base64 (add \"value_encoding\":\"text\" to send text)");
         }
       }
-      default -> throw refusal.apply("A header's 'value_encoding' must be text or base64");
+      default -> throw error.apply("A header's 'value_encoding' must be text or base64");
     }
   }
 
   private @Nullable String scalar(JsonToken token) throws IOException {
     if (!token.isScalarValue()) {
-      throw refusal.apply("A header value must be a string");
+      throw error.apply("A header value must be a string");
     }
     return token == JsonToken.VALUE_NULL ? null : json.getText();
   }
@@ -111,7 +111,7 @@ public final class HeaderFields {
   private byte[] utf8(String text) {
     byte[] utf8 = Utf8.encode(text);
     if (utf8 == null) {
-      throw refusal.apply("A header contains half of a character");
+      throw error.apply("A header contains half of a character");
     }
     return utf8;
   }

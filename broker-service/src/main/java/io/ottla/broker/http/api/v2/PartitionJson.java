@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one partition as elements of a JSON array, up to the first that the format cannot show: measured
- * first, then written.
+ * Writes a partition's records as elements of a JSON array, up to the first that the format cannot represent. The
+ * constructor computes the length.
  */
 final class PartitionJson {
   private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
@@ -30,10 +30,10 @@ final class PartitionJson {
 
   private final PackedRecords records;
   private final EmbeddedFormat format;
-  /** What stands before the key, and between value and offset. */
+  /** The constant text before the key, and between the value and the offset. */
   private final byte[] opening;
   private final byte[] place;
-  /** How each key and value is shown, where the format leaves that open. */
+  /** The encoding of each key and value in the {@code auto} format. */
   private final StoredAs[] forms;
   private int shown;
   private long length;
@@ -50,17 +50,17 @@ final class PartitionJson {
     }
   }
 
-  /** How many records can be shown. */
+  /** Returns the number of records that the format can represent. */
   int shown() {
     return shown;
   }
 
-  /** Their bytes, without the commas between them. */
+  /** Returns their length, without the commas between them. */
   long length() {
     return length;
   }
 
-  /** Why the next one cannot be shown; null when all can. */
+  /** Returns why the next record cannot be represented, or null if there is no next record. */
   @Nullable
   String problem() {
     return problem;
@@ -84,7 +84,7 @@ final class PartitionJson {
     return true;
   }
 
-  /** Bytes of a key or a value; -1 if the format cannot show it. */
+  /** Returns the length of a key or value, or -1 if the format cannot represent it. */
   private long measure(int field, byte[] bytes, int at, int size, byte[] encodingName) {
     if (size < 0) {
       return NULL_LENGTH;
@@ -104,7 +104,7 @@ final class PartitionJson {
     };
   }
 
-  /** @param first whether nothing stands before them in the array */
+  /** @param first whether these are the first elements of the array */
   void writeTo(JsonBytes out, boolean first) {
     for (int i = 0; i < shown; i++) {
       write(first && i == 0 ? out : out.raw(','), i);

@@ -24,13 +24,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of a produce request in one pass, straight into records; keys and values stay in the body, where one
- * that is decoded takes the place of its own text, and are never built as trees. Everything is checked before anything
- * is handed on, so a refused request has written nothing. One use, one thread.
+ * A streaming parser for the body of a produce request. Keys and values are decoded in place and stay in the body; no
+ * JSON tree is built. The whole body is validated first, so a rejected request has written nothing.
  */
 final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;
-  /** Room for so many is little enough to be made before any is counted. */
+  /** The initial capacity, which is too small to need accounting. */
   private static final int FIRST_RECORDS = 128;
 
   private final byte[] body;
@@ -56,15 +55,14 @@ final class ProduceParser {
   }
 
   /**
-   * The records of a body, at least one.
+   * Returns the records of a body, at least one.
    *
-   * @param body changed, and theirs afterwards
+   * @param body is modified, and the records point into it
    * @param textKeys whether a string key in the JSON format loses its quotes
-   * @param urlPartition partition named by the path, which the records may not contradict
-   * @param takesPartitionTwice whether they may repeat it
-   * @param memory holds afterwards what they take beside the body
-   * @throws OttlaException 400, 413 or 422
-   * @throws io.ottla.common.error.OttlaException BUSY when there is no memory for them now
+   * @param urlPartition the partition in the path, which the records must not contradict
+   * @param takesPartitionTwice whether the records may repeat that partition
+   * @param memory is charged for the records, excluding the body
+   * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer urlPartition, boolean takesPartitionTwice, int maxRecords, HeldMemory memory) {
@@ -231,12 +229,12 @@ final class ProduceParser {
     bytes.set(body, from, end);
   }
 
-  /** Where the value at which the parser stands begins in the body; its location would be an object for each. */
+  /** Returns the index of the current value in the body. The parser's location would allocate an object. */
   private static int start(JsonParser json) {
     return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
   }
 
-  /** Where the string ends at which it stands; it has checked that then, and does not look there again. */
+  /** Returns the end of the current string. The parser has then validated it, and does not read those bytes again. */
   private int end(JsonParser json) throws IOException {
     json.finishToken();
     return CompactJson.endOfString(body, start(json)) + 1;
@@ -259,7 +257,7 @@ final class ProduceParser {
       try {
         return Base64.getDecoder().decode(json.getText());
       } catch (IllegalArgumentException e) {
-        // told below
+        // rejected below
       }
     }
     throw ErrorCode.INVALID_BASE64.exception(inRecord("The " + what + " is not a base64 string"));
@@ -298,7 +296,7 @@ final class ProduceParser {
         return format == EmbeddedFormat.BINARY ? timestamp : Timestamps.requireMillis(timestamp);
       }
     } catch (ArithmeticException | NumberFormatException e) {
-      // told below
+      // rejected below
     } catch (IllegalArgumentException e) {
       throw ErrorCode.MALFORMED_BODY.exception(inRecord("'timestamp': " + e.getMessage()));
     }

@@ -12,17 +12,16 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Where a reader of a whole topic stands, as text for a URL: {@code 0:57,1:12@<topic id>}. A partition's number is left
- * out when it follows the one before it, so that a thousand partitions fit; the first one is served first. {@code t}
- * and milliseconds since 1970 stand for the first record that is not earlier, where an offset was not known yet. What
- * is not named begins at its first record.
+ * The positions of a client that reads a whole topic, as text for a URL: {@code 0:57,1:12@<topic id>}. A partition's
+ * number is omitted if it follows the previous one, so that a thousand partitions fit. The first partition is served
+ * first. {@code t} and a timestamp stand for the first record at or after that time, if the offset was not known yet. A
+ * partition that the cursor does not name starts at its first record.
  */
 record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   static final String PARAMETER = "cursor";
-  /** What fits twice into an answer's head, which every request takes memory for. */
+  /** The cursor must fit twice into the response headers, for which every request reserves memory. */
   private static final int LONGEST = 7_500;
 
-  /** @throws OttlaException 400 when the text is no cursor */
   static TopicCursor parse(String text) {
     int at = text.indexOf('@');
     List<ReadPosition> positions = new ArrayList<>();
@@ -58,12 +57,7 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
         + "of an answer said.");
   }
 
-  /**
-   * The text.
-   *
-   * @param beganMs when the read began: what was to begin at the end of a partition that could not be asked begins with
-   *     what came since
-   */
+  /** @param beganMs the start time of the read. It replaces the end of a partition whose leader was unavailable. */
   String text(long beganMs) {
     StringBuilder text = new StringBuilder();
     int before = -2;
