@@ -2,7 +2,7 @@ package io.ottla.cli.bench;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
-import java.nio.ByteBuffer;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one partition from its start to an end known beforehand, in large pieces. */
@@ -31,16 +31,20 @@ final class DrainScript implements Script {
   }
 
   @Override
-  public @Nullable ByteBuffer next() {
+  public @Nullable ClassicHttpRequest next() {
     return offset >= endOffset ? null
-        : endpoint.request("GET",
-            path + "?offset=" + offset + "&timeout=5000&max_records=100000&max_bytes=" + PIECE_BYTES,
-            "Accept: " + format.mediaType(), "");
+        : endpoint.get(path + "?offset=" + offset + "&timeout=5000&max_records=100000&max_bytes=" + PIECE_BYTES,
+            format.mediaType());
   }
 
   @Override
-  public HttpResponseReader reader() {
-    return new HttpResponseReader(format == ReadFormat.BATCHES ? new BatchReader(this::take)::accept : null);
+  public Response newResponse() {
+    return new Response(format == ReadFormat.BATCHES ? new BatchReader(this::take)::accept : null);
+  }
+
+  @Override
+  public int bufferBytes() {
+    return 128 << 10;
   }
 
   private void take(byte @Nullable [] key, byte @Nullable [] value) {
@@ -50,16 +54,17 @@ final class DrainScript implements Script {
   }
 
   @Override
-  public int answered(HttpResponseReader response) {
+  public int verify(Response response) {
     int records = response.status() == 200 ? response.offsets() + fromBatches : 0;
     fromBatches = 0;
     if (records == 0) {
       throw new CommandFailure(ExitCode.FAILED, "a read of " + path + " at " + offset + " of " + endOffset
           + " failed, status " + response.status() + ": " + response.bodyText());
     }
-    if (response.nextOffset() >= 0 && response.nextOffset() != offset + records) {
+    String nextOffset = response.header("Next-Offset");
+    if (!nextOffset.isEmpty() && Long.parseLong(nextOffset) != offset + records) {
       throw new CommandFailure(ExitCode.FAILED, path + " at " + offset + ": " + records
-          + " records, but the next offset is said to be " + response.nextOffset());
+          + " records, but the next offset is said to be " + nextOffset);
     }
     offset += records;
     return records;

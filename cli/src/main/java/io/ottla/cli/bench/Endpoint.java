@@ -1,15 +1,14 @@
 package io.ottla.cli.bench;
 
 import io.ottla.cli.security.Login;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.ByteBuffer;
-import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.support.ClassicRequestBuilder;
 
-/** A server to load: where it is, who asks it, and how a request to it reads. */
-record Endpoint(InetSocketAddress address, String path, boolean talksTls, Login login) {
+/** A server's address and credentials, and a factory for requests to that server. */
+record Endpoint(InetSocketAddress address, String path, boolean tls, Login login) {
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
 
@@ -20,22 +19,24 @@ record Endpoint(InetSocketAddress address, String path, boolean talksTls, Login 
     return new Endpoint(new InetSocketAddress(url.getHost(), port), path, tls, login);
   }
 
-  /** What goes over a channel to it, which still waits. */
-  Wire over(SocketChannel channel) throws IOException {
-    return talksTls ? TlsWire.over(channel, login.trust(), address) : new Wire.Plain(channel);
-  }
-
-  /** For messages. */
   String name() {
     return address.getHostString() + ":" + address.getPort();
   }
 
-  ByteBuffer request(String method, String resource, String header, String body) {
+  ClassicHttpRequest get(String resource, String accept) {
+    return request("GET", resource).addHeader("Accept", accept).build();
+  }
+
+  ClassicHttpRequest post(String resource, String contentType, String body) {
+    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+    return request("POST", resource).addHeader("Content-Type", contentType)
+        .addHeader("Content-Length", Integer.toString(bytes.length)).setEntity(bytes, null).build();
+  }
+
+  private ClassicRequestBuilder request(String method, String resource) {
+    ClassicRequestBuilder request = ClassicRequestBuilder.create(method).setPath(path + resource)
+        .addHeader("Host", name());
     String authorization = login.authorization();
-    byte[] bytes = (method + " " + path + resource + " HTTP/1.1\r\nHost: " + name() + "\r\n" + header
-        + (authorization == null ? "" : "\r\nAuthorization: " + authorization)
-        + (body.isEmpty() ? "" : "\r\nContent-Length: " + body.length()) + "\r\n\r\n" + body)
-        .getBytes(StandardCharsets.US_ASCII);
-    return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
+    return authorization == null ? request : request.addHeader("Authorization", authorization);
   }
 }

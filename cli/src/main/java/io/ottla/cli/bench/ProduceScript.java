@@ -2,7 +2,7 @@ package io.ottla.cli.bench;
 
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
-import java.nio.ByteBuffer;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Keyed produce requests with acks=all, built beforehand and sent in turn. */
@@ -11,9 +11,9 @@ final class ProduceScript implements Script {
   private static final int MOST_VARIANTS = 64;
 
   private final Endpoint endpoint;
-  private final ByteBuffer[] requests;
+  private final ClassicHttpRequest[] requests;
   private final int recordsPerRequest;
-  private final boolean goesOnWhenRefused;
+  private final boolean toleratesOverload;
   private long left;
   private int turn;
 
@@ -23,23 +23,23 @@ final class ProduceScript implements Script {
     this.endpoint = endpoint;
     this.recordsPerRequest = recordsPerRequest;
     this.left = most;
-    this.goesOnWhenRefused = false;
+    this.toleratesOverload = false;
     String first = body(format, recordsPerRequest, samples);
-    this.requests = new ByteBuffer[Math.clamp(BYTES_BUILT_PER_SCRIPT / first.length(), 4, MOST_VARIANTS)];
+    this.requests = new ClassicHttpRequest[Math.clamp(BYTES_BUILT_PER_SCRIPT / first.length(), 4, MOST_VARIANTS)];
     for (int i = 0; i < requests.length; i++) {
-      requests[i] = endpoint.request("POST", "/topics/" + topic, "Content-Type: " + format.mediaType(),
+      requests[i] = endpoint.post("/topics/" + topic, format.mediaType(),
           i == 0 ? first : body(format, recordsPerRequest, samples));
     }
   }
 
   /** For one more connection: the same requests, so that thousands take no more memory than a few. */
-  ProduceScript(ProduceScript like, int firstTurn, boolean goesOnWhenRefused) {
+  ProduceScript(ProduceScript like, int firstTurn, boolean toleratesOverload) {
     this.endpoint = like.endpoint;
     this.recordsPerRequest = like.recordsPerRequest;
     this.requests = like.requests;
     this.left = like.left;
     this.turn = firstTurn;
-    this.goesOnWhenRefused = goesOnWhenRefused;
+    this.toleratesOverload = toleratesOverload;
   }
 
   static String body(RecordFormat format, int records, SampleRecords samples) {
@@ -57,17 +57,17 @@ final class ProduceScript implements Script {
   }
 
   @Override
-  public @Nullable ByteBuffer next() {
-    return left-- > 0 ? requests[turn++ % requests.length].duplicate() : null;
+  public @Nullable ClassicHttpRequest next() {
+    return left-- > 0 ? requests[turn++ % requests.length] : null;
   }
 
   @Override
-  public boolean goesOnWhenRefused() {
-    return goesOnWhenRefused;
+  public boolean toleratesOverload() {
+    return toleratesOverload;
   }
 
   @Override
-  public int answered(HttpResponseReader response) {
+  public int verify(Response response) {
     // A record that was refused has no offset, or null for one.
     if (response.status() != 200 || response.offsets() != recordsPerRequest) {
       throw new CommandFailure(ExitCode.FAILED,

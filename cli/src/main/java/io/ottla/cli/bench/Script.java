@@ -1,26 +1,30 @@
 package io.ottla.cli.bench;
 
-import java.nio.ByteBuffer;
+import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What one connection sends, request after request. One thread. */
+/** The sequence of requests that one connection sends. Not thread-safe. */
 interface Script {
   Endpoint server();
 
-  /** The next request, ready to be read out; null when there is nothing left to send. */
+  /** Returns the next request, or null at the end. */
   @Nullable
-  ByteBuffer next();
+  ClassicHttpRequest next();
 
-  /** Judges the response to the last request and returns the records in it; throws when it is not a full success. */
-  int answered(HttpResponseReader response);
+  /** Returns the number of records in the response to the last request, or throws if it is not a full success. */
+  int verify(Response response);
 
-  /** What reads its responses. */
-  default HttpResponseReader reader() {
-    return new HttpResponseReader();
+  default Response newResponse() {
+    return new Response(null);
   }
 
-  /** Whether the refusal of an overloaded server is counted, instead of being judged. */
-  default boolean goesOnWhenRefused() {
+  /** The size of the connection's buffers. It is small by default, because a run may have thousands of connections. */
+  default int bufferBytes() {
+    return 4 << 10;
+  }
+
+  /** Whether a rejection by an overloaded server is counted instead of ending the run. */
+  default boolean toleratesOverload() {
     return false;
   }
 }

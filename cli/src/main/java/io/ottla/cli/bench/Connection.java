@@ -1,0 +1,85 @@
+package io.ottla.cli.bench;
+
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.net.Socket;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+
+/**
+ * A blocking keep-alive connection. It uses HttpCore without a pool or interceptors, because the load generator often
+ * shares its CPUs with the servers. One thread sends requests; any thread may close the connection.
+ */
+final class Connection implements AutoCloseable {
+  private static final int CONNECT_TIMEOUT_MS = 40_000;
+
+  private final Socket socket = new Socket();
+  private final DefaultBHttpClientConnection http;
+  private boolean reusable = true;
+
+  Connection(Endpoint server, int bufferBytes) {
+    // With this chunk size, a request that fits into the buffer is sent in one write.
+    http = new DefaultBHttpClientConnection(
+        Http1Config.custom().setBufferSize(bufferBytes).setChunkSizeHint(bufferBytes).build());
+    try {
+      socket.setTcpNoDelay(true);
+      socket.connect(server.address(), CONNECT_TIMEOUT_MS);
+      http.bind(server.tls() ? handshake(server) : socket);
+    } catch (IOException e) {
+      close();
+      throw new CommandFailure(ExitCode.UNREACHABLE, "cannot reach " + server.name() + ": " + e.getMessage());
+    }
+  }
+
+  private Socket handshake(Endpoint server) throws IOException {
+    SSLContext trust = server.login().trust();
+    SSLSocketFactory factory = trust == null ? (SSLSocketFactory) SSLSocketFactory.getDefault()
+        : trust.getSocketFactory();
+    SSLSocket tls = (SSLSocket) factory.createSocket(socket, server.address().getHostString(), socket.getPort(), true);
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    tls.setSSLParameters(parameters);
+    tls.setSoTimeout(CONNECT_TIMEOUT_MS);
+    tls.startHandshake();
+    tls.setSoTimeout(0);
+    return tls;
+  }
+
+  /** Sends a request and reads the whole response. */
+  void exchange(ClassicHttpRequest request, Response response) throws IOException, HttpException {
+    try {
+      http.sendRequestHeader(request);
+      http.sendRequestEntity(request);
+      http.flush();
+    } catch (IOException e) {
+      // An overloaded server may respond and close without reading the body. If it did not respond, the read fails.
+      reusable = false;
+    }
+    ClassicHttpResponse received = http.receiveResponseHeader();
+    if (received.getCode() != 204)
+      http.receiveResponseEntity(received);
+    response.read(received);
+    reusable &= !response.header("Connection").equalsIgnoreCase("close");
+  }
+
+  boolean isReusable() {
+    return reusable;
+  }
+
+  @Override
+  public void close() {
+    try {
+      socket.close();
+    } catch (IOException e) {
+      // No response is outstanding, or the run has already failed.
+    }
+  }
+}
