@@ -1,9 +1,8 @@
 package io.ottla.cli.produce;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.ottla.cli.produce.CsvRows.Row;
 import io.ottla.cli.terminal.Json;
-import io.ottla.formats.text.CsvRows;
-import io.ottla.formats.text.CsvRows.Row;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,6 @@
 package io.ottla.cli.produce;
 
-import io.ottla.formats.text.CsvRows;
-import io.ottla.formats.text.CsvRows.Row;
+import io.ottla.cli.produce.CsvRows.Row;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

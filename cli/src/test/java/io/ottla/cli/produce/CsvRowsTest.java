@@ -1,13 +1,14 @@
-package io.ottla.formats.text;
+package io.ottla.cli.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.formats.text.CsvRows.BadRow;
-import io.ottla.formats.text.CsvRows.Row;
+import io.ottla.cli.produce.CsvRows.BadRow;
+import io.ottla.cli.produce.CsvRows.Row;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every table that a spreadsheet can write is read as it was; what is ambiguous is refused. */
 @Tag("simulation")
@@ -78,5 +80,48 @@ class CsvRowsTest {
   void whatIsAmbiguousIsRefusedWithItsLine(String text, long line, String why) {
     assertThatThrownBy(() -> read(text, ',')).isInstanceOfSatisfying(BadRow.class,
         bad -> assertThat(bad.line()).isEqualTo(line)).hasMessageContaining(why);
+  }
+
+  @Test
+  void readingResumesOnTheLineAfterABadRow() throws IOException {
+    byte[] text = "\"a\nb\"c,d\n1, \"2\n3,\"4\" \n5,\"6\n7".getBytes(StandardCharsets.UTF_8);
+    CsvRows rows = new CsvRows(inPieces(text), ',', false);
+
+    assertBadRow(rows, 2, "after the closing quote");
+    assertBadRow(rows, 3, "a blank stands before the quote");
+    assertThat(rows.next()).isEqualTo(new Row(4, List.of("3", "4")));
+    assertBadRow(rows, 5, "never closed");
+    assertThat(rows.next()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\n", "\r\n", "\r"})
+  void aRowIsReturnedWithoutWaitingForMoreInput(String lineEnd) throws IOException {
+    InputStream pipe = new SequenceInputStream(
+        inPieces(("a, \"b" + lineEnd + "c\",  d" + lineEnd).getBytes(StandardCharsets.UTF_8)), new InputStream() {
+          @Override
+          public int read() {
+            throw new AssertionError("would block");
+          }
+
+          @Override
+          public int read(byte[] buffer, int offset, int length) {
+            return read();
+          }
+        });
+
+    assertThat(new CsvRows(pipe, ',', true).next()).isEqualTo(new Row(1, List.of("a", "b\nc", " d")));
+  }
+
+  @Test
+  void anUnclosedQuoteIsRejectedAtTheSizeLimit() {
+    byte[] text = ("a,\"" + ("x".repeat(1023) + "\n").repeat(65 << 10)).getBytes(StandardCharsets.UTF_8);
+
+    assertBadRow(new CsvRows(new ByteArrayInputStream(text), ',', false), 1, "not closed within 64 MiB");
+  }
+
+  private static void assertBadRow(CsvRows rows, long line, String reason) {
+    assertThatThrownBy(rows::next).isInstanceOfSatisfying(BadRow.class, bad -> assertThat(bad.line()).isEqualTo(line))
+        .hasMessageContaining(reason);
   }
 }
