@@ -1,40 +1,64 @@
 package io.ottla.cli;
 
+import io.ottla.cli.access.AclsCommand;
+import io.ottla.cli.access.KeysCommand;
+import io.ottla.cli.access.QuotasCommand;
+import io.ottla.cli.access.UsersCommand;
+import io.ottla.cli.backup.BackupCommand;
+import io.ottla.cli.backup.RestoreCommand;
+import io.ottla.cli.bench.BenchCommand;
+import io.ottla.cli.brokers.BrokersCommand;
+import io.ottla.cli.cluster.DownCommand;
+import io.ottla.cli.cluster.NodeCommand;
+import io.ottla.cli.cluster.StartCommand;
+import io.ottla.cli.cluster.StatusCommand;
+import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.Context;
+import io.ottla.cli.configs.ConfigsCommand;
+import io.ottla.cli.consume.ConsumeCommand;
+import io.ottla.cli.groups.GroupsCommand;
 import io.ottla.cli.local.Installation;
+import io.ottla.cli.partitions.PartitionsCommand;
+import io.ottla.cli.produce.ProduceCommand;
+import io.ottla.cli.quorum.FeaturesCommand;
+import io.ottla.cli.quorum.MetadataCommand;
+import io.ottla.cli.quorum.QuorumCommand;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
+import io.ottla.cli.topics.TopicsCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import org.jspecify.annotations.Nullable;
 
-/** The root command. It does nothing itself; each subcommand is a class of its own. */
-@Command(name = "ottla", description = "A log cluster that you talk to with curl.", synopsisSubcommandLabel = "COMMAND",
-    versionProvider = Version.class, subcommands = {
-        UpCommand.class, DevCommand.class, StatusCommand.class, NodeCommand.class, DownCommand.class,
+/** The root command. It runs a subcommand and maps failures to messages and exit codes. */
+@Command(name = "ottla", description = "A log cluster that you talk to with curl.",
+    versionProvider = Ottla.Version.class, subcommands = {
+        StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class, DownCommand.class,
         TopicsCommand.class,
         PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class, ConsumeCommand.class, GroupsCommand.class,
         ConfigsCommand.class, UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class,
         FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class,
-        RestoreCommand.class, CompletionCommand.class},
+        RestoreCommand.class, Ottla.Completion.class},
     footer = {"",
         "Five minutes:", "  ottla up", "  ottla topics create demo --partitions 6",
         "  git log --pretty='%%an %%s' | ottla produce demo",
         "  ottla consume demo --from-beginning", "", "Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 conflict,",
         "  5 denied, 6 unreachable, 7 outcome unknown, 8 partly done"})
-public final class Ottla implements Runnable {
-  @Spec
-  private @Nullable CommandSpec command;
+public final class Ottla extends CommandGroup {
+  private final Context context;
+
   @Option(names = {"-h",
       "--help"}, usageHelp = true, scope = CommandLine.ScopeType.INHERIT, description = "Show this help.")
   private boolean help;
@@ -43,10 +67,13 @@ public final class Ottla implements Runnable {
   @Option(names = "--debug", scope = CommandLine.ScopeType.INHERIT, description = "Print the stack trace of a failure.")
   private boolean debug;
 
+  Ottla(Context context) {
+    this.context = context;
+  }
+
   @Override
-  public void run() {
-    if (command != null)
-      throw new ParameterException(command.commandLine(), "which command?");
+  protected Context context() {
+    return context;
   }
 
   /** Runs the command line of this process. */
@@ -63,7 +90,7 @@ public final class Ottla implements Runnable {
 
   /** Runs one command line and returns the exit status. */
   public static int run(Context context, String... arguments) {
-    CommandLine line = new CommandLine(new Ottla(), new CommandFactory(context));
+    CommandLine line = new CommandLine(new Ottla(context));
     Console console = context.console();
     line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
@@ -115,5 +142,26 @@ public final class Ottla implements Runnable {
         console.say("       " + failure.hint());
     }
     return failure.exitCode();
+  }
+
+  @Command(name = "completion", description = "Print a script that has bash and zsh complete commands and options.",
+      footer = {
+          "", "Examples:", "  source <(ottla completion)", "  ottla completion | sudo tee "
+              + "/etc/bash_completion.d/ottla"})
+  static final class Completion extends BaseCommand implements Callable<Integer> {
+    @Override
+    public Integer call() {
+      console().print(AutoComplete.bash("ottla", spec().root().commandLine()));
+      return ExitCode.OK;
+    }
+  }
+
+  /** The output of {@code ottla --version}, from the jar's manifest. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      String version = Version.class.getPackage().getImplementationVersion();
+      return new String[] {"ottla " + (version == null ? "(unpackaged build)" : version)};
+    }
   }
 }

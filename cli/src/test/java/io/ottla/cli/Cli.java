@@ -1,5 +1,6 @@
 package io.ottla.cli;
 
+import io.ottla.cli.command.Context;
 import io.ottla.cli.terminal.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,6 +3,7 @@ package io.ottla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.command.Context;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.ByteArrayInputStream;

@@ -3,6 +3,8 @@ package io.ottla.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.cli.Cli.Outcome;
+import io.ottla.cli.command.Context;
+import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
@@ -13,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import io.ottla.cli.terminal.Console;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +35,7 @@ class OttlaTest {
     PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     Console console = new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Console.Terminals.NONE,
         false);
-    return new CommandLine(new Ottla(), new CommandFactory(new Context(console, Path.of("."), "java", Map.of())))
+    return new CommandLine(new Ottla(new Context(console, Path.of("."), "java", Map.of())))
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
 

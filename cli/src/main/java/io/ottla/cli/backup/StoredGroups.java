@@ -46,7 +46,7 @@ final class StoredGroups {
 
   /** Reads all groups of a cluster, in the form that {@code cluster.json} has. */
   static JsonNode read(ClusterClient client) {
-    ArrayNode all = Json.mapper().createArrayNode();
+    ArrayNode all = Json.array();
     for (JsonNode listed : new Groups(client).list()) {
       String name = listed.path("consumer_group_id").asText();
       ObjectNode group = all.addObject().put("group", name);

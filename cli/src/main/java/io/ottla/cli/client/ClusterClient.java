@@ -105,6 +105,16 @@ public final class ClusterClient {
     return checked(read(path, "*/*")).json();
   }
 
+  /** Returns the elements of a v3 collection. The path is relative to the cluster's path. */
+  public JsonNode list(String path) {
+    return warned(checked(read(cluster() + path, "*/*"))).json().path("data");
+  }
+
+  /** Changes a v3 resource, or throws the error. The path is relative to the cluster's path. */
+  public Reply change(String method, String path, Object body) {
+    return checked(write(method, cluster() + path, body));
+  }
+
   /** A GET's answer, whatever its status, from the first server that gives one. */
   public Reply read(String path, String accept) {
     return call(Call.get(path, accept), true, timeout);
@@ -122,7 +132,7 @@ public final class ClusterClient {
   }
 
   /** Passes on the {@code Warning} headers of a response, and returns the response. */
-  Reply warned(Reply reply) {
+  private Reply warned(Reply reply) {
     reply.headers().allValues("Warning")
         .forEach(text -> warnings.accept("warning: " + text.replaceFirst("^299 - ", "")));
     return reply;

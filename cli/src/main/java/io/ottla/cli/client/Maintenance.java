@@ -20,6 +20,11 @@ public final class Maintenance {
 
   /** A partition by name and number. */
   public record Partition(String topic, int number) {
+    /** The partition that an element of a v3 response refers to. */
+    public static Partition of(JsonNode element) {
+      return new Partition(element.path("topic_name").asText(), element.path("partition_id").asInt());
+    }
+
     /** Parses {@code topic:number}. */
     public static Partition parse(String text) {
       int colon = text.lastIndexOf(':');

@@ -102,7 +102,7 @@ final class GroupConsumer {
       reply.ifPresent(told -> troubles.accept(told.errorMessage()));
     }
     join();
-    return new Page(Json.mapper().createArrayNode(), List.of(), false);
+    return new Page(Json.array(), List.of(), false);
   }
 
   /** Whether an answer means that the consumer is gone, or not in a state to go on. */

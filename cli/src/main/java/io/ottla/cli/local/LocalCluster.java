@@ -78,6 +78,11 @@ public final class LocalCluster {
     return seen;
   }
 
+  /** Whether at least one node is running. */
+  public boolean isRunning() {
+    return stopped().size() < spec.nodes().size();
+  }
+
   /** The nodes that have no process. */
   public List<NodeSpec> stopped() {
     return spec.nodes().stream().filter(node -> process(node).running().isEmpty()).toList();

@@ -7,7 +7,9 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 
@@ -26,6 +28,10 @@ public final class Json {
     return MAPPER.createObjectNode();
   }
 
+  public static ArrayNode array() {
+    return MAPPER.createArrayNode();
+  }
+
   public static ObjectMapper mapper() {
     return MAPPER;
   }
@@ -37,23 +43,20 @@ public final class Json {
 
   /** Compact, on one line. */
   public static String compact(Object value) {
-    return write(() -> MAPPER.writeValueAsString(value));
+    return write(MAPPER.writer(), value);
   }
 
   /** Indented, for people and for state files. */
   public static String pretty(Object value) {
-    return write(() -> MAPPER.writerWithDefaultPrettyPrinter().writeValueAsString(value));
+    return write(MAPPER.writerWithDefaultPrettyPrinter(), value);
   }
 
-  private static String write(Writing writing) {
+  private static String write(ObjectWriter writer, Object value) {
     try {
-      return writing.text();
+      return writer.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  private interface Writing {
-    String text() throws JsonProcessingException;
-  }
 }

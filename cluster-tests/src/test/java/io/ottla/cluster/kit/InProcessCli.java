@@ -1,6 +1,6 @@
 package io.ottla.cluster.kit;
 
-import io.ottla.cli.Context;
+import io.ottla.cli.command.Context;
 import io.ottla.cli.terminal.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

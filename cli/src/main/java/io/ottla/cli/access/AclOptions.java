@@ -1,0 +1,158 @@
+package io.ottla.cli.access;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.terminal.Json;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Which access control entries are meant, with the options of Kafka's {@code kafka-acls}: every combination of what is
+ * named.
+ */
+final class AclOptions {
+  private static final String ANY = "ANY";
+  private static final String LITERAL = "LITERAL";
+
+  @Option(names = "--topic", paramLabel = "NAME", description = "For this topic; * for all.")
+  private List<String> topics = new ArrayList<>();
+  @Option(names = "--group", paramLabel = "NAME", description = "For this consumer group; * for all.")
+  private List<String> groups = new ArrayList<>();
+  @Option(names = "--cluster", description = "For the cluster itself.")
+  private boolean cluster;
+  @Option(names = "--transactional-id", paramLabel = "ID", description = "For this transactional id; * for all.")
+  private List<String> transactionalIds = new ArrayList<>();
+  @Option(names = "--user-principal", paramLabel = "NAME", description = "For this user; * for all.")
+  private List<String> users = new ArrayList<>();
+  @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
+      description = "literal, or prefixed for all names that begin so; to find entries also match (those that stand "
+          + "for the name) and any. Default: literal; any for list, and for remove without a resource.")
+  private @Nullable String pattern;
+  @Option(names = "--allow-principal", paramLabel = "PRINCIPAL",
+      description = "Who may: User:NAME, Group:NAME, or User:* for all.")
+  private List<String> allowed = new ArrayList<>();
+  @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "Who may not, whatever else allows it.")
+  private List<String> denied = new ArrayList<>();
+  @Option(names = "--host", paramLabel = "ADDRESS",
+      description = "Only from this address, for allowed and denied principals.")
+  private List<String> hosts = new ArrayList<>();
+  @Option(names = "--allow-host", paramLabel = "ADDRESS",
+      description = "Only from this address, for the principals of --allow-principal.")
+  private List<String> allowedHosts = new ArrayList<>();
+  @Option(names = "--deny-host", paramLabel = "ADDRESS",
+      description = "Only from this address, for the principals of --deny-principal.")
+  private List<String> deniedHosts = new ArrayList<>();
+  @Option(names = "--operation", paramLabel = "OPERATION",
+      description = "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, "
+          + "IdempotentWrite or All.")
+  private List<String> operations = new ArrayList<>();
+
+  private record Resource(String type, @Nullable String name) {}
+
+  /** @param hosts empty if no address is specified */
+  private record Principal(@Nullable String name, String permission, List<String> hosts) {}
+
+  /** Whether nothing narrows the entries down. */
+  boolean isEmpty() {
+    return resources().isEmpty() && principals().isEmpty() && hosts.isEmpty() && operations.isEmpty();
+  }
+
+  /** Entries to make; what is not said is as wide as it can be. */
+  List<ObjectNode> toMake() {
+    if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
+      throw new IllegalArgumentException("say for what (--topic, --group, --cluster) and for whom (--allow-principal)");
+    }
+    return combined(resources(), principals(), "*", orElse(operations, "ALL"), LITERAL);
+  }
+
+  /** Filters for a listing, in which an option that is not specified matches every ACL. */
+  List<ObjectNode> toFind() {
+    return filters(ANY);
+  }
+
+  /**
+   * As {@link #toFind}, except that a resource name matches only literal ACLs unless a pattern type is specified, as in
+   * kafka-acls.
+   */
+  List<ObjectNode> toRemove() {
+    return filters(removesOnlyLiterals() ? LITERAL : ANY);
+  }
+
+  boolean removesOnlyLiterals() {
+    return pattern == null && !resources().isEmpty();
+  }
+
+  private List<ObjectNode> filters(String defaultPattern) {
+    List<Resource> wanted = resources();
+    List<Principal> whom = principals();
+    return combined(wanted.isEmpty() ? List.of(new Resource(ANY, null)) : wanted,
+        whom.isEmpty() ? List.of(new Principal(null, ANY, hosts)) : whom, null, orElse(operations, ANY),
+        defaultPattern);
+  }
+
+  private static List<@Nullable String> orElse(List<String> given, @Nullable String absent) {
+    List<@Nullable String> values = new ArrayList<>(given);
+    if (values.isEmpty()) {
+      values.add(absent);
+    }
+    return values;
+  }
+
+  private List<Resource> resources() {
+    List<Resource> all = new ArrayList<>();
+    topics.forEach(name -> all.add(new Resource("TOPIC", name)));
+    groups.forEach(name -> all.add(new Resource("GROUP", name)));
+    if (cluster) {
+      all.add(new Resource("CLUSTER", "kafka-cluster"));
+    }
+    transactionalIds.forEach(name -> all.add(new Resource("TRANSACTIONAL_ID", name)));
+    users.forEach(name -> all.add(new Resource("USER", name)));
+    return all;
+  }
+
+  private List<Principal> principals() {
+    List<Principal> all = new ArrayList<>(principals(allowed, "ALLOW", allowedHosts));
+    all.addAll(principals(denied, "DENY", deniedHosts));
+    return all;
+  }
+
+  /** Without any principal, a host option selects the ACLs of all principals that have its permission. */
+  private List<Principal> principals(List<String> names, String permission, List<String> ownHosts) {
+    List<String> from = Stream.concat(hosts.stream(), ownHosts.stream()).toList();
+    if (!names.isEmpty() || ownHosts.isEmpty()) {
+      return names.stream().map(name -> new Principal(name, permission, from)).toList();
+    }
+    if (!allowed.isEmpty() || !denied.isEmpty()) {
+      String option = "--" + permission.toLowerCase(Locale.ROOT);
+      throw new IllegalArgumentException(
+          option + "-host applies to the principals of " + option + "-principal, but none is specified");
+    }
+    return List.of(new Principal(null, permission, from));
+  }
+
+  private List<ObjectNode> combined(List<Resource> resources, List<Principal> principals, @Nullable String defaultHost,
+      List<@Nullable String> doing, String usualPattern) {
+    List<ObjectNode> all = new ArrayList<>();
+    for (Resource resource : resources) {
+      for (Principal principal : principals) {
+        for (String host : orElse(principal.hosts(), defaultHost)) {
+          for (String operation : doing) {
+            all.add(Json.object().put("resource_type", resource.type()).put("resource_name", resource.name())
+                .put("pattern_type", pattern == null ? usualPattern : pattern.toUpperCase(Locale.ROOT))
+                .put("principal", principal.name()).put("host", host).put("operation", constant(operation))
+                .put("permission", principal.permission()));
+          }
+        }
+      }
+    }
+    return all;
+  }
+
+  /** DescribeConfigs is DESCRIBE_CONFIGS. */
+  private static String constant(@Nullable String operation) {
+    return String.valueOf(operation).replaceAll("([a-z])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,99 @@
+package io.ottla.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "acls", description = "Access control entries: who may do what. The options are those of "
+    + "kafka-acls.",
+    footer = {
+        "", "Examples:",
+        "  ottla acls add --allow-principal User:alice --operation Read --operation Write --topic shop- "
+            + "--resource-pattern-type prefixed",
+        "  ottla acls list --topic shop-orders --resource-pattern-type match", "",
+        "What nothing allows is denied; what one entry denies no other allows."})
+public final class AclsCommand extends CommandGroup {
+  private static final String[] FIELDS = {"resource_type", "resource_name", "pattern_type", "principal", "host",
+      "operation", "permission"};
+
+  @Command(name = "list", description = "List access control entries.", footer = {"", "Examples:", "  ottla acls list",
+      "  ottla acls list --topic orders --resource-pattern-type match"})
+  void list(@Mixin ServerOptions server, @Mixin AclOptions options,
+      @Option(names = "--json", description = "Print a JSON array.") boolean json) {
+    ClusterClient client = server.client(context());
+    Set<JsonNode> found = new LinkedHashSet<>();
+    options.toFind().forEach(filter -> client.list(path(filter)).forEach(acl -> found.add(described(acl))));
+    print(found, json);
+  }
+
+  @Command(name = "add",
+      description = "Allow or deny something: one entry for each combination of what is named, all or none.", footer = {
+          "", "Examples:",
+          "  ottla acls add --allow-principal User:alice --operation Read --topic orders --group billing",
+          "  ottla acls add --deny-principal User:bob --topic salaries"})
+  void add(@Mixin ServerOptions server, @Mixin AclOptions options,
+      @Option(names = "--json", description = "Print the entries as a JSON array.") boolean json) {
+    ObjectNode body = Json.object();
+    ArrayNode data = body.putArray("data").addAll(options.toMake());
+    server.client(context()).change("POST", "/acls:batch", body);
+    Set<JsonNode> made = new LinkedHashSet<>();
+    data.forEach(acl -> made.add(described(acl)));
+    print(made, json);
+  }
+
+  @Command(name = "remove",
+      description = "Remove the access control entries that fit all that is named, and show them.", footer = {
+          "", "Examples:", "  ottla acls remove --allow-principal User:alice --topic orders",
+          "  ottla acls remove --allow-principal User:alice"})
+  void remove(@Mixin ServerOptions server, @Mixin AclOptions options,
+      @Option(names = "--json", description = "Print a JSON array.") boolean json) {
+    if (options.isEmpty()) {
+      throw new IllegalArgumentException("say which entries to remove");
+    }
+    ClusterClient client = server.client(context());
+    Set<JsonNode> removed = new LinkedHashSet<>();
+    options.toRemove().forEach(filter -> client.change("DELETE", path(filter), "").json().path("data")
+        .forEach(acl -> removed.add(described(acl))));
+    print(removed, json);
+    if (removed.isEmpty() && options.removesOnlyLiterals()) {
+      console().say("no literal ACL matches; to remove prefixed ACLs, add --resource-pattern-type prefixed");
+    }
+  }
+
+  private static String path(ObjectNode filter) {
+    return filter.properties().stream().filter(field -> !field.getValue().isNull())
+        .map(field -> field.getKey() + "=" + ClusterClient.segment(field.getValue().asText()))
+        .collect(Collectors.joining("&", "/acls?", ""));
+  }
+
+  private static JsonNode described(JsonNode acl) {
+    ObjectNode own = Json.object();
+    for (String field : FIELDS) {
+      own.set(field, acl.path(field));
+    }
+    return own;
+  }
+
+  private void print(Set<JsonNode> acls, boolean json) {
+    if (json) {
+      console().print(Json.compact(acls));
+      return;
+    }
+    Table table = new Table("PRINCIPAL", "PERMISSION", "OPERATION", "RESOURCE", "NAME", "PATTERN", "HOST");
+    acls.forEach(acl -> table.row(acl.path("principal").asText(), acl.path("permission").asText(),
+        acl.path("operation").asText(), acl.path("resource_type").asText(), acl.path("resource_name").asText(),
+        acl.path("pattern_type").asText(), acl.path("host").asText()));
+    table.printTo(console());
+  }
+}

@@ -1,0 +1,74 @@
+package io.ottla.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "keys", description = "API keys, which programs log in with in place of a user's password.", footer = {
+    "", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
+    "Use one as `--user ID --password-file FILE`, or as the header `Authorization: Bearer ID.SECRET`."})
+public final class KeysCommand extends CommandGroup {
+  @Command(name = "list", description = "List API keys, without their secrets.", footer = {"", "Examples:",
+      "  ottla keys list", "  ottla keys list --json | jq -r .[].key"})
+  void list(@Mixin ServerOptions server,
+      @Option(names = "--json", description = "Print a JSON array.") boolean json) {
+    JsonNode keys = server.client(context()).list("/api-keys");
+    if (json) {
+      ArrayNode array = Json.array();
+      keys.forEach(key -> array.add(described(key)));
+      console().print(Json.compact(array));
+      return;
+    }
+    Table table = new Table("KEY", "USER", "CREATED", "EXPIRES", "DESCRIPTION");
+    keys.forEach(key -> table.row(key.path("key_id").asText(), key.path("user_name").asText(),
+        key.path("created_at").asText(), key.path("expires_at").asText("never"), key.path("description").asText()));
+    table.printTo(console());
+  }
+
+  @Command(name = "create",
+      description = "Create an API key that may do what a user may. Its secret is shown this once.", footer = {
+          "", "Examples:", "  ottla keys create alice --description import --days 90",
+          "  ottla keys create alice --json | jq -r .secret"})
+  void create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
+      @Option(names = "--description", paramLabel = "TEXT", defaultValue = "",
+          description = "What it is for.") String description,
+      @Option(names = "--days", description = "After how many days it ends. Default: never.") @Nullable Integer days,
+      @Option(names = "--json", description = "Print the key as JSON.") boolean json) {
+    ObjectNode body = Json.object().put("user_name", user).put("description", description);
+    if (days != null) {
+      body.put("lifetime_ms", Duration.ofDays(days).toMillis());
+    }
+    JsonNode key = server.client(context()).change("POST", "/api-keys", body).json();
+    if (json) {
+      console().print(Json.compact(described(key).put("secret", key.path("secret").asText())));
+    } else {
+      new Table("KEY", "SECRET").row(key.path("key_id").asText(), key.path("secret").asText())
+          .printTo(console());
+      console().say("Keep the secret: it is not shown again.");
+    }
+  }
+
+  private static ObjectNode described(JsonNode key) {
+    return Json.object().put("key", key.path("key_id").asText()).put("user", key.path("user_name").asText())
+        .put("description", key.path("description").asText()).put("created", key.path("created_at").asText())
+        .put("expires", key.path("expires_at").asText(null));
+  }
+
+  @Command(name = "delete", description = "Delete an API key: it is of no use any more.", footer = {"", "Examples:",
+      "  ottla keys list", "  ottla keys delete 5f1d9a20c4e83b77"})
+  void delete(@Mixin ServerOptions server, @Parameters(paramLabel = "KEY") String key) {
+    server.client(context()).change("DELETE", "/api-keys/" + ClusterClient.segment(key), "");
+    console().print("deleted " + key);
+  }
+}

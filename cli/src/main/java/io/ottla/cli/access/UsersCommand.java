@@ -1,0 +1,108 @@
+package io.ottla.cli.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Credentials;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.ControllerOptions;
+import io.ottla.cli.command.LoginOptions;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "users", description = "Users who log in with a password.",
+    footer = {
+        "", "Examples:", "  ottla users create alice", "  ottla acls add --allow-principal User:alice --topic orders",
+        "",
+        "What users may do, `ottla acls` says."})
+public final class UsersCommand extends CommandGroup {
+  private static final String NEW_PASSWORD = "File with the password; else it is asked for.";
+
+  @Command(name = "list", description = "List users.", footer = {"", "Examples:", "  ottla users list",
+      "  ottla users list --json | jq -r .[].user"})
+  void list(@Mixin ServerOptions server,
+      @Option(names = "--json", description = "Print a JSON array.") boolean json) {
+    JsonNode users = server.client(context()).list("/users");
+    if (json) {
+      ArrayNode array = Json.array();
+      users.forEach(user -> array.addObject().put("user", user.path("user_name").asText()).put("enabled",
+          user.path("is_enabled").asBoolean()));
+      console().print(Json.compact(array));
+      return;
+    }
+    Table table = new Table("USER", "STATE");
+    users.forEach(
+        user -> table.row(user.path("user_name").asText(),
+            user.path("is_enabled").asBoolean() ? "enabled" : "disabled"));
+    table.printTo(console());
+  }
+
+  @Command(name = "create", description = "Create a user, who may do nothing yet.", footer = {"", "Examples:",
+      "  ottla users create alice", "  ottla users create alice --new-password-file alice.password"})
+  void create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
+      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
+    server.client(context()).change("POST", "/users",
+        Json.object().put("user_name", user).put("password", password(file, user)));
+    console().print("created " + user);
+  }
+
+  @Command(name = "password", description = "Give a user another password.", footer = {"", "Examples:",
+      "  ottla users password alice", "  ottla users password alice --new-password-file alice.password"})
+  void password(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
+      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
+    server.client(context()).change("PUT", path(user) + "/password",
+        Json.object().put("password", password(file, user)));
+    console().print("changed the password of " + user);
+  }
+
+  @Command(name = "disable", description = "Let a user log in no more, also with API keys.", footer = {"",
+      "Examples:", "  ottla users disable alice", "  ottla users enable alice"})
+  void disable(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
+    server.client(context()).change("PATCH", path(user), Json.object().put("is_enabled", false));
+    console().print("disabled " + user);
+  }
+
+  @Command(name = "enable", description = "Let a user log in again.", footer = {"", "Examples:",
+      "  ottla users enable alice", "  ottla users list"})
+  void enable(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
+    server.client(context()).change("PATCH", path(user), Json.object().put("is_enabled", true));
+    console().print("enabled " + user);
+  }
+
+  @Command(name = "delete", description = "Delete a user with its API keys. Access control entries that name it stay.",
+      footer = {
+          "", "Examples:", "  ottla users delete alice", "  ottla acls remove --allow-principal User:alice"})
+  void delete(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
+    server.client(context()).change("DELETE", path(user), "");
+    console().print("deleted " + user);
+  }
+
+  @Command(name = "reset",
+      description = "Make somebody an administrator with a new password when no administrator can log in.", footer = {
+          "", "Examples:", "  ottla users reset admin", "  ottla users reset admin --controller controller-1:9090", "",
+          "Needs the controllers' secret. The user is made if need be, and enabled; API keys that it had,",
+          "and what denied changes of the cluster to it, are removed. The controllers' log says that it happened."})
+  void reset(@Mixin ControllerOptions controllers, @Parameters(paramLabel = "USER") String user,
+      @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)
+      throws InterruptedException {
+    new Credentials(() -> controllers.active(context())).makeAdministrator(user, password(file, user))
+        .forEach(removed -> console().say("removed " + Json.compact(removed)));
+    console().print(user + " can log in and change the cluster");
+  }
+
+  private String password(@Nullable Path file, String user) {
+    return LoginOptions.password(context(), file, "New password of " + user);
+  }
+
+  private static String path(String user) {
+    return "/users/" + ClusterClient.segment(user);
+  }
+
+}

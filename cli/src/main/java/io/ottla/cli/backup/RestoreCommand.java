@@ -1,0 +1,59 @@
+package io.ottla.cli.backup;
+
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "restore", description = "Put the topics of a backup into a cluster that has none of them.", footer = {
+    "", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
+    "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
+    "Records keep their partition, order, key, headers and time. Offsets begin at 0 again; groups read on where they "
+        + "were.",
+    "Each topic keeps the settings that were effective for it, even if this cluster has other defaults.",
+    "Rights come first, users last. Those that the cluster has already stay as they are, and are named."})
+public final class RestoreCommand extends ClientCommand {
+  @Parameters(paramLabel = "DIRECTORY")
+  private Path directory = Path.of("");
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic; repeatable.")
+  private List<String> topics = new ArrayList<>();
+  @Option(names = {"--replication-factor",
+      "--rf"}, paramLabel = "N", description = "Of all topics, instead of the one that each had.")
+  private @Nullable Integer replicationFactor;
+  @Option(names = "--apply-retention",
+      description = "Give each topic its original retention limits even if they delete restored records immediately. "
+          + "By default, such a limit is raised and reported.")
+  private boolean applyRetention;
+  @Option(names = "--without-users", description = "Leave out users, API keys, access control entries and quotas.")
+  private boolean withoutUsers;
+  @Option(names = "--only-users", description = "Nothing but these.")
+  private boolean onlyUsers;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (onlyUsers && (withoutUsers || !topics.isEmpty())) {
+      throw new IllegalArgumentException("--only-users goes with neither --topic nor --without-users");
+    }
+    Restore restore = new Restore(console(), client(), server.credentials(context()));
+    try {
+      if (onlyUsers) {
+        restore.readUsers(directory);
+      } else {
+        restore.read(directory, new Restore.Options(topics,
+            replicationFactor == null ? OptionalInt.empty() : OptionalInt.of(replicationFactor), !withoutUsers,
+            applyRetention));
+      }
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.FAILED, "the restore failed: " + e.getMessage());
+    }
+    return ExitCode.OK;
+  }
+}

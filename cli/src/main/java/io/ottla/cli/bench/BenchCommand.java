@@ -1,0 +1,90 @@
+package io.ottla.cli.bench;
+
+import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.command.LoginOptions;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.security.Login;
+import io.ottla.cli.terminal.ExitCode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "bench",
+    description = "Measure how fast records are written and read back: on a cluster that it starts and removes, or on "
+        + "a server that runs.",
+    footer = {
+        "", "Examples:", "  ottla bench    # about five minutes", "  ottla bench --set durability=os --json os.json",
+        "  ottla bench --beside os.json",
+        "  ottla bench --url http://127.0.0.1:8081 --records 1 --connections 16 --rate 500",
+        "  ottla bench --url https://broker:8082 --user alice --password-file alice.password", "",
+        "The table is Markdown. The first request that fails ends the run."})
+public final class BenchCommand extends BaseCommand implements Callable<Integer> {
+  @ArgGroup
+  private Where where = new Where();
+  @Option(names = "--data-dir", paramLabel = "DIR",
+      description = "The disk to use: the cluster's data goes into a new directory there, which is removed "
+          + "afterwards. With --url it is only measured how long a forced write takes there.")
+  private @Nullable Path directory;
+  @Mixin
+  private BenchOptions options = new BenchOptions();
+  @Mixin
+  private LoginOptions login = new LoginOptions();
+
+  /** Either, or. */
+  private static final class Where {
+    @Option(names = "--url", split = ",", paramLabel = "URL",
+        description = "Load this server, which has the paths of the Kafka REST conventions; several of one cluster, "
+            + "separated by commas, share the connections.")
+    private List<String> urls = new ArrayList<>();
+    @ArgGroup(exclusive = false)
+    private BenchCluster.Layout layout = new BenchCluster.Layout();
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    options.check();
+    if (where.urls.isEmpty() && login.isNamed()) {
+      throw new IllegalArgumentException("a login goes with --url: the cluster that is started here is open");
+    }
+    Map<String, String> setting = Machine.described();
+    Path disk = directory;
+    if (where.urls.isEmpty()) {
+      try (BenchCluster cluster = new BenchCluster(context(), where.layout,
+          disk == null ? context().installation().state() : disk)) {
+        cluster.start();
+        setting.putAll(cluster.described());
+        measure("Ottla", cluster.urls(), Login.NONE, setting, () -> Map.of("memory after the load", cluster.memory()));
+        cluster.finished();
+      }
+    } else {
+      if (disk != null)
+        setting.put("one forced write", forced(disk));
+      measure(String.join(", ", where.urls), where.urls.stream().map(ServerOptions::url).toList(),
+          login.login(context()),
+          setting, Map::of);
+    }
+    return ExitCode.OK;
+  }
+
+  static String forced(Path directory) {
+    return Machine.forceMicros(directory) + " µs (4 KiB, median)";
+  }
+
+  private void measure(String subject, List<URI> urls, Login as, Map<String, String> setting,
+      Supplier<Map<String, String>> after) throws InterruptedException {
+    try (HttpTarget target = new HttpTarget(urls, options, as)) {
+      target.durability().ifPresent(durability -> setting.put("durability", durability));
+      BenchReport report = new Bench(options, target, console()::say).run(subject, setting);
+      report.with(after.get()).publish(options, console()::print);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package io.ottla.cli.cluster;
+
+import io.ottla.cli.command.Context;
+import io.ottla.cli.local.AotTraining;
+import io.ottla.cli.local.App;
+import io.ottla.cli.local.ClusterSpec;
+import io.ottla.cli.local.DataDirectory;
+import io.ottla.cli.local.Distribution;
+import io.ottla.cli.local.Distribution.Packaged;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeCommandLine;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.Ports;
+import io.ottla.cli.local.RunningSettings;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** From a layout to a cluster that serves: applications unpacked and trained, processes started, readiness awaited. */
+public final class ClusterStart {
+  private static final Duration ABORT_GRACE = Duration.ofSeconds(10);
+  private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
+  private final Context context;
+  private final Distribution distribution;
+  private final NodeCommandLine commandLine;
+
+  public ClusterStart(Context context) {
+    this.context = context;
+    this.distribution = new Distribution(context.installation(), context.java());
+    this.commandLine = new NodeCommandLine(context.java());
+  }
+
+  /**
+   * The cluster of this directory, with the wanted settings laid over its own: the stored one if there is one, grown by
+   * the brokers that are wanted in addition, else the wanted one.
+   */
+  public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
+    return adopt(directory, wanted, List.of());
+  }
+
+  /**
+   * As the other, for {@code up} and {@code dev}. A node reads its settings only when it starts, so a running node with
+   * other settings is stopped if the user allows a restart. Otherwise the command fails; the settings stay stored, for
+   * a restart of one node at a time.
+   */
+  public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, List<String> unset, boolean restart)
+      throws InterruptedException {
+    LocalCluster cluster = adopt(directory, wanted, unset);
+    List<NodeSpec> outdated = new ArrayList<>();
+    Set<String> changed = new TreeSet<>();
+    for (NodeSpec node : cluster.spec().nodes()) {
+      List<String> pending = new RunningSettings(cluster, node).pending();
+      if (!pending.isEmpty()) {
+        outdated.add(node);
+        changed.addAll(pending);
+      }
+    }
+    if (!outdated.isEmpty() && !restart) {
+      throw new CommandFailure(ExitCode.CONFLICT,
+          "the change of " + String.join(", ", changed) + " is stored but not in effect: it needs a restart of "
+              + outdated.stream().map(NodeSpec::title).collect(Collectors.joining(", ")),
+          "run this command again with --restart, or restart one node at a time with `ottla node restart ID`");
+    }
+    cluster.stop(outdated, RESTART_GRACE, new Narrator(context.console(), 0));
+    return cluster;
+  }
+
+  private LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, List<String> unset) {
+    ClusterSpec stored = directory.load().orElse(wanted);
+    if (!wanted.extendsBrokersOf(stored)) {
+      throw new CommandFailure(ExitCode.CONFLICT,
+          directory.root() + " holds a cluster of another shape: " + shape(stored),
+          "leave the options out to start that one, choose another --data-dir, or `ottla down --wipe` first");
+    }
+    for (String name : unset) {
+      if (wanted.settings().containsKey(name)) {
+        throw new IllegalArgumentException("--set and --unset both name " + name + ": choose one");
+      }
+      if (!stored.settings().containsKey(name)) {
+        context.console().say("warning: --unset " + name + " has no effect, because that setting is not stored");
+      }
+    }
+    ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes())
+        .withSettings(wanted.settings()).withoutSettings(unset);
+    if (directory.load().isEmpty()) {
+      directory.createSecrets(); // a cluster that has none keeps running without
+    }
+    directory.store(spec);
+    return new LocalCluster(directory, spec);
+  }
+
+  private static String shape(ClusterSpec spec) {
+    String ports = String.join(", ",
+        spec.nodes().stream().map(node -> node.title() + " on " + node.internalPort()).toList());
+    return spec.controllers().size() + " controllers, " + spec.brokers().size() + " brokers (" + ports + ")";
+  }
+
+  /** Makes the AOT caches that these nodes lack. */
+  public void train(List<NodeSpec> nodes) throws InterruptedException {
+    // Before the training, which takes a while.
+    Ports.requireFree(nodes);
+    if (!context.environment().containsKey("OTTLA_NO_AOT")) {
+      new AotTraining(distribution, commandLine, message -> context.console().say(faint(message))).train(apps(nodes));
+    }
+  }
+
+  /** Starts these nodes of the cluster and waits until the whole of what was started serves. */
+  public void start(LocalCluster cluster, List<NodeSpec> nodes, List<NodeSpec> awaited, Duration limit)
+      throws InterruptedException {
+    Map<App, Packaged> packaged = new EnumMap<>(App.class);
+    apps(nodes).forEach(app -> packaged.put(app, distribution.unpacked(app)));
+    Narrator narrator = new Narrator(context.console(), nodes.size());
+    cluster.start(nodes, (node, marker) -> commandLine.of(cluster.directory(), cluster.spec(), node,
+        Objects.requireNonNull(packaged.get(node.app())), marker, List.of()), narrator);
+    try {
+      cluster.awaitReady(awaited, limit, narrator);
+    } catch (CommandFailure failure) {
+      if (failure.exitCode() == ExitCode.FAILED) {
+        // A node that ended at once will not come back by itself: leave nothing half started behind.
+        cluster.stop(nodes, ABORT_GRACE, LocalCluster.Listener.SILENT);
+      }
+      throw failure;
+    }
+  }
+
+  private static Set<App> apps(List<NodeSpec> nodes) {
+    return nodes.stream().map(NodeSpec::app).collect(Collectors.toCollection(() -> EnumSet.noneOf(App.class)));
+  }
+
+  private String faint(String text) {
+    return context.console().coloured(Console.Colour.FAINT, text);
+  }
+}

@@ -1,0 +1,36 @@
+package io.ottla.cli.cluster;
+
+import io.ottla.cli.command.Context;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Which local clusters {@code status}, {@code node} and {@code down} are about. */
+final class LocalOptions {
+  @Option(names = "--data-dir", paramLabel = "DIR",
+      description = "The cluster whose data is there (default: those that `up` and `dev` make).")
+  private @Nullable Path dataDirectory;
+
+  /** The one named, or whatever {@code up} and {@code dev} left in their default places; never empty. */
+  List<LocalCluster> clusters(Context context) {
+    List<LocalCluster> clusters = find(context);
+    if (clusters.isEmpty()) {
+      throw new CommandFailure(ExitCode.NOT_FOUND,
+          "no local cluster in " + context.defaultClusterDirectory().getParent(),
+          "`ottla up` starts one, `--data-dir DIR` names another place");
+    }
+    return clusters;
+  }
+
+  boolean nothingLocal(Context context) {
+    return find(context).isEmpty();
+  }
+
+  private List<LocalCluster> find(Context context) {
+    return dataDirectory == null ? context.localClusters(null).toList() : List.of(context.localCluster(dataDirectory));
+  }
+}

@@ -1,0 +1,100 @@
+package io.ottla.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.HttpTransport;
+import io.ottla.cli.client.HttpTransport.Call;
+import io.ottla.cli.client.HttpTransport.Result;
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.command.Context;
+import io.ottla.cli.command.ControllerOptions;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The nodes of a cluster that was not started here, as its controllers and brokers describe it. */
+final class RemoteStatus {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** One row: a controller's state is its role in the quorum, a broker's what the controllers made of it. */
+  private record Node(int id, String role, String address, String state, boolean inService) {}
+
+  private final List<Node> nodes = new ArrayList<>();
+  private int replicas;
+  private int inSync;
+
+  private RemoteStatus() {
+  }
+
+  static RemoteStatus ask(Context context) throws InterruptedException {
+    RemoteStatus status = new RemoteStatus();
+    for (URI controller : new ControllerOptions().urls(context)) {
+      status.addController(context.internalCalls(null), controller);
+    }
+    new Maintenance(new ServerOptions().client(context)).brokers().forEach(status::addBroker);
+    return status;
+  }
+
+  private void addController(HttpTransport transport, URI url) throws InterruptedException {
+    Result result = transport.exchange(url, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
+    JsonNode report = result instanceof Result.Answered(var reply) && reply.ok() ? reply.json() : Json.object();
+    nodes.add(new Node(report.path("nodeId").asInt(-1), "controller", url.getAuthority(),
+        report.path("role").asText(report.path("state").asText("unreachable")).toLowerCase(Locale.ROOT),
+        isInService(report)));
+  }
+
+  /**
+   * Judges a controller by its status report. An observer that waits to become a voter is in service. An observer whose
+   * node id belongs to a voter is not: it has lost its disk, and the quorum lacks that vote.
+   */
+  static boolean isInService(JsonNode report) {
+    return switch (report.path("role").asText()) {
+      case "LEADER", "FOLLOWER" -> true;
+      case "OBSERVER" -> report.path("leader").isObject() && !report.path("voters").isEmpty()
+          && report.path("voters").valueStream().noneMatch(voter -> voter.path("nodeId").equals(report.path("nodeId")));
+      default -> false;
+    };
+  }
+
+  private void addBroker(JsonNode broker) {
+    String state = broker.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
+    nodes.add(new Node(broker.path("broker_id").asInt(), "broker",
+        broker.path("host").asText("?") + ":" + broker.path("port").asText("?"),
+        state, state.equals("active")));
+    replicas += broker.path("replicas").asInt();
+    inSync += broker.path("in_sync").asInt();
+  }
+
+  /** Whether any node may be stopped without that a partition or the quorum loses more than this one. */
+  boolean inSync() {
+    return replicas == inSync && nodes.stream().anyMatch(node -> node.state().equals("leader"))
+        && nodes.stream().allMatch(Node::inService);
+  }
+
+  void print(Console console, boolean json) {
+    if (json) {
+      ObjectNode status = Json.object();
+      ArrayNode rows = status.putArray("nodes");
+      for (Node node : nodes) {
+        ObjectNode row = rows.addObject();
+        row.set("id", node.id() < 0 ? row.nullNode() : row.numberNode(node.id()));
+        row.putArray("roles").add(node.role());
+        row.put("state", node.state()).put("address", node.address());
+      }
+      console.print(Json.pretty(status.put("replicas", replicas).put("inSync", inSync)));
+      return;
+    }
+    Table table = new Table("ID", "ROLES", "STATE", "ADDRESS");
+    nodes.forEach(node -> table.row(node.id() < 0 ? "?" : node.id(), node.role(), node.state(), node.address()));
+    table.printTo(console);
+    console.print("");
+    console.print(inSync + " of " + replicas + " replicas are in sync");
+  }
+}

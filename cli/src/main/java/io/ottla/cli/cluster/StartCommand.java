@@ -1,0 +1,166 @@
+package io.ottla.cli.cluster;
+
+import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.local.ClusterSpec;
+import io.ottla.cli.local.DataDirectory;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Starts the stopped nodes of a local cluster, and creates the cluster if it does not exist. */
+public abstract class StartCommand extends BaseCommand implements Callable<Integer> {
+  @Option(names = "--data-dir", paramLabel = "DIR",
+      description = "Where data, logs and pid files go; one cluster each.")
+  private @Nullable Path dataDirectory;
+
+  @Option(names = "--base-port", paramLabel = "PORT",
+      description = "Derive every port from this one (PORT..PORT+99) instead of the default ports.")
+  private @Nullable Integer basePort;
+
+  @Option(names = "--set", paramLabel = "KEY=VALUE",
+      description = "A setting for every node, e.g. --set durability=os; repeatable, remembered.")
+  Map<String, String> settings = new LinkedHashMap<>();
+
+  @Option(names = "--unset", paramLabel = "KEY",
+      description = "Remove a setting that an earlier --set stored; repeatable.")
+  private List<String> unset = new ArrayList<>();
+
+  @Option(names = "--restart", description = "Restart the running nodes whose settings have changed.")
+  private boolean restart;
+
+  @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "120",
+      description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
+  private int waitSeconds;
+
+  @Option(names = "--json", description = "Print the result as JSON.")
+  private boolean json;
+
+  abstract Path defaultDirectory();
+
+  /** The layout to start. Anything that the options do not specify stays as it is stored. */
+  abstract ClusterSpec wanted(Optional<ClusterSpec> stored, int firstPort);
+
+  abstract void printSummary(ClusterSpec spec, boolean started, double seconds);
+
+  @Override
+  public Integer call() throws InterruptedException {
+    long startNs = System.nanoTime();
+    DataDirectory directory = new DataDirectory(dataDirectory == null ? defaultDirectory() : dataDirectory);
+    ClusterStart starter = new ClusterStart(context());
+    directory.exclusively(() -> {
+      Optional<ClusterSpec> stored = directory.load();
+      int firstPort = chosen(basePort, stored.map(ClusterSpec::basePort), 0);
+      LocalCluster cluster = starter.adopt(directory, wanted(stored, firstPort), unset, restart);
+      List<NodeSpec> missing = cluster.stopped();
+      if (missing.isEmpty()) {
+        console().say("already running");
+      } else {
+        starter.train(missing);
+        starter.start(cluster, missing, cluster.spec().nodes(), Duration.ofSeconds(waitSeconds));
+      }
+      if (json) {
+        console().print(StatusJson.of(cluster));
+      } else {
+        printSummary(cluster.spec(), !missing.isEmpty(), (System.nanoTime() - startNs) / 1e9);
+        console().print("");
+        printUsage(console(), cluster);
+      }
+    });
+    return ExitCode.OK;
+  }
+
+  private static int chosen(@Nullable Integer specified, Optional<Integer> stored, int otherwise) {
+    return specified == null ? stored.orElse(otherwise) : specified;
+  }
+
+  private static void printUsage(Console console, LocalCluster cluster) {
+    ClusterSpec spec = cluster.spec();
+    URI first = spec.clientUrls().getFirst();
+    console.print("  clients     " + String.join("  ", spec.clientUrls().stream().map(URI::toString).toList()));
+    console.print("  swagger ui  " + first + "/swagger-ui.html");
+    console.print("  data, logs  " + cluster.directory().root());
+    console.print("");
+    console.print("Create a topic, write to it, read it:");
+    console.print("");
+    console.print("  ./ottla topics create demo --partitions 6" + dataDirectory(cluster));
+    console.print("  curl -s -X POST " + first
+        + "/topics/demo -H 'Content-Type: application/json' -d "
+        + "'{\"records\":[{\"key\":\"a\",\"value\":{\"hello\":\"world\"}}]}'");
+    console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
+  }
+
+  /** Commands find a cluster in a default place by themselves. */
+  private static String dataDirectory(LocalCluster cluster) {
+    boolean standard = cluster.directory().root().getParent() != null
+        && cluster.directory().root().getParent().endsWith(".ottla");
+    return standard ? "" : " --data-dir " + cluster.directory().root();
+  }
+
+  @Command(name = "up", description = "Start a local cluster and wait until it takes a produce.", footer = {"",
+      "Examples:",
+      "  ottla up", "  ottla up --brokers 4    # one more broker, if there are three",
+      "  ottla up --set durability=os",
+      "  ottla up --unset http.max.records --restart    # change a cluster that is running",
+      "  ottla up --data-dir /tmp/second --base-port 20000    # beside the first"})
+  public static final class Up extends StartCommand {
+    private static final int DEFAULT_NODES = 3;
+    @Option(names = "--controllers", paramLabel = "N", description = "How many controllers (default: 3).")
+    private @Nullable Integer controllers;
+    @Option(names = "--brokers", paramLabel = "N", description = "How many brokers (default: 3).")
+    private @Nullable Integer brokers;
+
+    @Override
+    Path defaultDirectory() {
+      return context().defaultClusterDirectory();
+    }
+
+    @Override
+    ClusterSpec wanted(Optional<ClusterSpec> stored, int firstPort) {
+      return ClusterSpec.cluster(chosen(controllers, stored.map(spec -> spec.controllers().size()), DEFAULT_NODES),
+          chosen(brokers, stored.map(spec -> spec.brokers().size()), DEFAULT_NODES), firstPort, settings);
+    }
+
+    @Override
+    void printSummary(ClusterSpec spec, boolean started, double seconds) {
+      if (started) {
+        console().print(console().coloured(Console.Colour.STRONG, String.format(
+            "%d controllers and %d brokers serve, after %.1f s", spec.controllers().size(), spec.brokers().size(),
+            seconds)));
+      }
+    }
+  }
+
+  @Command(name = "dev", description = "Start one combined node (controller and broker in one process) on port 8080.",
+      footer = {
+          "", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
+          "It runs in the background like a cluster does; `ottla down` stops it."})
+  public static final class Dev extends StartCommand {
+    @Override
+    Path defaultDirectory() {
+      return context().defaultDevDirectory();
+    }
+
+    @Override
+    ClusterSpec wanted(Optional<ClusterSpec> stored, int firstPort) {
+      return ClusterSpec.combined(firstPort, settings);
+    }
+
+    @Override
+    void printSummary(ClusterSpec spec, boolean started, double seconds) {
+      console().print(String.format("serving after %.1f s", seconds));
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package io.ottla.cli.cluster;
+
+import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.RunningSettings;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "status",
+    description = "Show the nodes of the local cluster, or those of the one that OTTLA_SERVER names.", footer = {
+        "", "Examples:",
+        "  ottla status",
+        "  ottla status --json | jq -r '.nodes[] | select(.state != \"ready\") | .id'", "",
+        "States: ready, not-ready (answers, must not be sent requests), starting,",
+        "  unresponsive (lives, does not answer), stopped.",
+        "Of a cluster that OTTLA_SERVER names: what its controllers and brokers say of themselves."})
+public final class StatusCommand extends BaseCommand implements Callable<Integer> {
+  @Mixin
+  private LocalOptions options = new LocalOptions();
+  @Option(names = "--json", description = "Print JSON: per node id, roles, state, pid, URLs, data directory.")
+  private boolean json;
+  @Option(names = "--in-sync", description = "Exit code 1 unless all nodes are in service and all replicas in sync.")
+  private boolean mustBeInSync;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (mustBeInSync || (options.nothingLocal(context()) && context().environment().containsKey("OTTLA_SERVER"))) {
+      RemoteStatus status = RemoteStatus.ask(context());
+      status.print(console(), json);
+      return mustBeInSync && !status.inSync() ? ExitCode.FAILED : ExitCode.OK;
+    }
+    List<LocalCluster> clusters = options.clusters(context());
+    Console console = console();
+    if (json) {
+      // One object, so that scripts need not care: the cluster that runs, else the first.
+      console.print(
+          StatusJson.of(clusters.stream().filter(LocalCluster::isRunning)
+              .findFirst().orElse(clusters.getFirst())));
+      return ExitCode.OK;
+    }
+    for (LocalCluster cluster : clusters) {
+      print(cluster);
+    }
+    return ExitCode.OK;
+  }
+
+  private void print(LocalCluster cluster) throws InterruptedException {
+    Console console = console();
+    console.print("data in " + cluster.directory().root());
+    Table table = new Table("ID", "ROLES", "STATE", "PID", "CLIENT", "INTERNAL", "MANAGEMENT");
+    Map<String, List<Integer>> notes = new LinkedHashMap<>();
+    for (Seen seen : cluster.look()) {
+      NodeSpec node = seen.node();
+      RunningSettings settings = new RunningSettings(cluster, node);
+      List<String> lines = new ArrayList<>();
+      if (seen.process().isPresent()) {
+        settings.printable().forEach((name, value) -> lines.add("started with " + name + "=" + value));
+      }
+      settings.pending().forEach(name -> lines.add("restart needed to apply the change of " + name));
+      lines.forEach(line -> notes.computeIfAbsent(line, _ -> new ArrayList<>()).add(node.id()));
+      table.row(node.id(), String.join(",", node.app().roles()), seen.state().word(),
+          seen.process().map(process -> Long.toString(process.pid())).orElse("-"),
+          node.clientPort() == 0 ? "-" : settings.clientUrl(), node.internalUrl(), node.managementUrl());
+    }
+    table.printTo(console);
+    // Scripts read every line of standard output as a node.
+    notes.forEach((line, nodes) -> console
+        .say(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
+  }
+}

@@ -1,0 +1,103 @@
+package io.ottla.cli.command;
+
+import io.ottla.cli.client.HttpTransport;
+import io.ottla.cli.local.ClusterSpec;
+import io.ottla.cli.local.DataDirectory;
+import io.ottla.cli.local.Installation;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.security.NodeCertificate;
+import io.ottla.cli.security.SecretFile;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.formats.security.NodeSecrets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The environment in which a command runs.
+ *
+ * @param home  the checkout or the unpacked archive that this command belongs to
+ * @param java  the {@code java} executable that starts nodes
+ */
+public record Context(Console console, Path home, String java, Map<String, String> environment) {
+  public Installation installation() {
+    return new Installation(home);
+  }
+
+  /**
+   * A transport for internal listeners. It uses the secrets and the certificate that the environment specifies, or else
+   * those of the local clusters.
+   *
+   * @param dataDirectory the directory of a local cluster, or null for the default directories
+   */
+  public HttpTransport internalCalls(@Nullable Path dataDirectory) {
+    List<DataDirectory> places = directories(dataDirectory).toList();
+    return new HttpTransport(() -> {
+      NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
+          .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
+      return named.all().isEmpty()
+          ? new NodeSecrets(places.stream().flatMap(place -> place.secrets().all().stream()).toList(), List.of())
+          : named;
+    }, certificate(places));
+  }
+
+  /** The certificate that the environment specifies, or else a local cluster's, which is valid only for its nodes. */
+  private @Nullable NodeCertificate certificate(List<DataDirectory> places) {
+    NodeCertificate found = NodeCertificate.of(this::nodeSetting);
+    for (int i = 0; found == null && i < places.size(); i++) {
+      ClusterSpec cluster = known(places.get(i));
+      found = cluster == null ? null : NodeCertificate.of(name -> cluster.settings().getOrDefault(name, ""),
+          cluster.nodes().stream().map(node -> NodeSpec.HOST + ":" + node.internalPort()).collect(Collectors.toSet()));
+    }
+    return found;
+  }
+
+  private static @Nullable ClusterSpec known(DataDirectory place) {
+    try {
+      return place.load().orElse(null);
+    } catch (CommandFailure e) {
+      return null; // another cluster may be meant
+    }
+  }
+
+  /** Reads a setting from the environment as a node does. Returns an empty string if it is not set. */
+  private String nodeSetting(String name) {
+    String variable = name.toUpperCase(Locale.ROOT).replace('.', '_').replace("-", "");
+    return environment.getOrDefault("OTTLA_" + variable, environment.getOrDefault(variable, ""));
+  }
+
+  /** The local clusters in the specified data directory, or in the default directories if it is null. */
+  public Stream<LocalCluster> localClusters(@Nullable Path dataDirectory) {
+    return directories(dataDirectory)
+        .flatMap(place -> place.load().map(spec -> new LocalCluster(place, spec)).stream());
+  }
+
+  /** The local cluster in this data directory, which must contain one. */
+  public LocalCluster localCluster(Path dataDirectory) {
+    DataDirectory directory = new DataDirectory(dataDirectory);
+    return new LocalCluster(directory, directory.require());
+  }
+
+  private Stream<DataDirectory> directories(@Nullable Path dataDirectory) {
+    return (dataDirectory == null ? Stream.of(defaultClusterDirectory(), defaultDevDirectory()).distinct()
+        : Stream.of(dataDirectory)).map(DataDirectory::new);
+  }
+
+  /** Where {@code up} keeps its cluster unless told otherwise. */
+  public Path defaultClusterDirectory() {
+    String chosen = environment.get("OTTLA_DATA_DIR");
+    return chosen == null ? installation().state().resolve("cluster") : Path.of(chosen);
+  }
+
+  /** Where {@code dev} keeps its node unless told otherwise. */
+  public Path defaultDevDirectory() {
+    String chosen = environment.get("OTTLA_DATA_DIR");
+    return chosen == null ? installation().state().resolve("dev") : Path.of(chosen);
+  }
+}

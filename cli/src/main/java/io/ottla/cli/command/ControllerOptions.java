@@ -1,0 +1,50 @@
+package io.ottla.cli.command;
+
+import io.ottla.cli.client.ActiveController;
+import io.ottla.cli.client.HttpTransport;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Selects the controllers: {@code --controller}, then {@code OTTLA_CONTROLLERS}, then the local cluster. */
+public final class ControllerOptions {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  @Option(names = "--controller", paramLabel = "URL", split = ",",
+      description = "Internal URL or host:port of a controller; repeatable (default: $OTTLA_CONTROLLERS, else those "
+          + "of the local cluster).")
+  private List<String> controllers = new ArrayList<>();
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "The local cluster whose data is there.")
+  private @Nullable Path dataDirectory;
+
+  public List<URI> urls(Context context) {
+    if (!controllers.isEmpty())
+      return controllers.stream().map(ServerOptions::url).toList();
+    Path chosen = dataDirectory;
+    String named = context.environment().getOrDefault("OTTLA_CONTROLLERS", "");
+    if (chosen == null && !named.isBlank())
+      return Arrays.stream(named.split(",")).map(String::trim).map(ServerOptions::url).toList();
+    return context.localClusters(chosen).filter(cluster -> chosen != null || cluster.isRunning()).findFirst()
+        .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster runs here",
+            "`ottla up` starts one, `--controller HOST:PORT` or OTTLA_CONTROLLERS names internal listeners of "
+                + "controllers"))
+        .spec().controllers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();
+  }
+
+  public HttpTransport transport(Context context) {
+    return context.internalCalls(dataDirectory);
+  }
+
+  public ActiveController active(Context context) {
+    return new ActiveController(transport(context), urls(context), TIMEOUT);
+  }
+
+}

@@ -1,0 +1,99 @@
+package io.ottla.cli.command;
+
+import io.ottla.cli.security.Login;
+import io.ottla.cli.security.Pem;
+import io.ottla.cli.security.SecretFile;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Who the command is to the cluster. Options count before variables; passwords are no arguments, which others on the
+ * machine can read.
+ */
+public final class LoginOptions {
+  @Option(names = "--user", paramLabel = "NAME",
+      description = "Log in as this user, or with the API key of this id. Default: OTTLA_USER.")
+  private @Nullable String user;
+  @Option(names = "--password-file", paramLabel = "FILE",
+      description = "File with the password, or with the key's secret. Default: OTTLA_PASSWORD_FILE; else it is asked "
+          + "for.")
+  private @Nullable Path passwordFile;
+  @Option(names = "--token-file", paramLabel = "FILE",
+      description = "File with an access token to log in with instead. Default: OTTLA_TOKEN_FILE.")
+  private @Nullable Path tokenFile;
+  @Option(names = "--ca-file", paramLabel = "FILE",
+      description = "PEM file with the authorities that servers' certificates may come from. Default: OTTLA_CA_FILE, "
+          + "else those that Java knows.")
+  private @Nullable Path authorities;
+  @Option(names = "--cert", paramLabel = "FILE",
+      description = "PEM file with a client certificate, for listeners that authenticate by certificate. Default: "
+          + "OTTLA_CERT_FILE.")
+  private @Nullable Path certificate;
+  @Option(names = "--key", paramLabel = "FILE",
+      description = "PEM file with the certificate's private key (PKCS #8). Default: OTTLA_KEY_FILE, else the "
+          + "certificate's file.")
+  private @Nullable Path key;
+
+  /** Whether any of these options was given. */
+  public boolean isNamed() {
+    return user != null || passwordFile != null || tokenFile != null || authorities != null || certificate != null
+        || key != null;
+  }
+
+  public Login login(Context context) {
+    Path trusted = or(authorities, path(context, "OTTLA_CA_FILE"));
+    Path chain = or(certificate, path(context, "OTTLA_CERT_FILE"));
+    Path privateKey = certificate != null ? key : or(key, path(context, "OTTLA_KEY_FILE"));
+    if (chain == null && privateKey != null) {
+      throw new IllegalArgumentException("--key names the private key of a client certificate, so it needs --cert");
+    }
+    try {
+      return new Login(authorization(context),
+          trusted == null && chain == null ? null : Pem.context(trusted, chain, privateKey));
+    } catch (IOException e) {
+      throw new CommandFailure(ExitCode.USAGE, "cannot read the certificates: " + e.getMessage());
+    }
+  }
+
+  private @Nullable String authorization(Context context) {
+    boolean named = user != null || tokenFile != null;
+    String name = named ? user : context.environment().get("OTTLA_USER");
+    Path token = named ? tokenFile : path(context, "OTTLA_TOKEN_FILE");
+    if (name != null && token != null) {
+      throw new IllegalArgumentException("log in with a user or with a token, not with both");
+    }
+    if (token != null) {
+      return "Bearer " + SecretFile.read(token);
+    }
+    return name == null ? null
+        : Login.basic(name,
+            password(context, or(passwordFile, path(context, "OTTLA_PASSWORD_FILE")), "Password of " + name));
+  }
+
+  /** The password in a file, or the one that a person types. */
+  public static String password(Context context, @Nullable Path file, String question) {
+    if (file != null) {
+      return SecretFile.read(file);
+    }
+    java.io.Console terminal = context.console().terminals().in() ? System.console() : null;
+    char[] typed = terminal == null ? null : terminal.readPassword("%s: ", question);
+    if (typed == null) {
+      throw new CommandFailure(ExitCode.USAGE, "no password, and nobody is there to ask",
+          "name a file that has it; --help shows how");
+    }
+    return new String(typed);
+  }
+
+  private static @Nullable Path path(Context context, String variable) {
+    return Optional.ofNullable(context.environment().get(variable)).map(Path::of).orElse(null);
+  }
+
+  private static @Nullable Path or(@Nullable Path given, @Nullable Path otherwise) {
+    return given == null ? otherwise : given;
+  }
+}

@@ -1,0 +1,121 @@
+package io.ottla.cli.command;
+
+import io.ottla.cli.client.ActiveController;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Credentials;
+import io.ottla.cli.client.HttpTransport;
+import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.local.RunningSettings;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Selects the brokers to connect to: {@code --server}, then {@code OTTLA_SERVER}, then the running local cluster. */
+public final class ServerOptions {
+  private static final URI FALLBACK = URI.create("http://127.0.0.1:8081");
+
+  @Option(names = "--server", paramLabel = "URL", split = ",",
+      description = "Broker URL or host:port; repeat or separate by commas to have others tried. Default: the local "
+          + "cluster that runs here, else http://127.0.0.1:8081.")
+  private List<String> servers = new ArrayList<>();
+
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "Talk to the local cluster whose data is there.")
+  private @Nullable Path dataDirectory;
+
+  @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30",
+      description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
+  private int timeoutSeconds = 30;
+
+  @Option(names = "--connect-timeout", paramLabel = "SECONDS",
+      description = "How long to wait for a connection, including its TLS handshake, before trying the next broker "
+          + "(default: 3, with TLS 15).")
+  private @Nullable Integer connectTimeoutSeconds;
+
+  @Mixin
+  private LoginOptions login = new LoginOptions();
+
+  public @Nullable Path dataDirectory() {
+    return dataDirectory;
+  }
+
+  public Duration timeout() {
+    if (timeoutSeconds < 1)
+      throw new IllegalArgumentException("--timeout must be at least 1");
+    return Duration.ofSeconds(timeoutSeconds);
+  }
+
+  public ClusterClient client(Context context) {
+    List<URI> urls = urls(context);
+    return new ClusterClient(new HttpTransport(login.login(context), connectTimeout(urls)), urls, timeout(),
+        context.console()::say);
+  }
+
+  private Duration connectTimeout(List<URI> urls) {
+    Integer seconds = connectTimeoutSeconds;
+    if (seconds == null)
+      return HttpTransport.defaultConnectTimeout(urls.stream().anyMatch(url -> "https".equals(url.getScheme())));
+    if (seconds < 1)
+      throw new IllegalArgumentException("--connect-timeout must be at least 1");
+    return Duration.ofSeconds(seconds);
+  }
+
+  /** A client for the password and API key hashes that the controllers store. */
+  public Credentials credentials(Context context) {
+    return new Credentials(
+        () -> new ActiveController(context.internalCalls(dataDirectory), controllers(context), timeout()));
+  }
+
+  /**
+   * Internal listeners of the local cluster's controllers, or of those that {@code OTTLA_CONTROLLERS} names; none when
+   * none is known.
+   */
+  public List<URI> controllers(Context context) {
+    Optional<LocalCluster> local = local(context);
+    if (local.isPresent()) {
+      return local.get().spec().controllers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();
+    }
+    return context.environment().getOrDefault("OTTLA_CONTROLLERS", "").isBlank() ? List.of()
+        : new ControllerOptions().urls(context);
+  }
+
+  /** The local cluster to use, unless a server is specified. */
+  private Optional<LocalCluster> local(Context context) {
+    if (!servers.isEmpty() || context.environment().containsKey("OTTLA_SERVER"))
+      return Optional.empty();
+    return dataDirectory == null ? context.localClusters(null).filter(LocalCluster::isRunning).findFirst()
+        : Optional.of(context.localCluster(dataDirectory));
+  }
+
+  private List<URI> urls(Context context) {
+    String named = context.environment().get("OTTLA_SERVER");
+    if (!servers.isEmpty())
+      return servers.stream().map(ServerOptions::url).toList();
+    if (dataDirectory == null && named != null)
+      return List.of(named.split(",")).stream().map(ServerOptions::url).toList();
+    return local(context).map(ServerOptions::brokersOf).orElse(List.of(FALLBACK));
+  }
+
+  /** The client URLs of the brokers, running brokers first. */
+  private static List<URI> brokersOf(LocalCluster cluster) {
+    return cluster.spec().brokers().stream().sorted(Comparator.comparing(cluster.stopped()::contains))
+        .map(node -> URI.create(new RunningSettings(cluster, node).clientUrl())).toList();
+  }
+
+  /** Parses a URL or {@code host:port}. */
+  public static URI url(String text) {
+    URI url = URI.create(text.contains("://") ? text : "http://" + text);
+    String scheme = url.getScheme();
+    if (url.getHost() == null || !("http".equals(scheme) || "https".equals(scheme))) {
+      throw new IllegalArgumentException("not an http URL or host:port: " + text);
+    }
+    return url;
+  }
+}

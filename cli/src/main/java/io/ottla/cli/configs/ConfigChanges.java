@@ -1,0 +1,47 @@
+package io.ottla.cli.configs;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.Maintenance;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The settings that a command stores and takes back, all or none. */
+public final class ConfigChanges {
+  @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting to store; repeatable.")
+  private Map<String, String> configs = new LinkedHashMap<>();
+  @Option(names = "--reset", paramLabel = "KEY", description = "A setting to take back to its default; repeatable.")
+  private List<String> resets = new ArrayList<>();
+  @Option(names = "--dry-run", description = "Check the settings, change nothing.")
+  private boolean dryRun;
+
+  public boolean isEmpty() {
+    return configs.isEmpty() && resets.isEmpty();
+  }
+
+  public boolean isDryRun() {
+    return dryRun;
+  }
+
+  public Maintenance.Changes get() {
+    return new Maintenance.Changes(configs, resets, dryRun);
+  }
+
+  /** Adds them to what a command reports as JSON. */
+  public void report(ObjectNode changed) {
+    changed.put("dryRun", dryRun);
+    configs.forEach(changed.putObject("set")::put);
+    resets.forEach(changed.putArray("reset")::add);
+  }
+
+  /** What a command says of them. */
+  @Override
+  public String toString() {
+    return Stream.concat(configs.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()),
+        resets.stream().map(name -> name + " back to its default")).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,46 @@
+package io.ottla.cli.configs;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.util.function.Predicate;
+
+/** Settings as a table or as JSON, each with where its value comes from. */
+public final class ConfigReport {
+  private ConfigReport() {
+  }
+
+  /** @param shown whether to show settings from there; those with a warning are shown in any case */
+  public static void print(Console console, JsonNode configs, Predicate<String> shown, boolean json) {
+    Table table = new Table("SETTING", "VALUE", "FROM");
+    var array = Json.array();
+    for (JsonNode config : configs) {
+      String from = source(config.path("source").asText());
+      if (shown.test(from) || config.has("warning")) {
+        table.row(config.path("name").asText(), config.path("value").asText(), from);
+        var entry = array.addObject().put("name", config.path("name").asText())
+            .put("value", config.path("value").asText()).put("from", from);
+        if (config.has("warning")) {
+          entry.set("warning", config.path("warning"));
+          console.say("warning: " + config.path("warning").asText());
+        }
+      }
+    }
+    if (json) {
+      console.print(Json.compact(array));
+    } else {
+      table.printTo(console);
+    }
+  }
+
+  private static String source(String name) {
+    return switch (name) {
+      case "DYNAMIC_TOPIC_CONFIG" -> "topic";
+      case "DYNAMIC_BROKER_CONFIG" -> "broker";
+      case "STATIC_BROKER_CONFIG" -> "node";
+      case "DEFAULT_CONFIG" -> "default";
+      default -> "cluster";
+    };
+  }
+}

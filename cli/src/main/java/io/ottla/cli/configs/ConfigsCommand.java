@@ -1,0 +1,62 @@
+package io.ottla.cli.configs;
+
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "configs", subcommands = ConfigsCommand.Alter.class,
+    description = "Show the settings that are the same on all brokers, or those in force for one, and where each "
+        + "comes from.",
+    footer = {
+        "", "Examples:", "  ottla configs --changed", "  ottla configs --broker 101", "",
+        "`ottla configs alter` changes them, `ottla topics config` shows those of a topic."})
+public final class ConfigsCommand extends ClientCommand {
+  @Option(names = "--broker", paramLabel = "ID", description = "Those of this broker.")
+  private @Nullable Integer broker;
+  @Option(names = "--changed", description = "Only those that are not at their default.")
+  private boolean changed;
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    ConfigReport.print(console(),
+        new Maintenance(client()).brokerConfigs(Optional.ofNullable(broker)),
+        from -> !changed || !from.equals("default"), json);
+    return ExitCode.OK;
+  }
+
+  @Command(name = "alter", description = "Change settings of all brokers while they run.", footer = {"", "Examples:",
+      "  ottla configs alter --config log.retention.ms=86400000 --dry-run",
+      "  ottla configs alter --config num.partitions=6 --reset log.retention.ms", "",
+      "Settings are changed all or none. Those of a node that are not the cluster's change with a restart."})
+  static final class Alter extends ClientCommand {
+    @Mixin
+    private ConfigChanges changes = new ConfigChanges();
+    @Option(names = "--json", description = "Print what was changed as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      if (changes.isEmpty()) {
+        throw new CommandFailure(ExitCode.USAGE, "nothing to change: give --config or --reset");
+      }
+      new Maintenance(client()).alterClusterConfigs(changes.get());
+      if (json) {
+        var changed = Json.object();
+        changes.report(changed);
+        console().print(Json.compact(changed));
+      } else {
+        console().print((changes.isDryRun() ? "could be changed: " : "changed ") + changes);
+      }
+      return ExitCode.OK;
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.ottla.cli.consume;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.consume.ConsumeRun.Request;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.ExitCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "consume",
+    description = "Print the records of a topic, or of several with --group, one JSON object a line: topic, "
+        + "partition, offset, timestamp, key, value, headers. Order holds within each partition.",
+    footer = {
+        "", "Examples:", "  ottla consume demo --from-beginning",
+        "  ottla consume demo --from-beginning --follow --max 100",
+        "  ottla consume demo --partition 0 --offset 42 --values",
+        "  ottla consume orders payments --group billing --from-beginning --follow", "",
+        "With --from-beginning or --offset it ends at the records that are there when it starts, unless --follow is "
+            + "given.",
+        "Without them it waits for new records, until Ctrl-C or --max.", "",
+        "All that read with the same --group share the partitions, and the next run goes on behind the last record "
+            + "that was",
+        "written to the output. --from-beginning is then for a group without offsets: others go on where they are."})
+public final class ConsumeCommand extends ClientCommand {
+  @Parameters(paramLabel = "TOPIC", arity = "1..*")
+  private List<String> topicNames = new ArrayList<>();
+  @Option(names = {"-g",
+      "--group"}, paramLabel = "GROUP",
+      description = "Read as a member of this consumer group, and commit what was printed.")
+  private @Nullable String group;
+  @Option(names = "--from-beginning", description = "Start at the first record instead of at the end.")
+  private boolean fromBeginning;
+  @Option(names = "--follow", description = "Go on with new records as they come.")
+  private boolean follow;
+  @Option(names = {"-n",
+      "--max"}, paramLabel = "N", defaultValue = "-1", description = "Stop after N records in total.")
+  private long max;
+  @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "Only this partition; repeatable.")
+  private List<Integer> partitions = new ArrayList<>();
+  @Option(names = "--offset", paramLabel = "N", description = "Start at this offset; wants --partition.")
+  private @Nullable Long offset;
+  @Option(names = "--values", description = "Print values only, as they are.")
+  private boolean values;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    requireSense();
+    if (max == 0)
+      return ExitCode.OK;
+    ClusterClient client = client();
+    Topics topics = new Topics(client);
+    List<JsonNode> described = topicNames.stream().map(topics::describe).toList();
+    boolean atEnd = !fromBeginning && offset == null;
+    String shared = group;
+    if (shared != null) {
+      if (atEnd) {
+        console().say("going on where group " + shared
+            + " is, or with new records (--from-beginning: with the first) where it has not been");
+      }
+      return new GroupRun(console(), client,
+          new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values)).run();
+    }
+    if (atEnd) {
+      console().say("waiting for new records (--from-beginning shows those that are there)");
+    }
+    String topic = topicNames.getFirst();
+    return new ConsumeRun(console(), client,
+        new Request(topic, chosen(topic, described.getFirst()), fromBeginning, offset, follow || atEnd, max, values))
+        .run();
+  }
+
+  private void requireSense() {
+    if (group != null && (offset != null || !partitions.isEmpty())) {
+      throw new CommandFailure(ExitCode.USAGE,
+          "--group decides which partitions are read and from where; leave --partition and --offset out",
+          "`ottla groups reset-offsets` moves a group");
+    }
+    if (group == null && topicNames.size() > 1) {
+      throw new CommandFailure(ExitCode.USAGE, "one topic at a time, or several with --group");
+    }
+    if (offset != null && partitions.size() != 1) {
+      throw new CommandFailure(ExitCode.USAGE,
+          "--offset needs exactly one --partition: offsets differ between partitions");
+    }
+  }
+
+  private List<Integer> chosen(String topic, JsonNode described) {
+    List<Integer> all = new ArrayList<>();
+    described.path("partitions").forEach(partition -> all.add(partition.path("partition").asInt()));
+    for (int partition : partitions) {
+      if (!all.contains(partition)) {
+        throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + partition);
+      }
+    }
+    return partitions.isEmpty() ? all : List.copyOf(partitions);
+  }
+}

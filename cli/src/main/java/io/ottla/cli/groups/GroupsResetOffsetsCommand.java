@@ -1,0 +1,179 @@
+package io.ottla.cli.groups;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Groups;
+import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.client.Topics.Offsets;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "reset-offsets",
+    description = "Have a consumer group read on elsewhere. Shows what would change, and changes it with --execute.",
+    footer = {
+        "", "Examples:", "  ottla groups reset-offsets billing --topic orders --to-earliest",
+        "  ottla groups reset-offsets billing --topic orders:0,3 --shift-by -100 --execute",
+        "  ottla groups reset-offsets billing --all-topics --to-datetime 2026-12-31T08:00:00Z --execute", "",
+        "Refused while members read. An offset outside a partition's range becomes its nearest end."})
+final class GroupsResetOffsetsCommand extends ClientCommand {
+  @Parameters(paramLabel = "GROUP")
+  private String group = "";
+  @ArgGroup(multiplicity = "1")
+  private Target target = new Target();
+  @ArgGroup(multiplicity = "1")
+  private Scope scope = new Scope();
+  @Option(names = "--execute", description = "Change the offsets.")
+  private boolean execute;
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  /** Where to: one of these. */
+  private static final class Target {
+    @Option(names = "--to-earliest", description = "To the first record that is there.")
+    private boolean earliest;
+    @Option(names = "--to-latest", description = "Behind the last record.")
+    private boolean latest;
+    @Option(names = "--to-offset", paramLabel = "N", description = "To this offset.")
+    private @Nullable Long offset;
+    @Option(names = "--shift-by", paramLabel = "N", description = "So many records on, or back when negative.")
+    private @Nullable Long shift;
+    @Option(names = "--to-datetime", paramLabel = "TIME",
+        description = "To the first record that is not earlier, such as 2026-12-31T08:00:00Z.")
+    private @Nullable String time;
+  }
+
+  /** In which partitions: one of these. */
+  private static final class Scope {
+    @Option(names = "--topic", paramLabel = "TOPIC[:N,N]",
+        description = "In this topic, or in some of its partitions; repeatable.")
+    private List<String> topics = new ArrayList<>();
+    @Option(names = "--all-topics", description = "In all topics in which the group has a commit or a start position.")
+    private boolean all;
+  }
+
+  /** What becomes of a partition's offset; before is null where the group has committed none. */
+  private record Change(Partition partition, @Nullable Long before, long after) {}
+
+  @Override
+  public Integer call() {
+    ClusterClient client = client();
+    Groups groups = new Groups(client);
+    Map<Partition, Long> committed = groups.offsets(group);
+    List<Change> changes = changes(new Topics(client), committed,
+        scope.all ? groups.startedTopics(group) : List.of());
+    if (execute && !changes.isEmpty()) {
+      Map<Partition, Long> offsets = new LinkedHashMap<>();
+      changes.forEach(change -> offsets.put(change.partition(), change.after()));
+      groups.reset(group, offsets);
+    }
+    print(changes);
+    if (!execute) {
+      boolean read = groups.find(group).filter(found -> !found.path("state").asText().equals("EMPTY")).isPresent();
+      console().say("nothing was changed; --execute does it"
+          + (read ? ", once the members of " + group + " have stopped" : ""));
+    }
+    return ExitCode.OK;
+  }
+
+  private List<Change> changes(Topics topics, Map<Partition, Long> committed, List<String> started) {
+    List<Change> changes = new ArrayList<>();
+    for (Partition partition : partitions(topics, committed, started)) {
+      Long before = committed.get(partition);
+      if (before == null && target.shift != null) {
+        console().say(partition + ": the group has no offset there that could be shifted");
+      } else {
+        Offsets range = topics.offsets(partition.topic(), partition.number());
+        long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.end());
+        changes.add(new Change(partition, before, after));
+      }
+    }
+    return changes;
+  }
+
+  private long wanted(Topics topics, Partition partition, Offsets range, @Nullable Long before) {
+    if (target.time != null) {
+      return topics.offsetAt(partition.topic(), partition.number(), target.time);
+    }
+    if (target.shift != null) {
+      return Objects.requireNonNull(before) + target.shift;
+    }
+    if (target.offset != null) {
+      return target.offset;
+    }
+    return target.earliest ? range.beginning() : range.end();
+  }
+
+  private List<Partition> partitions(Topics topics, Map<Partition, Long> committed, List<String> started) {
+    List<Partition> chosen = new ArrayList<>();
+    if (scope.all) {
+      Stream.concat(committed.keySet().stream().map(Partition::topic), started.stream()).distinct()
+          .forEach(topic -> chosen.addAll(partitions(topics, topic)));
+      if (chosen.isEmpty()) {
+        throw new CommandFailure(ExitCode.NOT_FOUND, "group " + group + " has no offsets",
+            "--topic gives it some; `ottla groups list` shows the groups there are");
+      }
+    }
+    for (String text : scope.topics) {
+      int colon = text.indexOf(':');
+      String topic = colon < 0 ? text : text.substring(0, colon);
+      List<Partition> there = partitions(topics, topic);
+      if (colon < 0) {
+        chosen.addAll(there);
+      } else {
+        for (String number : text.substring(colon + 1).split(",", -1)) {
+          Partition partition = Partition.parse(topic + ":" + number);
+          if (!there.contains(partition)) {
+            throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + number);
+          }
+          chosen.add(partition);
+        }
+      }
+    }
+    return chosen.stream().distinct().toList();
+  }
+
+  private static List<Partition> partitions(Topics topics, String topic) {
+    List<Partition> all = new ArrayList<>();
+    topics.describe(topic).path("partitions")
+        .forEach(one -> all.add(new Partition(topic, one.path("partition").asInt())));
+    return all;
+  }
+
+  private void print(List<Change> changes) {
+    Console console = console();
+    if (json) {
+      console.print(Json.compact(json(changes)));
+      return;
+    }
+    Table table = new Table("TOPIC", "PARTITION", "BEFORE", "AFTER");
+    changes.forEach(change -> table.row(change.partition().topic(), change.partition().number(),
+        change.before() == null ? "none" : change.before(), change.after()));
+    table.printTo(console);
+  }
+
+  private JsonNode json(List<Change> changes) {
+    ObjectNode answer = Json.object().put("group", group).put("dryRun", !execute);
+    ArrayNode partitions = answer.putArray("partitions");
+    changes.forEach(change -> partitions.addObject().put("topic", change.partition().topic())
+        .put("partition", change.partition().number()).put("before", change.before()).put("after", change.after()));
+    return answer;
+  }
+}

@@ -1,0 +1,253 @@
+package io.ottla.cli.partitions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Maintenance.Move;
+import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Confirmation;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "partitions",
+    description = "Move partitions between brokers, elect their leaders, compare their replicas.", subcommands = {
+        PartitionsCommand.Reassign.class, PartitionsCommand.Reassignments.class, PartitionsCommand.Cancel.class,
+        PartitionsCommand.Elect.class, PartitionsDescribeCommand.class},
+    footer = {"", "Examples:",
+        "  ottla partitions reassign orders:0=101,102,103 --wait",
+        "  ottla partitions reassignments", "  ottla partitions elect orders",
+        "  ottla partitions describe orders --digests"})
+public final class PartitionsCommand extends CommandGroup {
+  @Command(name = "reassign", description = "Have partitions held by other brokers.", footer = {"", "Examples:",
+      "  ottla partitions reassign orders:0=101,102,103 orders:1=102,103,101 --wait",
+      "  ottla partitions reassign --plan plan.json", "",
+      "The first broker named is the preferred leader. A plan is what Kafka's tools write:",
+      "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[101,102,103]}]}",
+      "The data is copied first, and the old replicas go when the new ones are in sync."})
+  static final class Reassign extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC:PARTITION=BROKER,...", arity = "0..*", description = "Where a partition is to be.")
+    private List<String> moves = new ArrayList<>();
+    @Option(names = "--plan", paramLabel = "FILE", description = "Read the moves from a JSON file.")
+    private @Nullable Path plan;
+    @Option(names = "--wait", description = "Wait until all of them are complete.")
+    private boolean wait;
+    @Option(names = "--json", description = "Print the answer as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      List<Move> wanted = new ArrayList<>();
+      moves.forEach(text -> wanted.add(move(text)));
+      Path file = plan;
+      if (file != null) {
+        wanted.addAll(read(file));
+      }
+      if (wanted.isEmpty()) {
+        throw new CommandFailure(ExitCode.USAGE, "nothing to move: name partitions, or a file with --plan");
+      }
+      Maintenance maintenance = new Maintenance(client());
+      JsonNode answer = maintenance.reassign(wanted);
+      int exitCode = report(console(), answer, "successes");
+      if (wait) {
+        new MoveWatch(console(), maintenance, server.timeout()).await(accepted(answer));
+      }
+      if (json) {
+        console().print(Json.compact(answer));
+      } else {
+        console().print(
+            answer.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved already"));
+      }
+      return exitCode;
+    }
+
+    private static List<Partition> accepted(JsonNode answer) {
+      List<Partition> accepted = new ArrayList<>();
+      answer.path("successes").forEach(
+          one -> accepted.add(Partition.of(one)));
+      return accepted;
+    }
+
+    private static Move move(String text) {
+      int equals = text.lastIndexOf('=');
+      if (equals < 0) {
+        throw new IllegalArgumentException("not a move: " + text + " (write TOPIC:PARTITION=BROKER,BROKER)");
+      }
+      try {
+        List<Integer> brokers = Arrays.stream(text.substring(equals + 1).split(",", -1)).map(Integer::valueOf).toList();
+        return new Move(Partition.parse(text.substring(0, equals)), Optional.of(brokers));
+      } catch (NumberFormatException e) {
+        throw new IllegalArgumentException("not a list of broker ids: " + text.substring(equals + 1));
+      }
+    }
+
+    private static List<Move> read(Path file) {
+      JsonNode read;
+      try {
+        read = Json.parse(Files.readAllBytes(file));
+      } catch (IOException e) {
+        throw new CommandFailure(ExitCode.USAGE, "cannot read " + file + ": " + e.getMessage());
+      }
+      List<Move> moves = new ArrayList<>();
+      for (JsonNode entry : read.path("partitions")) {
+        if (!entry.path("topic").isTextual() || !entry.path("partition").isInt() || !entry.path("replicas").isArray()) {
+          throw new CommandFailure(ExitCode.USAGE,
+              file + ": an entry of `partitions` needs topic, partition and replicas: " + Json.compact(entry));
+        }
+        List<Integer> replicas = new ArrayList<>();
+        entry.path("replicas").forEach(id -> replicas.add(id.asInt(-1)));
+        moves.add(new Move(new Partition(entry.path("topic").asText(), entry.path("partition").asInt()),
+            Optional.of(replicas)));
+      }
+      return moves;
+    }
+  }
+
+  @Command(name = "reassignments", description = "Show which partitions are moving, and what each waits "
+      + "for.",
+      footer = {
+          "", "Examples:", "  ottla partitions reassignments", "  ottla partitions reassignments orders --json"})
+  static final class Reassignments extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only those of this topic.")
+    private @Nullable String topic;
+    @Option(names = "--json", description = "Print a JSON array.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      JsonNode moving = new Maintenance(client()).reassignments(Optional.ofNullable(topic));
+      if (json) {
+        console().print(Json.compact(moving));
+        return ExitCode.OK;
+      }
+      Table table = new Table("PARTITION", "TARGET", "ADDING", "REMOVING", "STATUS");
+      for (JsonNode one : moving) {
+        table.row(Partition.of(one),
+            ids(one.path("target_replicas")), ids(one.path("adding_replicas")), ids(one.path("removing_replicas")),
+            one.path("status").asText());
+      }
+      table.printTo(console());
+      return ExitCode.OK;
+    }
+
+    private static String ids(JsonNode brokers) {
+      List<String> ids = new ArrayList<>();
+      brokers.forEach(id -> ids.add(id.asText()));
+      return ids.isEmpty() ? "-" : String.join(",", ids);
+    }
+  }
+
+  @Command(name = "cancel", description = "Stop moving partitions: they stay with the brokers they had.", footer = {"",
+      "Examples:", "  ottla partitions cancel orders:0 orders:1", "  ottla partitions cancel --all", "",
+      "Refused while only brokers that would be removed hold everything."})
+  static final class Cancel extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC:PARTITION", arity = "0..*")
+    private List<String> partitions = new ArrayList<>();
+    @Option(names = "--all", description = "All that are moving.")
+    private boolean all;
+    @Option(names = "--json", description = "Print the answer as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      if (all == !partitions.isEmpty()) {
+        throw new CommandFailure(ExitCode.USAGE, "name the partitions to leave where they were, or give --all");
+      }
+      Maintenance maintenance = new Maintenance(client());
+      List<Partition> chosen = all ? moving(maintenance) : partitions.stream().map(Partition::parse).toList();
+      if (chosen.isEmpty()) {
+        console().say("no partition is moving");
+        return ExitCode.OK;
+      }
+      JsonNode answer = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
+      int exitCode = report(console(), answer, "successes");
+      console()
+          .print(json ? Json.compact(answer) : answer.path("successes").size() + " partitions stay where they were");
+      return exitCode;
+    }
+
+    private static List<Partition> moving(Maintenance maintenance) {
+      List<Partition> moving = new ArrayList<>();
+      maintenance.reassignments(Optional.empty()).forEach(
+          one -> moving.add(Partition.of(one)));
+      return moving;
+    }
+  }
+
+  @Command(name = "elect", description = "Have preferred leaders lead, or anybody where no leader is left.",
+      footer = {"",
+          "Examples:", "  ottla partitions elect", "  ottla partitions elect orders:3",
+          "  ottla partitions elect orders --unclean", "",
+          "Without --unclean nothing can be lost. With it, partitions without a leader get one that may lack",
+          "records that were acknowledged: start the brokers that have them instead, if there is any way."})
+  static final class Elect extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC[:PARTITION]", arity = "0..1", description = "Default: all partitions of all "
+        + "topics.")
+    private @Nullable String where;
+    @Option(names = "--unclean", description = "Elect any replica where there is no leader; may lose records.")
+    private boolean unclean;
+    @Option(names = {"-y", "--yes"}, description = "Do not ask before an unclean election.")
+    private boolean yes;
+    @Option(names = "--json", description = "Print the answer as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      Optional<String> chosen = Optional.ofNullable(where);
+      Optional<Partition> partition = chosen.filter(text -> text.contains(":")).map(Partition::parse);
+      Optional<String> topic = partition.map(Partition::topic).or(() -> chosen);
+      if (unclean) {
+        confirm(topic);
+      }
+      JsonNode answer = new Maintenance(client()).elect(topic, partition.map(Partition::number), unclean);
+      int exitCode = report(console(), answer, "elected");
+      if (json) {
+        console().print(Json.compact(answer));
+        return exitCode;
+      }
+      for (JsonNode one : answer.path("elected")) {
+        console().print(Partition.of(one) + " is led by "
+            + one.path("leader_id").asInt() + (one.path("is_unclean").asBoolean() ? ", records may be lost" : ""));
+      }
+      if (answer.path("elected").isEmpty() && answer.path("failures").isEmpty()) {
+        console().say("every partition is led as it should be");
+      }
+      return exitCode;
+    }
+
+    private void confirm(Optional<String> topic) {
+      String name = topic.orElseThrow(() -> new CommandFailure(ExitCode.USAGE,
+          "an unclean election may lose records: name the topic it is for"));
+      if (!yes) {
+        Confirmation.require(console(), name, "no unclean election in " + name,
+            "Records of " + name + " that were acknowledged may be lost for good.");
+      }
+    }
+  }
+
+  /** Prints the failures in a response for several partitions, and returns the exit code. */
+  private static int report(Console console, JsonNode answer, String done) {
+    for (JsonNode failure : answer.path("failures")) {
+      console.say(Partition.of(failure) + ": "
+          + failure.path("message").asText() + " (error_code " + failure.path("error_code").asInt() + ")");
+    }
+    if (answer.path("failures").isEmpty()) {
+      return ExitCode.OK;
+    }
+    return answer.path(done).isEmpty() ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
+  }
+}

@@ -1,0 +1,56 @@
+package io.ottla.cli.quorum;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.ServerOptions;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "features", description = "Show the level of the metadata, and the levels that each node supports.",
+    footer = {
+        "", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
+        "After all nodes run a new version, `upgrade` lets them use what is new in it."})
+public final class FeaturesCommand extends ClientCommand {
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() {
+    JsonNode feature = client().list("/features").path(0);
+    if (json) {
+      ObjectNode told = Json.object();
+      told.set("level", feature.path("level"));
+      told.set("newest", feature.path("newest_level"));
+      told.set("nodes", feature.path("nodes"));
+      console().print(Json.compact(told));
+      return ExitCode.OK;
+    }
+    console().say(feature.path("name").asText() + " is " + feature.path("level").asText());
+    Table table = new Table("NODE", "ROLE", "SUPPORTS");
+    feature.path("nodes").forEach(node -> table.row(node.path("node_id").asText(), node.path("role").asText(),
+        node.path("max_level").isNull()
+            ? "no answer"
+            : node.path("min_level").asText() + " to " + node.path("max_level").asText()));
+    table.printTo(console());
+    return ExitCode.OK;
+  }
+
+  @Command(name = "upgrade",
+      description = "Raise the level of the metadata. Older versions cannot be part of the cluster after that.",
+      footer = {
+          "", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
+  void upgrade(@Mixin ServerOptions servers,
+      @Option(names = "--level", description = "Default: the newest that the server knows.") @Nullable Integer level,
+      @Option(names = "--dry-run", description = "Only check whether all nodes support it.") boolean dryRun) {
+    ObjectNode body = Json.object().put("validate_only", dryRun).put("level", level);
+    JsonNode feature = servers.client(context()).change("POST", "/features:upgrade", body).json();
+    console().print(feature.path("name").asText() + (dryRun ? " could be raised to " : " is ")
+        + feature.path("level").asText());
+  }
+}

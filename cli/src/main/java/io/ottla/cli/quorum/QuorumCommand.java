@@ -1,0 +1,220 @@
+package io.ottla.cli.quorum;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.ActiveController;
+import io.ottla.cli.client.OutcomeUnknown;
+import io.ottla.cli.client.Reply;
+import io.ottla.cli.client.ServerUnreachable;
+import io.ottla.cli.command.BaseCommand;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.command.ControllerOptions;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Progress;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "quorum", description = "Look at the controllers' quorum, and change it.", subcommands = {
+    QuorumStatusCommand.class, QuorumCommand.AddVoter.class, QuorumCommand.RemoveVoter.class,
+    QuorumCommand.Transfer.class,
+    QuorumCommand.Snapshot.class},
+    footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --json",
+        "  ottla quorum add-voter 4", "  ottla quorum transfer --to 2"})
+public final class QuorumCommand extends CommandGroup {
+  private static String voters(JsonNode response) {
+    return response.path("voters").valueStream()
+        .map(voter -> voter.path("nodeId").asText() + " (directory " + voter.path("directoryId").asText() + ")")
+        .collect(Collectors.joining(", ", "voters: ", ""));
+  }
+
+  /** A command that sends a request to the active controller. */
+  private abstract static class Change extends BaseCommand implements Callable<Integer> {
+    @Mixin
+    private ControllerOptions controllers = new ControllerOptions();
+
+    @Option(names = "--json", description = "Print the answer as JSON.")
+    private boolean json;
+
+    ActiveController active() {
+      return controllers.active(context());
+    }
+
+    int report(Reply reply, Function<JsonNode, String> text) {
+      if (!reply.ok()) {
+        throw ActiveController.failure(reply);
+      }
+      console().print(json ? Json.pretty(reply.json()) : text.apply(reply.json()));
+      return ExitCode.OK;
+    }
+  }
+
+  /** A change that applies to one voter. */
+  private abstract static class VoterChange extends Change {
+    @Parameters(paramLabel = "NODE", description = "Node id of the controller.")
+    int nodeId;
+
+    @Option(names = "--directory", paramLabel = "UUID",
+        description = "Id of its metadata directory, where the node id alone is ambiguous.")
+    @Nullable
+    UUID directory;
+
+    ObjectNode voter() {
+      ObjectNode body = Json.object().put("nodeId", nodeId);
+      return directory == null ? body : body.put("directoryId", directory.toString());
+    }
+  }
+
+  @Command(name = "add-voter", description = "Make a controller that follows as observer a voter.", footer = {"",
+      "Examples:",
+      "  ottla quorum add-voter 3", "  ottla quorum add-voter 4 --timeout 300", "",
+      "The controller must run and follow the quorum; this waits until it has caught up."})
+  static final class AddVoter extends VoterChange {
+    private static final long RETRY_MS = 200;
+    /** A controller whose disk was replaced may still be starting; the directory that it had is a voter meanwhile. */
+    private static final long APPEARS_MS = 20_000;
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
+        description = "How long to wait for it to appear and catch up (default: ${DEFAULT-VALUE}).")
+    private int timeoutSeconds;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ActiveController active = active();
+      long startMs = nowMs();
+      long deadlineMs = startMs + timeoutSeconds * 1_000L;
+      Progress progress = new Progress(console(), nowMs());
+      boolean answerLost = false;
+      while (true) {
+        Reply reply = null;
+        String reason;
+        try {
+          reply = active.post("/raft/v1/voters/add", voter());
+          reason = message(reply);
+        } catch (ServerUnreachable | OutcomeUnknown elected) {
+          // The quorum is electing, or did while it answered: asking again does no harm, a disk becomes a voter once.
+          if (isLast(deadlineMs)) {
+            progress.clear();
+            throw answerLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
+          }
+          answerLost |= elected instanceof OutcomeUnknown;
+          reason = elected.text();
+        }
+        boolean mayCome = reply != null && (mayCome(reply) || (mayAppear(reply) && nowMs() - startMs < APPEARS_MS));
+        if (reply != null && (!mayCome || isLast(deadlineMs))) {
+          progress.clear();
+          return conclude(reply, answerLost);
+        }
+        String why = reason;
+        progress.update(nowMs(), () -> "waiting for controller " + nodeId + ": " + why);
+        Thread.sleep(RETRY_MS);
+      }
+    }
+
+    /** Whether there is no time for another attempt. */
+    private static boolean isLast(long deadlineMs) {
+      return nowMs() + RETRY_MS >= deadlineMs;
+    }
+
+    /**
+     * A refusal says what became of the request that it answers, and nothing of one before it whose answer was lost.
+     */
+    private int conclude(Reply reply, boolean answerLost) {
+      if (reply.ok() || !answerLost) {
+        return report(reply, QuorumCommand::voters);
+      }
+      if (!message(reply).contains("is a voter already")) {
+        throw doubtful(message(reply));
+      }
+      if (directory == null) {
+        throw lostBefore(message(reply), "this may be the directory meant, or one that it replaces");
+      }
+      console().say("controller " + nodeId + " votes");
+      return ExitCode.OK;
+    }
+
+    private static OutcomeUnknown doubtful(String message) {
+      return lostBefore(message, "the controller may or may not vote");
+    }
+
+    private static OutcomeUnknown lostBefore(String message, String doubt) {
+      return new OutcomeUnknown(message + ". An answer was lost before: " + doubt + "; `ottla quorum status` tells");
+    }
+
+    private static String message(Reply reply) {
+      return reply.json().path("message").asText();
+    }
+
+    private static long nowMs() {
+      return System.nanoTime() / 1_000_000;
+    }
+
+    private static boolean mayAppear(Reply reply) {
+      return !reply.ok() && message(reply).contains("no other directory of it has shown itself");
+    }
+
+    /** Not there yet, or not caught up yet. */
+    private static boolean mayCome(Reply reply) {
+      return ActiveController.isBusy(reply)
+          || (!reply.ok() && message(reply).contains("follows this leader as observer"));
+    }
+  }
+
+  @Command(name = "remove-voter", description = "Take a controller's vote away; it may go on as observer.",
+      footer = {"",
+          "Examples:",
+          "  ottla quorum remove-voter 3",
+          "  ottla quorum remove-voter 3 --directory 87dfcb46-a293-4761-9111-51a5a642a07c"})
+  static final class RemoveVoter extends VoterChange {
+    @Override
+    public Integer call() throws InterruptedException {
+      Reply reply = active().post("/raft/v1/voters/remove",
+          voter());
+      return report(reply, QuorumCommand::voters);
+    }
+  }
+
+  @Command(name = "transfer", description = "Hand leadership of the quorum to another voter.",
+      footer = {"", "Examples:",
+          "  ottla quorum transfer", "  ottla quorum transfer --to 2"})
+  static final class Transfer extends Change {
+    @Option(names = "--to", paramLabel = "NODE",
+        description = "The voter that is to lead (default: the one that is furthest).")
+    private @Nullable Integer target;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      ObjectNode body = Json.object();
+      if (target != null) {
+        body.put("nodeId", target);
+      }
+      Reply reply = active().post("/raft/v1/transfer", body);
+      return report(reply,
+          answer -> "leader " + answer.path("leaderId").asText() + ", term " + answer.path("term").asText());
+    }
+  }
+
+  @Command(name = "snapshot", description = "Have the active controller write a snapshot of the metadata "
+      + "now.",
+      footer = {
+          "", "Examples:",
+          "  ottla quorum snapshot", "  ottla quorum snapshot --json", "",
+          "Controllers do so by themselves after 20 MiB of log or an hour."})
+  static final class Snapshot extends Change {
+    @Override
+    public Integer call() throws InterruptedException {
+      Reply reply = active().post("/raft/v1/snapshot", Json.object());
+      return report(reply,
+          answer -> "snapshot up to index " + answer.path("lastIndex").asText() + ", term "
+              + answer.path("lastTerm").asText()
+              + ", "
+              + answer.path("sizeInBytes").asText() + " bytes, " + answer.path("millis").asText() + " ms");
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.ottla.cli.terminal;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+
+/** Confirms an irreversible operation by having the user type the name of the affected resource. */
+public final class Confirmation {
+  private Confirmation() {
+  }
+
+  /**
+   * Returns when the name was typed.
+   *
+   * @param refusal the error message if standard input is not a terminal
+   * @param warning describes the consequences
+   */
+  public static void require(Console console, String name, String refusal, String warning) {
+    if (!console.terminals().in()) {
+      throw new CommandFailure(ExitCode.USAGE, refusal + ": nobody is there to ask", "--yes goes on without asking");
+    }
+    console.say(warning + " Type " + name + " to go on:");
+    if (!name.equals(readLine(console))) {
+      throw new CommandFailure(ExitCode.FAILED, "that is not its name; nothing was changed");
+    }
+  }
+
+  private static String readLine(Console console) {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try {
+      for (int c = console.in().read(); c >= 0 && c != '\n'; c = console.in().read()) {
+        line.write(c);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return line.toString(StandardCharsets.UTF_8).strip();
+  }
+}

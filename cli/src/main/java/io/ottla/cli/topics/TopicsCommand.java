@@ -1,0 +1,309 @@
+package io.ottla.cli.topics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.client.Topics.NewTopic;
+import io.ottla.cli.client.Topics.Offsets;
+import io.ottla.cli.client.Topics.Summary;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.command.CommandGroup;
+import io.ottla.cli.configs.ConfigChanges;
+import io.ottla.cli.configs.ConfigReport;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Confirmation;
+import io.ottla.cli.terminal.Console;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "topics", description = "Create, list, describe, change and delete topics.", subcommands = {
+    TopicsCommand.Create.class, TopicsCommand.ListTopics.class, TopicsCommand.Describe.class, TopicsCommand.Alter.class,
+    TopicsCommand.Config.class, TopicsCommand.Delete.class, TopicsDeleteRecordsCommand.class},
+    footer = {"", "Examples:",
+        "  ottla topics create orders --partitions 6",
+        "  ottla topics describe orders"})
+public final class TopicsCommand extends CommandGroup {
+  @Command(name = "create", description = "Create a topic.", footer = {"", "Examples:",
+      "  ottla topics create orders --partitions 6 --replication-factor 3",
+      "  ottla topics create audit --config min.insync.replicas=2 --if-not-exists"})
+  static final class Create extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC", description = "1 to 249 of A-Z a-z 0-9 . _ -")
+    private String topic = "";
+    @Option(names = "--partitions", paramLabel = "N", description = "Default: the cluster's num.partitions.")
+    private @Nullable Integer partitions;
+    @Option(names = {"--replication-factor",
+        "--rf"}, paramLabel = "N", description = "Default: the cluster's default.replication.factor.")
+    private @Nullable Integer replicationFactor;
+    @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A topic setting; repeatable.")
+    private Map<String, String> configs = new LinkedHashMap<>();
+    @Option(names = "--if-not-exists", description = "Succeed when the topic exists already.")
+    private boolean ifNotExists;
+    @Option(names = "--json", description = "Print what was made as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      Topics topics = new Topics(client());
+      JsonNode made;
+      try {
+        made = topics.create(new NewTopic(topic, optional(partitions), optional(replicationFactor), configs));
+      } catch (CommandFailure failure) {
+        if (!ifNotExists || failure.exitCode() != ExitCode.CONFLICT)
+          throw failure;
+        console().say("topic " + topic + " exists already");
+        return ExitCode.OK;
+      }
+      console().print(json ? Json.compact(made)
+          : "created " + topic + ": " + made.path("partitions_count").asInt() + " partitions, replication factor "
+              + made.path("replication_factor").asInt());
+      return ExitCode.OK;
+    }
+
+    private static OptionalInt optional(@Nullable Integer value) {
+      return value == null ? OptionalInt.empty() : OptionalInt.of(value);
+    }
+  }
+
+  @Command(name = "list", description = "List topics by name.", footer = {"", "Examples:", "  ottla topics list",
+      "  ottla topics list --json | jq -r '.[].topic'"})
+  static final class ListTopics extends ClientCommand {
+    @Option(names = "--json", description = "Print a JSON array.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      List<Summary> topics = new Topics(client()).list();
+      if (json) {
+        ArrayNode array = Json.array();
+        topics.forEach(topic -> array.addObject().put("topic", topic.name()).put("partitions", topic.partitions())
+            .put("replicationFactor", topic.replicationFactor()));
+        console().print(Json.compact(array));
+        return ExitCode.OK;
+      }
+      Table table = new Table("TOPIC", "PARTITIONS", "REPLICATION");
+      topics.forEach(topic -> table.row(topic.name(), topic.partitions(), topic.replicationFactor()));
+      table.printTo(console());
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(name = "describe", description = "Show a topic: health first, then partitions, then settings.", footer = {"",
+      "Examples:", "  ottla topics describe orders", "  ottla topics describe orders --json | jq "
+          + "'.partitions[].leader'"})
+  static final class Describe extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC")
+    private String topic = "";
+    @Option(names = "--json", description = "Print JSON.")
+    private boolean json;
+
+    /** One partition as shown; offsets are missing while it has no leader. */
+    private record Partition(int id, int leader, List<Integer> replicas, List<Integer> inSync,
+        Optional<Offsets> offsets) {
+      boolean healthy() {
+        return leader >= 0 && inSync.size() == replicas.size();
+      }
+    }
+
+    @Override
+    public Integer call() {
+      Topics topics = new Topics(client());
+      JsonNode described = topics.describe(topic);
+      List<Partition> partitions = new ArrayList<>();
+      for (JsonNode partition : described.path("partitions")) {
+        partitions.add(partition(topics, partition));
+      }
+      if (json) {
+        console().print(Json.pretty(withOffsets(described, partitions)));
+      } else {
+        print(described, partitions);
+      }
+      return ExitCode.OK;
+    }
+
+    private Partition partition(Topics topics, JsonNode partition) {
+      List<Integer> replicas = new ArrayList<>();
+      List<Integer> inSync = new ArrayList<>();
+      for (JsonNode replica : partition.path("replicas")) {
+        replicas.add(replica.path("broker").asInt());
+        if (replica.path("in_sync").asBoolean())
+          inSync.add(replica.path("broker").asInt());
+      }
+      int id = partition.path("partition").asInt();
+      int leader = partition.path("leader").asInt(-1);
+      return new Partition(id, leader, replicas, inSync, leader < 0 ? Optional.empty() : offsets(topics, id));
+    }
+
+    private Optional<Offsets> offsets(Topics topics, int partition) {
+      try {
+        return Optional.of(topics.offsets(topic, partition));
+      } catch (CommandFailure failure) {
+        // The leader may be moving just now; the rest of the description is still worth showing.
+        return Optional.empty();
+      }
+    }
+
+    private static JsonNode withOffsets(JsonNode described, List<Partition> partitions) {
+      ObjectNode copy = described.deepCopy();
+      for (JsonNode partition : copy.path("partitions")) {
+        partitions.stream().filter(shown -> shown.id() == partition.path("partition").asInt())
+            .flatMap(shown -> shown.offsets().stream()).forEach(offsets -> ((ObjectNode) partition)
+                .put("beginning_offset", offsets.beginning()).put("end_offset", offsets.end()));
+      }
+      return copy;
+    }
+
+    private void print(JsonNode described, List<Partition> partitions) {
+      Console console = console();
+      long leaderless = partitions.stream().filter(partition -> partition.leader() < 0).count();
+      long unhealthy = partitions.stream().filter(partition -> !partition.healthy()).count();
+      String health = unhealthy == 0 ? console.coloured(Console.Colour.GOOD, "healthy")
+          : console.coloured(Console.Colour.BAD, leaderless + " partitions without leader, " + (unhealthy - leaderless)
+              + " with replicas out of sync");
+      console.print(topic + ": " + health);
+      console.print("");
+      Table table = new Table("PARTITION", "LEADER", "REPLICAS", "IN SYNC", "BEGINNING", "END");
+      for (Partition partition : partitions) {
+        table.row(partition.id(), partition.leader() < 0 ? "none" : partition.leader(), numbers(partition.replicas()),
+            numbers(partition.inSync()), partition.offsets().map(offsets -> "" + offsets.beginning()).orElse("-"),
+            partition.offsets().map(offsets -> "" + offsets.end()).orElse("-"));
+      }
+      table.printTo(console);
+      console.print("");
+      Table settings = new Table("SETTING", "VALUE");
+      described.path("configs").properties()
+          .forEach(config -> settings.row(config.getKey(), config.getValue().asText()));
+      settings.printTo(console);
+    }
+
+    private static String numbers(List<Integer> ids) {
+      return String.join(",", ids.stream().map(String::valueOf).toList());
+    }
+  }
+
+  @Command(name = "alter", description = "Give a topic more partitions, or other settings.", footer = {"", "Examples:",
+      "  ottla topics alter orders --partitions 12",
+      "  ottla topics alter orders --config retention.ms=86400000 --reset cleanup.policy", "",
+      "Settings are changed all or none. With more partitions, the records of a key may go to another one than "
+          + "before."})
+  static final class Alter extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC")
+    private String topic = "";
+    @Option(names = "--partitions", paramLabel = "N", description = "How many partitions it is to have in all.")
+    private @Nullable Integer partitions;
+    @Mixin
+    private ConfigChanges changes = new ConfigChanges();
+    @Option(names = "--json", description = "Print what was changed as JSON.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      boolean settings = !changes.isEmpty();
+      if (!settings && partitions == null) {
+        throw new CommandFailure(ExitCode.USAGE, "nothing to change: give --partitions, --config or --reset");
+      }
+      if (changes.isDryRun() && partitions != null) {
+        throw new CommandFailure(ExitCode.USAGE, "--dry-run is for settings only; leave --partitions out");
+      }
+      Maintenance maintenance = new Maintenance(client());
+      if (settings) {
+        maintenance.alterConfigs(topic, changes.get());
+      }
+      if (partitions != null) {
+        grow(maintenance, partitions, settings);
+      }
+      report(settings);
+      return ExitCode.OK;
+    }
+
+    private void grow(Maintenance maintenance, int count, boolean settings) {
+      try {
+        maintenance.grow(topic, count);
+      } catch (CommandFailure failure) {
+        if (!settings) {
+          throw failure;
+        }
+        throw new CommandFailure(ExitCode.PARTLY_DONE, "the settings are changed, but not the partitions: "
+            + failure.text(), failure.hint());
+      }
+    }
+
+    private void report(boolean settings) {
+      if (json) {
+        var changed = Json.object().put("topic", topic);
+        changes.report(changed);
+        if (partitions != null) {
+          changed.put("partitions", partitions);
+        }
+        console().print(Json.compact(changed));
+        return;
+      }
+      String what = changes.isDryRun() ? "could be changed: " : "changed ";
+      List<String> parts = new ArrayList<>();
+      if (settings) {
+        parts.add(changes.toString());
+      }
+      if (partitions != null) {
+        parts.add(partitions + " partitions");
+      }
+      console().print(what + topic + ": " + String.join(", ", parts));
+    }
+  }
+
+  @Command(name = "config", description = "Show the settings in force for a topic, and where each comes "
+      + "from.",
+      footer = {
+          "", "Examples:", "  ottla topics config orders --changed",
+          "  ottla topics config orders --json | jq -r '.[] | select(.name == \"retention.ms\") | .value'", "",
+          "`ottla topics alter` changes them."})
+  static final class Config extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC")
+    private String topic = "";
+    @Option(names = "--changed", description = "Only those that this topic sets itself.")
+    private boolean changed;
+    @Option(names = "--json", description = "Print a JSON array.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+      ConfigReport.print(console(), new Maintenance(client()).configs(topic),
+          from -> !changed || from.equals("topic"), json);
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(name = "delete", description = "Delete a topic and everything in it. Asks for the name unless --yes is "
+      + "given.",
+      footer = {
+          "", "Examples:", "  ottla topics delete orders", "  ottla topics delete orders --yes"})
+  static final class Delete extends ClientCommand {
+    @Parameters(paramLabel = "TOPIC")
+    private String topic = "";
+    @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+    private boolean yes;
+
+    @Override
+    public Integer call() {
+      if (!yes) {
+        Confirmation.require(console(), topic, "not deleting " + topic,
+            "This removes " + topic + " and its records for good.");
+      }
+      new Topics(client()).delete(topic);
+      console().print("deleted " + topic);
+      return ExitCode.OK;
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package io.ottla.cli.topics;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.ottla.cli.client.ClusterClient;
+import io.ottla.cli.client.Maintenance;
+import io.ottla.cli.client.Maintenance.Partition;
+import io.ottla.cli.client.Topics;
+import io.ottla.cli.client.Topics.Offsets;
+import io.ottla.cli.command.ClientCommand;
+import io.ottla.cli.terminal.CommandFailure;
+import io.ottla.cli.terminal.Confirmation;
+import io.ottla.cli.terminal.ExitCode;
+import io.ottla.cli.terminal.Json;
+import io.ottla.cli.terminal.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "delete-records",
+    description = "Delete a topic's oldest records, up to an offset. Asks for the topic's name unless --yes is given.",
+    footer = {
+        "", "Examples:", "  ottla topics delete-records orders --before-offset 5000",
+        "  ottla topics delete-records orders --partition 0:5000 --partition 3:4800 --yes"})
+final class TopicsDeleteRecordsCommand extends ClientCommand {
+  private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
+  @Parameters(paramLabel = "TOPIC")
+  private String topic = "";
+  @ArgGroup(multiplicity = "1")
+  private Limit limit = new Limit();
+  @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+  private boolean yes;
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  /** Either, or. */
+  private static final class Limit {
+    @Option(names = "--before-offset", paramLabel = "N",
+        description = "In every partition, the records before this offset.")
+    private @Nullable Long all;
+    @Option(names = {"-p",
+        "--partition"}, paramLabel = "P:N", description = "In partition P, the records before offset N; repeatable.")
+    private List<String> partitions = new ArrayList<>();
+  }
+
+  /** The records before an offset of a partition are to go. */
+  private record Cut(Partition partition, long before, long records) {}
+
+  @Override
+  public Integer call() {
+    ClusterClient client = client();
+    List<Cut> cuts = cuts(new Topics(client));
+    if (cuts.isEmpty()) {
+      if (json) {
+        console().print("[]");
+      }
+      console().say("there are no records before that offset");
+      return ExitCode.OK;
+    }
+    if (!yes) {
+      Confirmation.require(console(), topic, "not deleting records of " + topic,
+          "This removes the " + cuts.stream().mapToLong(Cut::records).sum() + " oldest records of " + topic
+              + " for good.");
+    }
+    return delete(new Maintenance(client), cuts);
+  }
+
+  private List<Cut> cuts(Topics topics) {
+    Map<Integer, Long> named = named();
+    List<Cut> cuts = new ArrayList<>();
+    for (JsonNode one : topics.describe(topic).path("partitions")) {
+      Partition partition = new Partition(topic, one.path("partition").asInt());
+      Long before = limit.all == null ? named.remove(partition.number()) : limit.all;
+      if (before != null) {
+        Offsets range = topics.offsets(topic, partition.number());
+        long reached = Math.clamp(before, range.beginning(), range.end());
+        // An offset for all partitions lies behind the end of some; one that was meant for a partition is the server's
+        // to judge.
+        if (limit.all == null || reached > range.beginning()) {
+          cuts.add(new Cut(partition, limit.all == null ? before : reached, reached - range.beginning()));
+        }
+      }
+    }
+    if (!named.isEmpty()) {
+      throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + named.keySet().iterator().next());
+    }
+    return cuts;
+  }
+
+  private Map<Integer, Long> named() {
+    Map<Integer, Long> named = new HashMap<>();
+    for (String text : limit.partitions) {
+      Matcher parts = PARTITION_AND_OFFSET.matcher(text);
+      if (!parts.matches()) {
+        throw new IllegalArgumentException("not a partition and an offset: " + text + " (write 0:5000)");
+      }
+      named.put(Integer.valueOf(parts.group(1)), Long.valueOf(parts.group(2)));
+    }
+    return named;
+  }
+
+  private int delete(Maintenance maintenance, List<Cut> cuts) {
+    Table table = new Table("PARTITION", "BEGINNING");
+    ArrayNode array = Json.array();
+    int worst = ExitCode.OK;
+    for (Cut cut : cuts) {
+      try {
+        long beginning = maintenance.deleteRecords(cut.partition(), cut.before());
+        table.row(cut.partition().number(), beginning);
+        array.addObject().put("partition", cut.partition().number()).put("beginning", beginning);
+      } catch (CommandFailure failure) {
+        if (cuts.size() == 1) {
+          throw failure;
+        }
+        worst = worst == ExitCode.UNKNOWN_OUTCOME ? worst : failure.exitCode();
+        console().say(cut.partition() + ": " + failure.text());
+      }
+    }
+    if (json) {
+      console().print(Json.compact(array));
+    } else if (!array.isEmpty()) {
+      table.printTo(console());
+    }
+    int failed = cuts.size() - array.size();
+    return failed == 0 ? ExitCode.OK : failed == cuts.size() ? worst : ExitCode.PARTLY_DONE;
+  }
+}

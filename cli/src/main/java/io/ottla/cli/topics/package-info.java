@@ -1,0 +1,5 @@
+/** The {@code topics} commands. */
+@NullMarked
+package io.ottla.cli.topics;
+
+import org.jspecify.annotations.NullMarked;
