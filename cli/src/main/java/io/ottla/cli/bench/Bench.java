@@ -1,6 +1,7 @@
 package io.ottla.cli.bench;
 
 import io.ottla.cli.bench.BenchOptions.Shape;
+import io.ottla.cli.bench.BenchReport.Work;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;

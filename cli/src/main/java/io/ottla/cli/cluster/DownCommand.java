@@ -1,9 +1,13 @@
 package io.ottla.cli.cluster;
 
+import io.ottla.cli.cluster.ClusterStart.Narrator;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.local.LocalCluster;
+import io.ottla.cli.local.NodeSpec;
+import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,15 +20,25 @@ public final class DownCommand extends BaseCommand implements Callable<Integer> 
   private LocalOptions options = new LocalOptions();
   @Option(names = "--wipe", description = "Remove the data directory afterwards.")
   private boolean wipe;
-  @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
-      description = "How long a node may take before it is killed (default: ${DEFAULT-VALUE}).")
-  private int graceSeconds;
+  @Mixin
+  private GracefulStop stop = new GracefulStop();
+
+  /** Stops nodes, and kills those that exceed the grace period. */
+  static final class GracefulStop {
+    @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
+        description = "How long a node may take before it is killed (default: ${DEFAULT-VALUE}).")
+    private int graceSeconds;
+
+    void apply(Console console, LocalCluster cluster, List<NodeSpec> nodes) throws InterruptedException {
+      cluster.stop(nodes, Duration.ofSeconds(graceSeconds), new Narrator(console, 0));
+    }
+  }
 
   @Override
   public Integer call() throws InterruptedException {
     for (LocalCluster cluster : options.clusters(context())) {
       cluster.directory().exclusively(() -> {
-        cluster.stop(cluster.spec().nodes(), Duration.ofSeconds(graceSeconds), new Narrator(console(), 0));
+        stop.apply(console(), cluster, cluster.spec().nodes());
         if (wipe)
           cluster.directory().wipe();
       });

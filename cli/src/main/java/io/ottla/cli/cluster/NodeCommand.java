@@ -1,8 +1,8 @@
 package io.ottla.cli.cluster;
 
+import io.ottla.cli.cluster.DownCommand.GracefulStop;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.command.CommandGroup;
-import io.ottla.cli.command.Context;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.terminal.CommandFailure;
@@ -15,37 +15,44 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ottla node}: one node of the local cluster. */
 @Command(name = "node", description = "Start, stop or restart one node of the local cluster.", subcommands = {
     NodeCommand.Start.class, NodeCommand.Stop.class, NodeCommand.Restart.class},
     footer = {"", "Examples:",
         "  ottla node stop 101", "  ottla node restart 1"})
 public final class NodeCommand extends CommandGroup {
-  /** Names the node a subcommand is about. */
-  static final class Target {
+  /** A command that acts on one node while it holds the lock of the node's cluster. */
+  private abstract static class Action extends BaseCommand implements Callable<Integer> {
     @Mixin
     private LocalOptions options = new LocalOptions();
     @Parameters(paramLabel = "ID", description = "The node's id, as `ottla status` shows it.")
     private int id;
 
-    LocalCluster cluster(Context context) {
-      List<LocalCluster> clusters = options.clusters(context);
-      return clusters.stream().filter(cluster -> cluster.spec().node(id).isPresent()).findFirst()
-          .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no node " + id + " in the local cluster",
-              "`ottla status` shows the ids"));
+    abstract void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      LocalCluster cluster = options.clusters(context()).stream().filter(one -> one.spec().node(id).isPresent())
+          .findFirst().orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND,
+              "no node " + id + " in the local cluster", "`ottla status` shows the ids"));
+      cluster.directory().exclusively(() -> apply(cluster, cluster.spec().node(id).orElseThrow()));
+      return ExitCode.OK;
     }
 
-    NodeSpec node(LocalCluster cluster) {
-      return cluster.spec().node(id).orElseThrow();
+    /** Starts the node unless it is running. With a timeout of 0, it does not wait until the node is ready. */
+    void start(LocalCluster cluster, NodeSpec node, int waitSeconds) throws InterruptedException {
+      if (cluster.process(node).running().isPresent()) {
+        console().say(node.title() + " runs already");
+        return;
+      }
+      new ClusterStart(context()).start(cluster, List.of(node), waitSeconds == 0 ? List.of() : List.of(node),
+          Duration.ofSeconds(waitSeconds));
     }
   }
 
   @Command(name = "start", description = "Start one stopped node and wait until it is ready.",
       footer = {"", "Examples:",
           "  ottla node start 101", "  ottla node start 1 --no-wait"})
-  static final class Start extends BaseCommand implements Callable<Integer> {
-    @Mixin
-    private Target target = new Target();
+  static final class Start extends Action {
     @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
         description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
@@ -54,52 +61,28 @@ public final class NodeCommand extends CommandGroup {
     private boolean noWait;
 
     @Override
-    public Integer call() throws InterruptedException {
-      LocalCluster cluster = target.cluster(context());
-      NodeSpec node = target.node(cluster);
-      cluster.directory().exclusively(() -> {
-        start(context(), cluster, node, noWait ? Duration.ZERO : Duration.ofSeconds(waitSeconds));
-      });
-      return ExitCode.OK;
-    }
-
-    /** Starts the node unless it runs; waits up to the limit, not at all when that is zero. */
-    static void start(Context context, LocalCluster cluster, NodeSpec node, Duration limit)
-        throws InterruptedException {
-      if (cluster.process(node).running().isPresent()) {
-        context.console().say(node.title() + " runs already");
-        return;
-      }
-      List<NodeSpec> nodes = List.of(node);
-      new ClusterStart(context).start(cluster, nodes, limit.isZero() ? List.of() : nodes, limit);
+    void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException {
+      start(cluster, node, noWait ? 0 : waitSeconds);
     }
   }
 
   @Command(name = "stop", description = "Stop one node: gracefully, or at once with --kill.", footer = {"", "Examples:",
       "  ottla node stop 101", "  ottla node stop 101 --kill    # as a crash would"})
-  static final class Stop extends BaseCommand implements Callable<Integer> {
-    @Mixin
-    private Target target = new Target();
+  static final class Stop extends Action {
     @Option(names = "--kill", description = "SIGKILL at once: see how the cluster takes a crash.")
     private boolean kill;
-    @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
-        description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
-    private int graceSeconds;
+    @Mixin
+    private GracefulStop stop = new GracefulStop();
 
     @Override
-    public Integer call() throws InterruptedException {
-      LocalCluster cluster = target.cluster(context());
-      NodeSpec node = target.node(cluster);
-      cluster.directory().exclusively(() -> {
-        var running = cluster.process(node).running();
-        if (running.isEmpty()) {
-          console().say(node.title() + " does not run");
-        } else if (kill) {
-          running.get().destroyForcibly();
-        }
-        cluster.stop(List.of(node), Duration.ofSeconds(graceSeconds), new Narrator(console(), 1));
-      });
-      return ExitCode.OK;
+    void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException {
+      var running = cluster.process(node).running();
+      if (running.isEmpty()) {
+        console().say(node.title() + " does not run");
+      } else if (kill) {
+        running.get().destroyForcibly();
+      }
+      stop.apply(console(), cluster, List.of(node));
     }
   }
 
@@ -107,25 +90,17 @@ public final class NodeCommand extends CommandGroup {
       footer = {
           "",
           "Examples:", "  ottla node restart 101", "  ottla node restart 1 --wait 120"})
-  static final class Restart extends BaseCommand implements Callable<Integer> {
+  static final class Restart extends Action {
     @Mixin
-    private Target target = new Target();
-    @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
-        description = "How long it may take before it is killed (default: ${DEFAULT-VALUE}).")
-    private int graceSeconds;
+    private GracefulStop stop = new GracefulStop();
     @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
         description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
 
     @Override
-    public Integer call() throws InterruptedException {
-      LocalCluster cluster = target.cluster(context());
-      NodeSpec node = target.node(cluster);
-      cluster.directory().exclusively(() -> {
-        cluster.stop(List.of(node), Duration.ofSeconds(graceSeconds), new Narrator(console(), 1));
-        Start.start(context(), cluster, node, Duration.ofSeconds(waitSeconds));
-      });
-      return ExitCode.OK;
+    void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException {
+      stop.apply(console(), cluster, List.of(node));
+      start(cluster, node, waitSeconds);
     }
   }
 }

@@ -151,10 +151,8 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
   }
 
   private static List<Partition> partitions(Topics topics, String topic) {
-    List<Partition> all = new ArrayList<>();
-    topics.describe(topic).path("partitions")
-        .forEach(one -> all.add(new Partition(topic, one.path("partition").asInt())));
-    return all;
+    return topics.describe(topic).path("partitions").valueStream()
+        .map(one -> new Partition(topic, one.path("partition").asInt())).toList();
   }
 
   private void print(List<Change> changes) {

@@ -1,19 +1,17 @@
 package io.ottla.cli.partitions;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.ServerUnreachable;
 import io.ottla.cli.terminal.Console;
 import io.ottla.cli.terminal.Progress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Looks at something that takes a while, again and again, and shows how far it is. One thread. */
+/** Polls a long-running reassignment and shows its progress. Not thread-safe. */
 public final class MoveWatch {
   private static final long POLL_MS = 200;
 
@@ -22,7 +20,7 @@ public final class MoveWatch {
   private final long patienceMs;
   private final Progress progress;
 
-  /** @param patience how long no server may answer before that is a failure */
+  /** @param patience how long the servers may be unreachable before the wait fails */
   public MoveWatch(Console console, Maintenance maintenance, Duration patience) {
     this.console = console;
     this.maintenance = maintenance;
@@ -30,20 +28,15 @@ public final class MoveWatch {
     this.progress = new Progress(console, nowMs());
   }
 
-  /** Waits until none of the partitions is moving any more. */
-  public void await(List<Partition> partitions) throws InterruptedException {
-    until(() -> {
-      List<JsonNode> moving = new ArrayList<>();
-      maintenance.reassignments(Optional.empty()).forEach(moving::add);
-      moving.removeIf(one -> !partitions
-          .contains(Partition.of(one)));
-      return moving;
-    }, List::isEmpty, moving -> (partitions.size() - moving.size()) + " of " + partitions.size() + " moved; "
-        + Partition.of(moving.getFirst()) + ": "
-        + moving.getFirst().path("status").asText());
+  /** Waits until none of the partitions is being reassigned. */
+  void await(List<Partition> partitions) throws InterruptedException {
+    until(() -> maintenance.reassignments(Optional.empty()).valueStream()
+        .filter(one -> partitions.contains(Partition.of(one))).toList(), List::isEmpty,
+        moving -> (partitions.size() - moving.size()) + " of " + partitions.size() + " moved; "
+            + Partition.of(moving.getFirst()) + ": " + moving.getFirst().path("status").asText());
   }
 
-  /** Waits until a look finds what is waited for, and returns that. */
+  /** Polls until a result satisfies the condition, and returns that result. */
   public <T> T until(Supplier<T> look, Function<T, Boolean> done, Function<T, String> line)
       throws InterruptedException {
     long answeredMs = nowMs();

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -64,7 +65,7 @@ public final class PartitionsCommand extends CommandGroup {
       JsonNode answer = maintenance.reassign(wanted);
       int exitCode = report(console(), answer, "successes");
       if (wait) {
-        new MoveWatch(console(), maintenance, server.timeout()).await(accepted(answer));
+        new MoveWatch(console(), maintenance, server.timeout()).await(partitionsIn(answer.path("successes")));
       }
       if (json) {
         console().print(Json.compact(answer));
@@ -73,13 +74,6 @@ public final class PartitionsCommand extends CommandGroup {
             answer.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved already"));
       }
       return exitCode;
-    }
-
-    private static List<Partition> accepted(JsonNode answer) {
-      List<Partition> accepted = new ArrayList<>();
-      answer.path("successes").forEach(
-          one -> accepted.add(Partition.of(one)));
-      return accepted;
     }
 
     private static Move move(String text) {
@@ -136,8 +130,8 @@ public final class PartitionsCommand extends CommandGroup {
       }
       Table table = new Table("PARTITION", "TARGET", "ADDING", "REMOVING", "STATUS");
       for (JsonNode one : moving) {
-        table.row(Partition.of(one),
-            ids(one.path("target_replicas")), ids(one.path("adding_replicas")), ids(one.path("removing_replicas")),
+        table.row(Partition.of(one), ids(one.path("target_replicas")), ids(one.path("adding_replicas")),
+            ids(one.path("removing_replicas")),
             one.path("status").asText());
       }
       table.printTo(console());
@@ -145,9 +139,7 @@ public final class PartitionsCommand extends CommandGroup {
     }
 
     private static String ids(JsonNode brokers) {
-      List<String> ids = new ArrayList<>();
-      brokers.forEach(id -> ids.add(id.asText()));
-      return ids.isEmpty() ? "-" : String.join(",", ids);
+      return brokers.isEmpty() ? "-" : brokers.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
     }
   }
 
@@ -168,7 +160,8 @@ public final class PartitionsCommand extends CommandGroup {
         throw new CommandFailure(ExitCode.USAGE, "name the partitions to leave where they were, or give --all");
       }
       Maintenance maintenance = new Maintenance(client());
-      List<Partition> chosen = all ? moving(maintenance) : partitions.stream().map(Partition::parse).toList();
+      List<Partition> chosen = all ? partitionsIn(maintenance.reassignments(Optional.empty()))
+          : partitions.stream().map(Partition::parse).toList();
       if (chosen.isEmpty()) {
         console().say("no partition is moving");
         return ExitCode.OK;
@@ -180,12 +173,6 @@ public final class PartitionsCommand extends CommandGroup {
       return exitCode;
     }
 
-    private static List<Partition> moving(Maintenance maintenance) {
-      List<Partition> moving = new ArrayList<>();
-      maintenance.reassignments(Optional.empty()).forEach(
-          one -> moving.add(Partition.of(one)));
-      return moving;
-    }
   }
 
   @Command(name = "elect", description = "Have preferred leaders lead, or anybody where no leader is left.",
@@ -239,11 +226,15 @@ public final class PartitionsCommand extends CommandGroup {
     }
   }
 
+  private static List<Partition> partitionsIn(JsonNode elements) {
+    return elements.valueStream().map(Partition::of).toList();
+  }
+
   /** Prints the failures in a response for several partitions, and returns the exit code. */
   private static int report(Console console, JsonNode answer, String done) {
     for (JsonNode failure : answer.path("failures")) {
-      console.say(Partition.of(failure) + ": "
-          + failure.path("message").asText() + " (error_code " + failure.path("error_code").asInt() + ")");
+      console.say(Partition.of(failure) + ": " + failure.path("message").asText() + " (error_code "
+          + failure.path("error_code").asInt() + ")");
     }
     if (answer.path("failures").isEmpty()) {
       return ExitCode.OK;

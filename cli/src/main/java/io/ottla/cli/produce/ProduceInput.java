@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * From the bytes on standard input to records. How the input begins decides what it is; what is wrong or ambiguous
@@ -158,5 +159,29 @@ final class ProduceInput {
       case RECORD -> new RecordLines(lines, options);
       default -> new TextLines(lines, options.keySeparator(), options.keys(KeyBytes.TEXT), sourceNotes);
     };
+  }
+
+  /**
+   * Reads the lines that {@code consume} prints, so that records are copied between topics unchanged. The offset of a
+   * line is ignored, and so is its partition unless the user asks to keep partitions.
+   */
+  static final class RecordLines implements RecordSource {
+    private final LineSource lines;
+    private final InputOptions options;
+
+    RecordLines(LineSource lines, InputOptions options) {
+      this.lines = lines;
+      this.options = options;
+    }
+
+    @Override
+    public @Nullable InputRecord next() throws IOException, BadLine {
+      byte[] text = lines.next();
+      while (text != null && LineSource.isBlank(text)) {
+        text = lines.next();
+      }
+      return text == null ? null
+          : new RecordLineParser(lines.number(), text, options.keepPartitions(), options.fromBackup()).parse();
+    }
   }
 }

@@ -98,7 +98,7 @@ public final class QuorumCommand extends CommandGroup {
           reply = active.post("/raft/v1/voters/add", voter());
           reason = message(reply);
         } catch (ServerUnreachable | OutcomeUnknown elected) {
-          // The quorum is electing, or did while it answered: asking again does no harm, a disk becomes a voter once.
+          // An election is in progress or interrupted the request. A retry is safe: a directory is added only once.
           if (isLast(deadlineMs)) {
             progress.clear();
             throw answerLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
@@ -122,9 +122,7 @@ public final class QuorumCommand extends CommandGroup {
       return nowMs() + RETRY_MS >= deadlineMs;
     }
 
-    /**
-     * A refusal says what became of the request that it answers, and nothing of one before it whose answer was lost.
-     */
+    /** An error response says nothing about an earlier request whose response was lost. */
     private int conclude(Reply reply, boolean answerLost) {
       if (reply.ok() || !answerLost) {
         return report(reply, QuorumCommand::voters);
@@ -159,7 +157,7 @@ public final class QuorumCommand extends CommandGroup {
       return !reply.ok() && message(reply).contains("no other directory of it has shown itself");
     }
 
-    /** Not there yet, or not caught up yet. */
+    /** Whether the controller has not appeared or not caught up yet. */
     private static boolean mayCome(Reply reply) {
       return ActiveController.isBusy(reply)
           || (!reply.ok() && message(reply).contains("follows this leader as observer"));
@@ -174,9 +172,7 @@ public final class QuorumCommand extends CommandGroup {
   static final class RemoveVoter extends VoterChange {
     @Override
     public Integer call() throws InterruptedException {
-      Reply reply = active().post("/raft/v1/voters/remove",
-          voter());
-      return report(reply, QuorumCommand::voters);
+      return report(active().post("/raft/v1/voters/remove", voter()), QuorumCommand::voters);
     }
   }
 
@@ -212,9 +208,8 @@ public final class QuorumCommand extends CommandGroup {
       Reply reply = active().post("/raft/v1/snapshot", Json.object());
       return report(reply,
           answer -> "snapshot up to index " + answer.path("lastIndex").asText() + ", term "
-              + answer.path("lastTerm").asText()
-              + ", "
-              + answer.path("sizeInBytes").asText() + " bytes, " + answer.path("millis").asText() + " ms");
+              + answer.path("lastTerm").asText() + ", " + answer.path("sizeInBytes").asText() + " bytes, "
+              + answer.path("millis").asText() + " ms");
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.ottla.cli.bench.BenchReport.Work;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
