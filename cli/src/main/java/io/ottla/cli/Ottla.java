@@ -43,19 +43,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The root command. It runs a subcommand and maps failures to messages and exit codes. */
-@Command(name = "ottla", description = "A log cluster that you talk to with curl.",
-    versionProvider = Ottla.Version.class, subcommands = {
-        StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class, DownCommand.class,
-        TopicsCommand.class,
-        PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class, ConsumeCommand.class, GroupsCommand.class,
-        ConfigsCommand.class, UsersCommand.class, AclsCommand.class, KeysCommand.class, QuotasCommand.class,
-        FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class, BenchCommand.class, BackupCommand.class,
-        RestoreCommand.class, Ottla.Completion.class},
-    footer = {"",
-        "Five minutes:", "  ottla up", "  ottla topics create demo --partitions 6",
-        "  git log --pretty='%%an %%s' | ottla produce demo",
-        "  ottla consume demo --from-beginning", "", "Exit codes: 0 ok, 1 failed, 2 usage, 3 not found, 4 conflict,",
-        "  5 denied, 6 unreachable, 7 outcome unknown, 8 partly done"})
+@Command(name = "ottla", description = "A replicated log cluster with an HTTP API.",
+    versionProvider = Ottla.Version.class,
+    subcommands = {StartCommand.Up.class, StartCommand.Dev.class, StatusCommand.class, NodeCommand.class,
+        DownCommand.class, TopicsCommand.class, PartitionsCommand.class, BrokersCommand.class, ProduceCommand.class,
+        ConsumeCommand.class, GroupsCommand.class, ConfigsCommand.class, UsersCommand.class, AclsCommand.class,
+        KeysCommand.class, QuotasCommand.class, FeaturesCommand.class, QuorumCommand.class, MetadataCommand.class,
+        BenchCommand.class, BackupCommand.class, RestoreCommand.class, Ottla.Completion.class},
+    footer = {"", "Quick start:", "  ottla up", "  ottla topics create demo --partitions 6",
+        "  git log --pretty='%%an %%s' | ottla produce demo", "  ottla consume demo --from-beginning", "",
+        "Exit codes: 0 success, 1 failure, 2 usage error, 3 not found, 4 conflict, 5 access denied, 6 unreachable, 7 "
+            + "outcome unknown, 8 partial success."})
 public final class Ottla extends CommandGroup {
   private final Context context;
 
@@ -64,7 +62,8 @@ public final class Ottla extends CommandGroup {
   private boolean help;
   @Option(names = {"-V", "--version"}, versionHelp = true, description = "Print the version of this command.")
   private boolean version;
-  @Option(names = "--debug", scope = CommandLine.ScopeType.INHERIT, description = "Print the stack trace of a failure.")
+  @Option(names = "--debug", scope = CommandLine.ScopeType.INHERIT,
+      description = "Print the stack trace of a failure.")
   private boolean debug;
 
   Ottla(Context context) {
@@ -144,10 +143,9 @@ public final class Ottla extends CommandGroup {
     return failure.exitCode();
   }
 
-  @Command(name = "completion", description = "Print a script that has bash and zsh complete commands and options.",
-      footer = {
-          "", "Examples:", "  source <(ottla completion)", "  ottla completion | sudo tee "
-              + "/etc/bash_completion.d/ottla"})
+  @Command(name = "completion", description = "Print a completion script for bash and zsh.",
+      footer = {"", "Examples:", "  source <(ottla completion)",
+          "  ottla completion | sudo tee /etc/bash_completion.d/ottla"})
   static final class Completion extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {

@@ -17,33 +17,34 @@ final class AclOptions {
   private static final String ANY = "ANY";
   private static final String LITERAL = "LITERAL";
 
-  @Option(names = "--topic", paramLabel = "NAME", description = "For this topic; * for all.")
+  @Option(names = "--topic", paramLabel = "NAME", description = "The topic, or * for all topics.")
   private List<String> topics = new ArrayList<>();
-  @Option(names = "--group", paramLabel = "NAME", description = "For this consumer group; * for all.")
+  @Option(names = "--group", paramLabel = "NAME", description = "The consumer group, or * for all groups.")
   private List<String> groups = new ArrayList<>();
-  @Option(names = "--cluster", description = "For the cluster itself.")
+  @Option(names = "--cluster", description = "The cluster resource.")
   private boolean cluster;
-  @Option(names = "--transactional-id", paramLabel = "ID", description = "For this transactional id; * for all.")
+  @Option(names = "--transactional-id", paramLabel = "ID", description = "The transactional ID, or * for all IDs.")
   private List<String> transactionalIds = new ArrayList<>();
-  @Option(names = "--user-principal", paramLabel = "NAME", description = "For this user; * for all.")
+  @Option(names = "--user-principal", paramLabel = "NAME", description = "The user resource, or * for all users.")
   private List<String> users = new ArrayList<>();
   @Option(names = "--resource-pattern-type", paramLabel = "TYPE",
-      description = "literal, or prefixed for all names that begin so; to find entries also match (those that stand "
-          + "for the name) and any. Default: literal; any for list, and for remove without a resource.")
+      description = "literal or prefixed. Filters also accept match (all ACLs that apply to the name) and any. "
+          + "Default: any for list, and for remove without a resource; otherwise literal.")
   private @Nullable String pattern;
   @Option(names = "--allow-principal", paramLabel = "PRINCIPAL",
-      description = "Who may: User:NAME, Group:NAME, or User:* for all.")
+      description = "The principal to allow: User:NAME, Group:NAME, or User:* for all users.")
   private List<String> allowed = new ArrayList<>();
-  @Option(names = "--deny-principal", paramLabel = "PRINCIPAL", description = "Who may not, whatever else allows it.")
+  @Option(names = "--deny-principal", paramLabel = "PRINCIPAL",
+      description = "The principal to deny. Deny takes precedence over allow.")
   private List<String> denied = new ArrayList<>();
   @Option(names = "--host", paramLabel = "ADDRESS",
-      description = "Only from this address, for allowed and denied principals.")
+      description = "The client address for allowed and denied principals.")
   private List<String> hosts = new ArrayList<>();
   @Option(names = "--allow-host", paramLabel = "ADDRESS",
-      description = "Only from this address, for the principals of --allow-principal.")
+      description = "The client address for the principals of --allow-principal.")
   private List<String> allowedHosts = new ArrayList<>();
   @Option(names = "--deny-host", paramLabel = "ADDRESS",
-      description = "Only from this address, for the principals of --deny-principal.")
+      description = "The client address for the principals of --deny-principal.")
   private List<String> deniedHosts = new ArrayList<>();
   @Option(names = "--operation", paramLabel = "OPERATION",
       description = "Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, ClusterAction, "

@@ -15,20 +15,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "acls", description = "Access control entries: who may do what. The options are those of "
-    + "kafka-acls.",
-    footer = {
-        "", "Examples:",
+@Command(name = "acls", description = "Manage ACLs. The options are the same as in kafka-acls.",
+    footer = {"", "Examples:",
         "  ottla acls add --allow-principal User:alice --operation Read --operation Write --topic shop- "
             + "--resource-pattern-type prefixed",
         "  ottla acls list --topic shop-orders --resource-pattern-type match", "",
-        "What nothing allows is denied; what one entry denies no other allows."})
+        "An operation is denied unless an ACL allows it. A deny ACL overrides all allow ACLs."})
 public final class AclsCommand extends CommandGroup {
   private static final String[] FIELDS = {"resource_type", "resource_name", "pattern_type", "principal", "host",
       "operation", "permission"};
 
-  @Command(name = "list", description = "List access control entries.", footer = {"", "Examples:", "  ottla acls list",
-      "  ottla acls list --topic orders --resource-pattern-type match"})
+  @Command(name = "list", description = "List ACLs.",
+      footer = {"", "Examples:", "  ottla acls list", "  ottla acls list --topic orders --resource-pattern-type match"})
   void list(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     ClusterClient client = server.client(context());
@@ -37,13 +35,12 @@ public final class AclsCommand extends CommandGroup {
     print(found, json);
   }
 
-  @Command(name = "add",
-      description = "Allow or deny something: one entry for each combination of what is named, all or none.", footer = {
-          "", "Examples:",
+  @Command(name = "add", description = "Atomically add one ACL for each combination of the specified values.",
+      footer = {"", "Examples:",
           "  ottla acls add --allow-principal User:alice --operation Read --topic orders --group billing",
           "  ottla acls add --deny-principal User:bob --topic salaries"})
   void add(@Mixin ServerOptions server, @Mixin AclOptions options,
-      @Option(names = "--json", description = "Print the entries as a JSON array.") boolean json) {
+      @Option(names = "--json", description = "Print the ACLs as a JSON array.") boolean json) {
     ObjectNode body = Json.object();
     ArrayNode data = body.putArray("data").addAll(options.toMake());
     server.client(context()).change("POST", "/acls:batch", body);
@@ -52,9 +49,8 @@ public final class AclsCommand extends CommandGroup {
     print(made, json);
   }
 
-  @Command(name = "remove",
-      description = "Remove the access control entries that fit all that is named, and show them.", footer = {
-          "", "Examples:", "  ottla acls remove --allow-principal User:alice --topic orders",
+  @Command(name = "remove", description = "Remove and print the ACLs that match all specified filters.",
+      footer = {"", "Examples:", "  ottla acls remove --allow-principal User:alice --topic orders",
           "  ottla acls remove --allow-principal User:alice"})
   void remove(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {

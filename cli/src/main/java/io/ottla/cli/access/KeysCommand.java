@@ -15,12 +15,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "keys", description = "API keys, which programs log in with in place of a user's password.", footer = {
-    "", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
-    "Use one as `--user ID --password-file FILE`, or as the header `Authorization: Bearer ID.SECRET`."})
+@Command(name = "keys", description = "Manage API keys, which programs use instead of a user's password.",
+    footer = {"", "Examples:", "  ottla keys create alice --description import --days 90", "  ottla keys list", "",
+        "To use a key, pass `--user ID --password-file FILE` or send the header `Authorization: Bearer ID.SECRET`."})
 public final class KeysCommand extends CommandGroup {
-  @Command(name = "list", description = "List API keys, without their secrets.", footer = {"", "Examples:",
-      "  ottla keys list", "  ottla keys list --json | jq -r .[].key"})
+  @Command(name = "list", description = "List API keys, without their secrets.",
+      footer = {"", "Examples:", "  ottla keys list", "  ottla keys list --json | jq -r .[].key"})
   void list(@Mixin ServerOptions server,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     JsonNode keys = server.client(context()).list("/api-keys");
@@ -37,13 +37,13 @@ public final class KeysCommand extends CommandGroup {
   }
 
   @Command(name = "create",
-      description = "Create an API key that may do what a user may. Its secret is shown this once.", footer = {
-          "", "Examples:", "  ottla keys create alice --description import --days 90",
+      description = "Create an API key with a user's permissions. The secret is shown only once.",
+      footer = {"", "Examples:", "  ottla keys create alice --description import --days 90",
           "  ottla keys create alice --json | jq -r .secret"})
   void create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--description", paramLabel = "TEXT", defaultValue = "",
-          description = "What it is for.") String description,
-      @Option(names = "--days", description = "After how many days it ends. Default: never.") @Nullable Integer days,
+          description = "The purpose of the key.") String description,
+      @Option(names = "--days", description = "Days until the key expires. Default: never.") @Nullable Integer days,
       @Option(names = "--json", description = "Print the key as JSON.") boolean json) {
     ObjectNode body = Json.object().put("user_name", user).put("description", description);
     if (days != null) {
@@ -65,8 +65,8 @@ public final class KeysCommand extends CommandGroup {
         .put("expires", key.path("expires_at").asText(null));
   }
 
-  @Command(name = "delete", description = "Delete an API key: it is of no use any more.", footer = {"", "Examples:",
-      "  ottla keys list", "  ottla keys delete 5f1d9a20c4e83b77"})
+  @Command(name = "delete", description = "Delete an API key, which revokes it.",
+      footer = {"", "Examples:", "  ottla keys list", "  ottla keys delete 5f1d9a20c4e83b77"})
   void delete(@Mixin ServerOptions server, @Parameters(paramLabel = "KEY") String key) {
     server.client(context()).change("DELETE", "/api-keys/" + ClusterClient.segment(key), "");
     console().print("deleted " + key);

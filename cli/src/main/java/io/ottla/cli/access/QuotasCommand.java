@@ -14,16 +14,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "quotas", description = "How much users may use per second on each broker.", footer = {
-    "", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576",
-    "  ottla quotas set default request_rate=100", "",
-    "Quotas: producer_byte_rate, consumer_byte_rate, request_rate. `default` means each user without one of their "
-        + "own."})
+@Command(name = "quotas", description = "Manage per-user rate limits, which apply per second on each broker.",
+    footer = {"", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576",
+        "  ottla quotas set default request_rate=100", "",
+        "The quotas are producer_byte_rate, consumer_byte_rate and request_rate. The quotas of `default` apply to "
+            + "each user who has none."})
 public final class QuotasCommand extends CommandGroup {
   private static final String DEFAULT = "<default>";
 
-  @Command(name = "list", description = "List quotas.", footer = {"", "Examples:", "  ottla quotas list",
-      "  ottla quotas list --json | jq -r .[].user"})
+  @Command(name = "list", description = "List quotas.",
+      footer = {"", "Examples:", "  ottla quotas list", "  ottla quotas list --json | jq -r .[].user"})
   void list(@Mixin ServerOptions server,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     JsonNode quotas = server.client(context()).list("/quotas");
@@ -45,9 +45,9 @@ public final class QuotasCommand extends CommandGroup {
     return name.equals(DEFAULT) ? "default" : name;
   }
 
-  @Command(name = "set", description = "Set quotas of a user; others stay.", footer = {"", "Examples:",
-      "  ottla quotas set alice producer_byte_rate=1048576 consumer_byte_rate=4194304",
-      "  ottla quotas set default request_rate=100"})
+  @Command(name = "set", description = "Set quotas of a user. The user's other quotas are unchanged.",
+      footer = {"", "Examples:", "  ottla quotas set alice producer_byte_rate=1048576 consumer_byte_rate=4194304",
+          "  ottla quotas set default request_rate=100"})
   void set(@Mixin ServerOptions server, @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "QUOTA=VALUE") Map<String, Double> values) {
     ObjectNode body = Json.object();
@@ -57,8 +57,9 @@ public final class QuotasCommand extends CommandGroup {
     console().print("set quotas of " + user + ": " + String.join(", ", values.keySet()));
   }
 
-  @Command(name = "remove", description = "Remove quotas of a user.", footer = {"", "Examples:",
-      "  ottla quotas remove alice producer_byte_rate", "  ottla quotas remove default request_rate"})
+  @Command(name = "remove", description = "Remove quotas of a user.",
+      footer = {"", "Examples:", "  ottla quotas remove alice producer_byte_rate",
+          "  ottla quotas remove default request_rate"})
   void remove(@Mixin ServerOptions server, @Parameters(index = "0", paramLabel = "USER") String user,
       @Parameters(index = "1..*", arity = "1..*", paramLabel = "QUOTA") List<String> names) {
     ObjectNode body = Json.object();

@@ -17,16 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "users", description = "Users who log in with a password.",
-    footer = {
-        "", "Examples:", "  ottla users create alice", "  ottla acls add --allow-principal User:alice --topic orders",
-        "",
-        "What users may do, `ottla acls` says."})
+@Command(name = "users", description = "Manage users who authenticate with a password.",
+    footer = {"", "Examples:", "  ottla users create alice",
+        "  ottla acls add --allow-principal User:alice --topic orders", "", "Use `ottla acls` to grant permissions."})
 public final class UsersCommand extends CommandGroup {
-  private static final String NEW_PASSWORD = "File with the password; else it is asked for.";
+  private static final String NEW_PASSWORD = "File that contains the password. Default: prompt for it.";
 
-  @Command(name = "list", description = "List users.", footer = {"", "Examples:", "  ottla users list",
-      "  ottla users list --json | jq -r .[].user"})
+  @Command(name = "list", description = "List users.",
+      footer = {"", "Examples:", "  ottla users list", "  ottla users list --json | jq -r .[].user"})
   void list(@Mixin ServerOptions server,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     JsonNode users = server.client(context()).list("/users");
@@ -44,8 +42,9 @@ public final class UsersCommand extends CommandGroup {
     table.printTo(console());
   }
 
-  @Command(name = "create", description = "Create a user, who may do nothing yet.", footer = {"", "Examples:",
-      "  ottla users create alice", "  ottla users create alice --new-password-file alice.password"})
+  @Command(name = "create", description = "Create a user. A new user has no permissions.",
+      footer = {"", "Examples:", "  ottla users create alice",
+          "  ottla users create alice --new-password-file alice.password"})
   void create(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
     server.client(context()).change("POST", "/users",
@@ -53,8 +52,9 @@ public final class UsersCommand extends CommandGroup {
     console().print("created " + user);
   }
 
-  @Command(name = "password", description = "Give a user another password.", footer = {"", "Examples:",
-      "  ottla users password alice", "  ottla users password alice --new-password-file alice.password"})
+  @Command(name = "password", description = "Change a user's password.",
+      footer = {"", "Examples:", "  ottla users password alice",
+          "  ottla users password alice --new-password-file alice.password"})
   void password(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file) {
     server.client(context()).change("PUT", path(user) + "/password",
@@ -62,33 +62,33 @@ public final class UsersCommand extends CommandGroup {
     console().print("changed the password of " + user);
   }
 
-  @Command(name = "disable", description = "Let a user log in no more, also with API keys.", footer = {"",
-      "Examples:", "  ottla users disable alice", "  ottla users enable alice"})
+  @Command(name = "disable", description = "Disable a user and the user's API keys.",
+      footer = {"", "Examples:", "  ottla users disable alice", "  ottla users enable alice"})
   void disable(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
     server.client(context()).change("PATCH", path(user), Json.object().put("is_enabled", false));
     console().print("disabled " + user);
   }
 
-  @Command(name = "enable", description = "Let a user log in again.", footer = {"", "Examples:",
-      "  ottla users enable alice", "  ottla users list"})
+  @Command(name = "enable", description = "Enable a disabled user.",
+      footer = {"", "Examples:", "  ottla users enable alice", "  ottla users list"})
   void enable(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
     server.client(context()).change("PATCH", path(user), Json.object().put("is_enabled", true));
     console().print("enabled " + user);
   }
 
-  @Command(name = "delete", description = "Delete a user with its API keys. Access control entries that name it stay.",
-      footer = {
-          "", "Examples:", "  ottla users delete alice", "  ottla acls remove --allow-principal User:alice"})
+  @Command(name = "delete", description = "Delete a user and the user's API keys. ACLs for the user are kept.",
+      footer = {"", "Examples:", "  ottla users delete alice", "  ottla acls remove --allow-principal User:alice"})
   void delete(@Mixin ServerOptions server, @Parameters(paramLabel = "USER") String user) {
     server.client(context()).change("DELETE", path(user), "");
     console().print("deleted " + user);
   }
 
-  @Command(name = "reset",
-      description = "Make somebody an administrator with a new password when no administrator can log in.", footer = {
-          "", "Examples:", "  ottla users reset admin", "  ottla users reset admin --controller controller-1:9090", "",
-          "Needs the controllers' secret. The user is made if need be, and enabled; API keys that it had,",
-          "and what denied changes of the cluster to it, are removed. The controllers' log says that it happened."})
+  @Command(name = "reset", description = "Recover access: make a user an administrator with a new password.",
+      footer = {"", "Examples:", "  ottla users reset admin",
+          "  ottla users reset admin --controller controller-1:9090", "",
+          "Use this command when no administrator can authenticate. It requires the controllers' secret. It creates "
+              + "the user if necessary, enables the user, and removes the user's API keys and the ACLs that deny the "
+              + "user changes to the cluster. The controllers log the reset."})
   void reset(@Mixin ControllerOptions controllers, @Parameters(paramLabel = "USER") String user,
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)
       throws InterruptedException {

@@ -10,20 +10,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "backup",
-    description = "Copy a cluster into a directory: topics with their records, settings, consumer groups, users and "
-        + "their rights. The cluster may be in use.",
-    footer = {
-        "", "Examples:", "  ottla backup /backups/monday",
-        "  ottla backup /backups/tuesday --server http://broker:8082",
-        "",
-        "Each partition is copied up to its end when its turn comes.", "",
-        "Users, API keys, access control entries and quotas come from the controllers: those of the local cluster, or",
-        "OTTLA_CONTROLLERS, asked with the nodes' secret. With them the backup has what passwords and keys are checked",
-        "with, though no password and no key: keep it as safe as a node's disk."})
+    description = "Back up topics, records, settings, consumer groups, users and ACLs to a directory. The cluster can "
+        + "stay in use.",
+    footer = {"", "Examples:", "  ottla backup /backups/monday",
+        "  ottla backup /backups/tuesday --server http://broker:8082", "",
+        "Each partition is copied up to the end offset that it has when its copy starts.", "",
+        "Users, API keys, ACLs and quotas are read with the nodes' secret from the controllers of the local cluster "
+            + "or of OTTLA_CONTROLLERS. The backup then contains hashes of passwords and API keys, but not the "
+            + "secrets themselves. Protect it as you would a node's disk."})
 public final class BackupCommand extends ClientCommand {
   @Parameters(paramLabel = "DIRECTORY")
   private Path directory = Path.of("");
-  @Option(names = "--without-users", description = "Leave out users, API keys, access control entries and quotas.")
+  @Option(names = "--without-users", description = "Exclude users, API keys, ACLs and quotas.")
   private boolean withoutUsers;
 
   @Override

@@ -13,28 +13,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "restore", description = "Put the topics of a backup into a cluster that has none of them.", footer = {
-    "", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
-    "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
-    "Records keep their partition, order, key, headers and time. Offsets begin at 0 again; groups read on where they "
-        + "were.",
-    "Each topic keeps the settings that were effective for it, even if this cluster has other defaults.",
-    "Rights come first, users last. Those that the cluster has already stay as they are, and are named."})
+@Command(name = "restore", description = "Restore the topics of a backup. The topics must not exist in the cluster.",
+    footer = {"", "Examples:", "  ottla restore /backups/monday --server http://new-cluster:8082",
+        "  ottla restore /backups/monday --topic orders", "  ottla restore /backups/monday --only-users", "",
+        "Records keep their partition, order, key, headers and timestamp. Offsets restart at 0, and consumer groups "
+            + "resume at the same records. Each topic keeps its effective settings, even if this cluster has other "
+            + "defaults. ACLs are restored first and users last. Those that already exist are reported and left "
+            + "unchanged."})
 public final class RestoreCommand extends ClientCommand {
   @Parameters(paramLabel = "DIRECTORY")
   private Path directory = Path.of("");
-  @Option(names = "--topic", paramLabel = "TOPIC", description = "Only this topic; repeatable.")
+  @Option(names = "--topic", paramLabel = "TOPIC", description = "Restore only this topic; repeatable.")
   private List<String> topics = new ArrayList<>();
   @Option(names = {"--replication-factor",
-      "--rf"}, paramLabel = "N", description = "Of all topics, instead of the one that each had.")
+      "--rf"}, paramLabel = "N",
+      description = "The replication factor for all topics. Default: each topic's original factor.")
   private @Nullable Integer replicationFactor;
   @Option(names = "--apply-retention",
       description = "Give each topic its original retention limits even if they delete restored records immediately. "
           + "By default, such a limit is raised and reported.")
   private boolean applyRetention;
-  @Option(names = "--without-users", description = "Leave out users, API keys, access control entries and quotas.")
+  @Option(names = "--without-users", description = "Exclude users, API keys, ACLs and quotas.")
   private boolean withoutUsers;
-  @Option(names = "--only-users", description = "Nothing but these.")
+  @Option(names = "--only-users", description = "Restore only users, API keys, ACLs and quotas.")
   private boolean onlyUsers;
 
   @Override

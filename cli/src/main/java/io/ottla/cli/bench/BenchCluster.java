@@ -37,18 +37,18 @@ final class BenchCluster implements AutoCloseable {
   /** What it is to be. */
   static final class Layout {
     @Option(names = "--controllers", paramLabel = "N", defaultValue = "3",
-        description = "Controllers of the cluster that it starts (default: ${DEFAULT-VALUE}).")
+        description = "Number of controllers to start (default: ${DEFAULT-VALUE}).")
     private int controllers = 3;
     @Option(names = "--brokers", paramLabel = "N", defaultValue = "3",
-        description = "Its brokers (default: ${DEFAULT-VALUE}).")
+        description = "Number of brokers to start (default: ${DEFAULT-VALUE}).")
     private int brokers = 3;
     @Option(names = "--base-port", paramLabel = "PORT", defaultValue = "28000",
-        description = "The first of its hundred ports (default: ${DEFAULT-VALUE}).")
+        description = "The first of the cluster's 100 ports (default: ${DEFAULT-VALUE}).")
     private int basePort = 28_000;
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting for every node of it; repeatable.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting for every node; repeatable.")
     private Map<String, String> settings = new LinkedHashMap<>();
     @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "120",
-        description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
+        description = "How long to wait until the cluster is ready (default: ${DEFAULT-VALUE}).")
     private int waitSeconds = 120;
   }
 

@@ -19,20 +19,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "bench",
-    description = "Measure how fast records are written and read back: on a cluster that it starts and removes, or on "
-        + "a server that runs.",
-    footer = {
-        "", "Examples:", "  ottla bench    # about five minutes", "  ottla bench --set durability=os --json os.json",
-        "  ottla bench --beside os.json",
+    description = "Measure produce and consume performance on a temporary cluster or a running server.",
+    footer = {"", "Examples:", "  ottla bench    # about five minutes",
+        "  ottla bench --set durability=os --json os.json", "  ottla bench --beside os.json",
         "  ottla bench --url http://127.0.0.1:8081 --records 1 --connections 16 --rate 500",
         "  ottla bench --url https://broker:8082 --user alice --password-file alice.password", "",
-        "The table is Markdown. The first request that fails ends the run."})
+        "The report is a Markdown table. The first failed request ends the run."})
 public final class BenchCommand extends BaseCommand implements Callable<Integer> {
   @ArgGroup
   private Where where = new Where();
   @Option(names = "--data-dir", paramLabel = "DIR",
-      description = "The disk to use: the cluster's data goes into a new directory there, which is removed "
-          + "afterwards. With --url it is only measured how long a forced write takes there.")
+      description = "Create the cluster's temporary data directory here. With --url, only measure the fsync latency "
+          + "of this directory.")
   private @Nullable Path directory;
   @Mixin
   private BenchOptions options = new BenchOptions();
@@ -42,8 +40,8 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   /** Either, or. */
   private static final class Where {
     @Option(names = "--url", split = ",", paramLabel = "URL",
-        description = "Load this server, which has the paths of the Kafka REST conventions; several of one cluster, "
-            + "separated by commas, share the connections.")
+        description = "A running server with a Kafka REST Proxy API. Connections are spread over a comma-separated "
+            + "list of servers of one cluster.")
     private List<String> urls = new ArrayList<>();
     @ArgGroup(exclusive = false)
     private BenchCluster.Layout layout = new BenchCluster.Layout();

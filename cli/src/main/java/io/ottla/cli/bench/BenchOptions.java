@@ -15,31 +15,30 @@ public final class BenchOptions {
   private static final List<Integer> USUAL_RECORDS = List.of(1, 100);
 
   @Option(names = "--records", split = ",", paramLabel = "N",
-      description = "Records in a produce request. With this or --connections every number of the one is combined "
-          + "with every one of the other; without both: 1 at 1, 16 and 64, 100 at 4 and 16 connections.")
+      description = "Records per produce request. Each value is combined with each value of --connections. If neither "
+          + "option is set: 1 record on 1, 16 and 64 connections, and 100 records on 4 and 16.")
   List<Integer> records = List.of();
-  @Option(names = "--connections", split = ",", paramLabel = "N",
-      description = "Callers that wait for answers at the same time.")
+  @Option(names = "--connections", split = ",", paramLabel = "N", description = "Number of concurrent clients.")
   List<Integer> connections = List.of();
   @Option(names = "--rate", paramLabel = "N", defaultValue = "0",
-      description = "Requests a second of all callers together; latencies count from when each should have begun. "
-          + "Default: each caller sends the next request when it has the answer.")
+      description = "Total requests per second. Latency is measured from each request's scheduled start. Default: "
+          + "each client sends its next request as soon as it has a response.")
   double rate;
   @Option(names = "--overload",
-      description = "Count the produces that are refused with 429 or 503 and Retry-After, or in part with 50302, and "
-          + "send the next. Default: they end the run, like any failure.")
+      description = "Count produce requests that are rejected with 429 or 503 and Retry-After, or partly with error "
+          + "50302, and continue. By default, they end the run.")
   boolean overload;
   @Option(names = "--drain", paramLabel = "N", defaultValue = "500000",
-      description = "Records that are read back at the end, 0 for none (default: ${DEFAULT-VALUE}).")
+      description = "Records to consume at the end, or 0 for none (default: ${DEFAULT-VALUE}).")
   public long drain;
   @Option(names = "--warmup", paramLabel = "SECONDS", defaultValue = "60",
-      description = "Load before anything is measured (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the warm-up (default: ${DEFAULT-VALUE}).")
   int warmupSeconds;
   @Option(names = "--seconds", paramLabel = "SECONDS", defaultValue = "10",
-      description = "How long each row takes (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each workload (default: ${DEFAULT-VALUE}).")
   double seconds;
   @Option(names = "--repeat", paramLabel = "N", defaultValue = "3",
-      description = "How often all rows are run (default: ${DEFAULT-VALUE}).")
+      description = "Number of runs of each workload (default: ${DEFAULT-VALUE}).")
   int repetitions;
   @Option(names = "--value-bytes", paramLabel = "N", defaultValue = "100",
       description = "Size of a value (default: ${DEFAULT-VALUE}).")
@@ -54,19 +53,18 @@ public final class BenchOptions {
       description = "Replicas of each partition (default: ${DEFAULT-VALUE}).")
   public int replicas;
   @Option(names = "--topic", paramLabel = "TOPIC", defaultValue = "",
-      description = "Write to this topic, which exists, and drain nothing. Default: topics of its own, which it "
-          + "deletes.")
+      description = "Produce to this existing topic and do not consume. Default: temporary topics.")
   String topic = "";
   @Option(names = "--seed", paramLabel = "N", defaultValue = "1",
-      description = "Seed of keys and values (default: ${DEFAULT-VALUE}).")
+      description = "Random seed for keys and values (default: ${DEFAULT-VALUE}).")
   public long seed;
-  @Option(names = "--note", split = ",", paramLabel = "NAME=VALUE", description = "Further lines for the report.")
+  @Option(names = "--note", split = ",", paramLabel = "NAME=VALUE", description = "Additional lines for the report.")
   Map<String, String> notes = new LinkedHashMap<>();
-  @Option(names = "--json", paramLabel = "FILE", description = "Also write the report there as JSON.")
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the report to this file as JSON.")
   @Nullable
   Path jsonFile;
   @Option(names = "--beside", paramLabel = "FILE",
-      description = "Show the figures of that earlier report (--json) as well, and how many times as fast this run is.")
+      description = "Compare with an earlier report (see --json): show its results and the speedup.")
   @Nullable
   Path beside;
 

@@ -25,15 +25,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "brokers",
-    description = "Look at brokers, restart them safely, and take them out of the cluster for good.", subcommands = {
-        BrokersCommand.ListBrokers.class, BrokersCommand.RestartCheck.class, BrokersCommand.Decommission.class,
-        BrokersCommand.Unregister.class},
-    footer = {"",
-        "Examples:", "  ottla brokers list", "  ottla brokers restart-check 102",
+    description = "List brokers, check whether a restart is safe, and decommission brokers.",
+    subcommands = {BrokersCommand.ListBrokers.class, BrokersCommand.RestartCheck.class,
+        BrokersCommand.Decommission.class, BrokersCommand.Unregister.class},
+    footer = {"", "Examples:", "  ottla brokers list", "  ottla brokers restart-check 102",
         "  ottla brokers decommission 103 --wait"})
 public final class BrokersCommand extends CommandGroup {
-  @Command(name = "list", description = "List all registered brokers, in service or not.", footer = {"", "Examples:",
-      "  ottla brokers list", "  ottla brokers list --json | jq '.[] | select(.state != \"ACTIVE\")'"})
+  @Command(name = "list", description = "List all registered brokers, whether or not they are in service.",
+      footer = {"", "Examples:", "  ottla brokers list",
+          "  ottla brokers list --json | jq '.[] | select(.state != \"ACTIVE\")'"})
   static final class ListBrokers extends ClientCommand {
     @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
@@ -60,24 +60,21 @@ public final class BrokersCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "restart-check", description = "Tell whether a node may be restarted now, and what that would cost.",
-      footer = {
-          "", "Examples:", "  ottla brokers restart-check 102",
+  @Command(name = "restart-check", description = "Check whether a node can be restarted now, and show the impact.",
+      footer = {"", "Examples:", "  ottla brokers restart-check 102",
           "  until ottla brokers restart-check 102; do sleep 5; done", "",
-          "Exit code 1 while it is better to wait: a partition would be without a leader, or have too few replicas in "
-              + "sync",
-          "for acks=all, or the controllers would be no majority. What no waiting can spare, such as a topic with a "
-              + "single",
-          "replica, is listed only. Controllers can be named as well, where OTTLA_CONTROLLERS or a local cluster tells "
-              + "theirs."})
+          "The exit code is 1 if you should wait: a partition would have no leader or too few in-sync replicas for "
+              + "acks=all, or the controllers would lose their majority. Impact that waiting cannot avoid, such as on "
+              + "a topic with one replica, is only listed. To check a controller, set OTTLA_CONTROLLERS or use a "
+              + "local cluster."})
   static final class RestartCheck extends ClientCommand {
     /** A voter that was not heard for so long does not count, nor does one that lacks so many entries. */
     private static final long MAX_SILENCE_MS = 2_000;
     private static final long MAX_LAG = 1_000;
 
-    @Parameters(paramLabel = "NODE", description = "Its node id.")
+    @Parameters(paramLabel = "NODE", description = "The node ID.")
     private int node;
-    @Option(names = "--json", description = "Print what was found as JSON.")
+    @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
     /** @param others voters beside this one that are up to date, of which {@code needed} make a majority */
@@ -155,18 +152,19 @@ public final class BrokersCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "decommission", description = "Move everything from a broker to others, then let it go for good.",
-      footer = {
-          "", "Examples:", "  ottla brokers decommission 103 --wait", "  ottla brokers decommission 103 --cancel", "",
-          "From then on the broker gets no new partitions. When it holds none any more, stop its process, and it is",
-          "unregistered. A broker that is gone for good can be decommissioned too: others copy what it held.",
-          "Exit code 1 when it cannot be done, with what is missing."})
+  @Command(name = "decommission", description = "Move all replicas off a broker and remove it permanently.",
+      footer = {"", "Examples:", "  ottla brokers decommission 103 --wait",
+          "  ottla brokers decommission 103 --cancel", "",
+          "The broker receives no new partitions. When it has no replicas left, stop its process; it is then "
+              + "unregistered. You can also decommission a broker that is permanently lost: other brokers "
+              + "re-replicate its partitions. If decommissioning is not possible, the command reports why and exits "
+              + "with code 1."})
   static final class Decommission extends ClientCommand {
-    @Parameters(paramLabel = "BROKER", description = "Its node id.")
+    @Parameters(paramLabel = "BROKER", description = "The node ID.")
     private int broker;
-    @Option(names = "--wait", description = "Wait until it holds nothing any more.")
+    @Option(names = "--wait", description = "Wait until the broker has no replicas left.")
     private boolean wait;
-    @Option(names = "--cancel", description = "Let it stay after all; partitions that are moving go on.")
+    @Option(names = "--cancel", description = "Cancel the decommissioning. Reassignments in progress continue.")
     private boolean cancel;
     @Option(names = "--json", description = "Print the state as JSON.")
     private boolean json;
@@ -219,11 +217,12 @@ public final class BrokersCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "unregister", description = "Forget a broker that has stopped and holds nothing.", footer = {"",
-      "Examples:", "  ottla brokers unregister 103", "  ottla brokers unregister 103 --server 127.0.0.1:8081", "",
-      "A broker that still holds partitions is to be decommissioned instead."})
+  @Command(name = "unregister", description = "Unregister a stopped broker that has no replicas.",
+      footer = {"", "Examples:", "  ottla brokers unregister 103",
+          "  ottla brokers unregister 103 --server 127.0.0.1:8081", "",
+          "If the broker still has replicas, decommission it instead."})
   static final class Unregister extends ClientCommand {
-    @Parameters(paramLabel = "BROKER", description = "Its node id.")
+    @Parameters(paramLabel = "BROKER", description = "The node ID.")
     private int broker;
 
     @Override

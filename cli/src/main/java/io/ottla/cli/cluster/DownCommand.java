@@ -13,8 +13,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "down", description = "Stop the local cluster. Its data stays, unless --wipe is given.", footer = {"",
-    "Examples:", "  ottla down", "  ottla down --wipe --data-dir /tmp/second"})
+@Command(name = "down", description = "Stop the local cluster. Its data is kept unless you specify --wipe.",
+    footer = {"", "Examples:", "  ottla down", "  ottla down --wipe --data-dir /tmp/second"})
 public final class DownCommand extends BaseCommand implements Callable<Integer> {
   @Mixin
   private LocalOptions options = new LocalOptions();
@@ -26,7 +26,7 @@ public final class DownCommand extends BaseCommand implements Callable<Integer> 
   /** Stops nodes, and kills those that exceed the grace period. */
   static final class GracefulStop {
     @Option(names = "--grace", paramLabel = "SECONDS", defaultValue = "30",
-        description = "How long a node may take before it is killed (default: ${DEFAULT-VALUE}).")
+        description = "How long to wait for a node to stop before killing it (default: ${DEFAULT-VALUE}).")
     private int graceSeconds;
 
     void apply(Console console, LocalCluster cluster, List<NodeSpec> nodes) throws InterruptedException {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** Which local clusters {@code status}, {@code node} and {@code down} are about. */
 final class LocalOptions {
   @Option(names = "--data-dir", paramLabel = "DIR",
-      description = "The cluster whose data is there (default: those that `up` and `dev` make).")
+      description = "The cluster's data directory. Default: the directories of `up` and `dev`.")
   private @Nullable Path dataDirectory;
 
   /** The one named, or whatever {@code up} and {@code dev} left in their default places; never empty. */

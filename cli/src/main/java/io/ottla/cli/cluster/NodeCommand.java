@@ -15,16 +15,15 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "node", description = "Start, stop or restart one node of the local cluster.", subcommands = {
-    NodeCommand.Start.class, NodeCommand.Stop.class, NodeCommand.Restart.class},
-    footer = {"", "Examples:",
-        "  ottla node stop 101", "  ottla node restart 1"})
+@Command(name = "node", description = "Start, stop or restart one node of the local cluster.",
+    subcommands = {NodeCommand.Start.class, NodeCommand.Stop.class, NodeCommand.Restart.class},
+    footer = {"", "Examples:", "  ottla node stop 101", "  ottla node restart 1"})
 public final class NodeCommand extends CommandGroup {
   /** A command that acts on one node while it holds the lock of the node's cluster. */
   private abstract static class Action extends BaseCommand implements Callable<Integer> {
     @Mixin
     private LocalOptions options = new LocalOptions();
-    @Parameters(paramLabel = "ID", description = "The node's id, as `ottla status` shows it.")
+    @Parameters(paramLabel = "ID", description = "The node ID, as shown by `ottla status`.")
     private int id;
 
     abstract void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException;
@@ -50,14 +49,14 @@ public final class NodeCommand extends CommandGroup {
   }
 
   @Command(name = "start", description = "Start one stopped node and wait until it is ready.",
-      footer = {"", "Examples:",
-          "  ottla node start 101", "  ottla node start 1 --no-wait"})
+      footer = {"", "Examples:", "  ottla node start 101", "  ottla node start 1 --no-wait"})
   static final class Start extends Action {
     @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
-        description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
+        description = "How long to wait until the node is ready (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
     @Option(names = "--no-wait",
-        description = "Return as soon as the process runs: a node of a broken cluster cannot become ready.")
+        description = "Return as soon as the process starts. Use this if the cluster is broken and the node cannot "
+            + "become ready.")
     private boolean noWait;
 
     @Override
@@ -66,10 +65,10 @@ public final class NodeCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "stop", description = "Stop one node: gracefully, or at once with --kill.", footer = {"", "Examples:",
-      "  ottla node stop 101", "  ottla node stop 101 --kill    # as a crash would"})
+  @Command(name = "stop", description = "Stop one node gracefully, or immediately with --kill.",
+      footer = {"", "Examples:", "  ottla node stop 101", "  ottla node stop 101 --kill    # simulate a crash"})
   static final class Stop extends Action {
-    @Option(names = "--kill", description = "SIGKILL at once: see how the cluster takes a crash.")
+    @Option(names = "--kill", description = "Send SIGKILL to simulate a crash.")
     private boolean kill;
     @Mixin
     private GracefulStop stop = new GracefulStop();
@@ -87,14 +86,12 @@ public final class NodeCommand extends CommandGroup {
   }
 
   @Command(name = "restart", description = "Stop one node gracefully, start it again and wait until it is ready.",
-      footer = {
-          "",
-          "Examples:", "  ottla node restart 101", "  ottla node restart 1 --wait 120"})
+      footer = {"", "Examples:", "  ottla node restart 101", "  ottla node restart 1 --wait 120"})
   static final class Restart extends Action {
     @Mixin
     private GracefulStop stop = new GracefulStop();
     @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "60",
-        description = "How long to wait until it is ready (default: ${DEFAULT-VALUE}).")
+        description = "How long to wait until the node is ready (default: ${DEFAULT-VALUE}).")
     private int waitSeconds;
 
     @Override

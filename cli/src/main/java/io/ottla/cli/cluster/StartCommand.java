@@ -23,15 +23,15 @@ import picocli.CommandLine.Option;
 /** Starts the stopped nodes of a local cluster, and creates the cluster if it does not exist. */
 public abstract class StartCommand extends BaseCommand implements Callable<Integer> {
   @Option(names = "--data-dir", paramLabel = "DIR",
-      description = "Where data, logs and pid files go; one cluster each.")
+      description = "The directory for one cluster's data, logs and PID files.")
   private @Nullable Path dataDirectory;
 
   @Option(names = "--base-port", paramLabel = "PORT",
-      description = "Derive every port from this one (PORT..PORT+99) instead of the default ports.")
+      description = "Use ports from PORT to PORT+99 instead of the default ports.")
   private @Nullable Integer basePort;
 
   @Option(names = "--set", paramLabel = "KEY=VALUE",
-      description = "A setting for every node, e.g. --set durability=os; repeatable, remembered.")
+      description = "A setting for every node, such as durability=os; repeatable. It is stored for later starts.")
   Map<String, String> settings = new LinkedHashMap<>();
 
   @Option(names = "--unset", paramLabel = "KEY",
@@ -42,7 +42,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
   private boolean restart;
 
   @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "120",
-      description = "How long to wait until it serves (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait until the cluster is ready (default: ${DEFAULT-VALUE}).")
   private int waitSeconds;
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -109,17 +109,16 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     return standard ? "" : " --data-dir " + cluster.directory().root();
   }
 
-  @Command(name = "up", description = "Start a local cluster and wait until it takes a produce.", footer = {"",
-      "Examples:",
-      "  ottla up", "  ottla up --brokers 4    # one more broker, if there are three",
-      "  ottla up --set durability=os",
-      "  ottla up --unset http.max.records --restart    # change a cluster that is running",
-      "  ottla up --data-dir /tmp/second --base-port 20000    # beside the first"})
+  @Command(name = "up", description = "Start a local cluster and wait until it accepts produce requests.",
+      footer = {"", "Examples:", "  ottla up", "  ottla up --brokers 4    # one more broker, if there are three",
+          "  ottla up --set durability=os",
+          "  ottla up --unset http.max.records --restart    # change a cluster that is running",
+          "  ottla up --data-dir /tmp/second --base-port 20000    # a second cluster"})
   public static final class Up extends StartCommand {
     private static final int DEFAULT_NODES = 3;
-    @Option(names = "--controllers", paramLabel = "N", description = "How many controllers (default: 3).")
+    @Option(names = "--controllers", paramLabel = "N", description = "Number of controllers (default: 3).")
     private @Nullable Integer controllers;
-    @Option(names = "--brokers", paramLabel = "N", description = "How many brokers (default: 3).")
+    @Option(names = "--brokers", paramLabel = "N", description = "Number of brokers (default: 3).")
     private @Nullable Integer brokers;
 
     @Override
@@ -144,9 +143,8 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
   }
 
   @Command(name = "dev", description = "Start one combined node (controller and broker in one process) on port 8080.",
-      footer = {
-          "", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
-          "It runs in the background like a cluster does; `ottla down` stops it."})
+      footer = {"", "Examples:", "  ottla dev", "  ottla dev --base-port 20000 --data-dir /tmp/dev", "",
+          "The node runs in the background. Stop it with `ottla down`."})
   public static final class Dev extends StartCommand {
     @Override
     Path defaultDirectory() {

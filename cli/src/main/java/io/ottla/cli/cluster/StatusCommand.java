@@ -18,20 +18,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status",
-    description = "Show the nodes of the local cluster, or those of the one that OTTLA_SERVER names.", footer = {
-        "", "Examples:",
-        "  ottla status",
+@Command(name = "status", description = "Show the nodes of the local cluster, or of the cluster in OTTLA_SERVER.",
+    footer = {"", "Examples:", "  ottla status",
         "  ottla status --json | jq -r '.nodes[] | select(.state != \"ready\") | .id'", "",
-        "States: ready, not-ready (answers, must not be sent requests), starting,",
-        "  unresponsive (lives, does not answer), stopped.",
-        "Of a cluster that OTTLA_SERVER names: what its controllers and brokers say of themselves."})
+        "The states are ready, not-ready (responds, but must not receive requests), starting, unresponsive (running, "
+            + "but does not respond) and stopped. For the cluster in OTTLA_SERVER, the command shows the states that "
+            + "its controllers and brokers report."})
 public final class StatusCommand extends BaseCommand implements Callable<Integer> {
   @Mixin
   private LocalOptions options = new LocalOptions();
-  @Option(names = "--json", description = "Print JSON: per node id, roles, state, pid, URLs, data directory.")
+  @Option(names = "--json", description = "Print each node's ID, roles, state, PID, URLs and data directory as JSON.")
   private boolean json;
-  @Option(names = "--in-sync", description = "Exit code 1 unless all nodes are in service and all replicas in sync.")
+  @Option(names = "--in-sync",
+      description = "Exit with code 1 unless all nodes are in service and all replicas are in sync.")
   private boolean mustBeInSync;
 
   @Override

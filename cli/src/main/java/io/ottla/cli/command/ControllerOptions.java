@@ -19,10 +19,10 @@ public final class ControllerOptions {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   @Option(names = "--controller", paramLabel = "URL", split = ",",
-      description = "Internal URL or host:port of a controller; repeatable (default: $OTTLA_CONTROLLERS, else those "
-          + "of the local cluster).")
+      description = "Internal URL or host:port of a controller; repeatable. Default: OTTLA_CONTROLLERS, or else the "
+          + "local cluster's controllers.")
   private List<String> controllers = new ArrayList<>();
-  @Option(names = "--data-dir", paramLabel = "DIR", description = "The local cluster whose data is there.")
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "Use the local cluster in this data directory.")
   private @Nullable Path dataDirectory;
 
   public List<URI> urls(Context context) {

@@ -17,18 +17,17 @@ import picocli.CommandLine.Option;
  */
 public final class LoginOptions {
   @Option(names = "--user", paramLabel = "NAME",
-      description = "Log in as this user, or with the API key of this id. Default: OTTLA_USER.")
+      description = "The user name or API key ID to authenticate with. Default: OTTLA_USER.")
   private @Nullable String user;
   @Option(names = "--password-file", paramLabel = "FILE",
-      description = "File with the password, or with the key's secret. Default: OTTLA_PASSWORD_FILE; else it is asked "
-          + "for.")
+      description = "File that contains the password or the API key's secret. Default: OTTLA_PASSWORD_FILE, or else a "
+          + "prompt.")
   private @Nullable Path passwordFile;
   @Option(names = "--token-file", paramLabel = "FILE",
-      description = "File with an access token to log in with instead. Default: OTTLA_TOKEN_FILE.")
+      description = "File that contains an access token to use instead of a password. Default: OTTLA_TOKEN_FILE.")
   private @Nullable Path tokenFile;
   @Option(names = "--ca-file", paramLabel = "FILE",
-      description = "PEM file with the authorities that servers' certificates may come from. Default: OTTLA_CA_FILE, "
-          + "else those that Java knows.")
+      description = "PEM file with the trusted CA certificates. Default: OTTLA_CA_FILE, or else Java's trust store.")
   private @Nullable Path authorities;
   @Option(names = "--cert", paramLabel = "FILE",
       description = "PEM file with a client certificate, for listeners that authenticate by certificate. Default: "

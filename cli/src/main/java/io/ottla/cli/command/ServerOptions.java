@@ -23,15 +23,15 @@ public final class ServerOptions {
   private static final URI FALLBACK = URI.create("http://127.0.0.1:8081");
 
   @Option(names = "--server", paramLabel = "URL", split = ",",
-      description = "Broker URL or host:port; repeat or separate by commas to have others tried. Default: the local "
-          + "cluster that runs here, else http://127.0.0.1:8081.")
+      description = "Broker URL or host:port. Repeat it, or use commas, to add fallback brokers. Default: the running "
+          + "local cluster, or else http://127.0.0.1:8081.")
   private List<String> servers = new ArrayList<>();
 
-  @Option(names = "--data-dir", paramLabel = "DIR", description = "Talk to the local cluster whose data is there.")
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "Use the local cluster in this data directory.")
   private @Nullable Path dataDirectory;
 
   @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30",
-      description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).")
+      description = "How long to wait for a response (default: ${DEFAULT-VALUE}).")
   private int timeoutSeconds = 30;
 
   @Option(names = "--connect-timeout", paramLabel = "SECONDS",

@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 public final class ConfigChanges {
   @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting to store; repeatable.")
   private Map<String, String> configs = new LinkedHashMap<>();
-  @Option(names = "--reset", paramLabel = "KEY", description = "A setting to take back to its default; repeatable.")
+  @Option(names = "--reset", paramLabel = "KEY", description = "A setting to reset to its default; repeatable.")
   private List<String> resets = new ArrayList<>();
-  @Option(names = "--dry-run", description = "Check the settings, change nothing.")
+  @Option(names = "--dry-run", description = "Validate the settings without changing them.")
   private boolean dryRun;
 
   public boolean isEmpty() {

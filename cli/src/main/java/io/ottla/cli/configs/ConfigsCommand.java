@@ -12,15 +12,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "configs", subcommands = ConfigsCommand.Alter.class,
-    description = "Show the settings that are the same on all brokers, or those in force for one, and where each "
-        + "comes from.",
-    footer = {
-        "", "Examples:", "  ottla configs --changed", "  ottla configs --broker 101", "",
-        "`ottla configs alter` changes them, `ottla topics config` shows those of a topic."})
+    description = "Show the cluster-wide settings, or one broker's effective settings, with their sources.",
+    footer = {"", "Examples:", "  ottla configs --changed", "  ottla configs --broker 101", "",
+        "Use `ottla configs alter` to change settings, and `ottla topics config` to show a topic's settings."})
 public final class ConfigsCommand extends ClientCommand {
-  @Option(names = "--broker", paramLabel = "ID", description = "Those of this broker.")
+  @Option(names = "--broker", paramLabel = "ID", description = "Show this broker's effective settings.")
   private @Nullable Integer broker;
-  @Option(names = "--changed", description = "Only those that are not at their default.")
+  @Option(names = "--changed", description = "Show only settings that are not at their default.")
   private boolean changed;
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
@@ -33,14 +31,14 @@ public final class ConfigsCommand extends ClientCommand {
     return ExitCode.OK;
   }
 
-  @Command(name = "alter", description = "Change settings of all brokers while they run.", footer = {"", "Examples:",
-      "  ottla configs alter --config log.retention.ms=86400000 --dry-run",
-      "  ottla configs alter --config num.partitions=6 --reset log.retention.ms", "",
-      "Settings are changed all or none. Those of a node that are not the cluster's change with a restart."})
+  @Command(name = "alter", description = "Change cluster-wide settings without a restart.",
+      footer = {"", "Examples:", "  ottla configs alter --config log.retention.ms=86400000 --dry-run",
+          "  ottla configs alter --config num.partitions=6 --reset log.retention.ms", "",
+          "All changes are applied atomically. Changing a per-node setting requires a restart."})
   static final class Alter extends ClientCommand {
     @Mixin
     private ConfigChanges changes = new ConfigChanges();
-    @Option(names = "--json", description = "Print what was changed as JSON.")
+    @Option(names = "--json", description = "Print the changes as JSON.")
     private boolean json;
 
     @Override

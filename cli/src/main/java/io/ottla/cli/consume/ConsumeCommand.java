@@ -15,38 +15,36 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "consume",
-    description = "Print the records of a topic, or of several with --group, one JSON object a line: topic, "
-        + "partition, offset, timestamp, key, value, headers. Order holds within each partition.",
-    footer = {
-        "", "Examples:", "  ottla consume demo --from-beginning",
+    description = "Print the records of a topic, or of several topics with --group. Each line is a JSON object with "
+        + "topic, partition, offset, timestamp, key, value and headers. Records are ordered within each partition.",
+    footer = {"", "Examples:", "  ottla consume demo --from-beginning",
         "  ottla consume demo --from-beginning --follow --max 100",
         "  ottla consume demo --partition 0 --offset 42 --values",
         "  ottla consume orders payments --group billing --from-beginning --follow", "",
-        "With --from-beginning or --offset it ends at the records that are there when it starts, unless --follow is "
-            + "given.",
-        "Without them it waits for new records, until Ctrl-C or --max.", "",
-        "All that read with the same --group share the partitions, and the next run goes on behind the last record "
-            + "that was",
-        "written to the output. --from-beginning is then for a group without offsets: others go on where they are."})
+        "With --from-beginning or --offset, the command stops after the records that existed when it started, unless "
+            + "you specify --follow. Otherwise it waits for new records until Ctrl-C or --max.",
+        "",
+        "Consumers with the same --group share the partitions, and the next run resumes after the last record written "
+            + "to the output. With --group, --from-beginning applies only if the group has no offsets."})
 public final class ConsumeCommand extends ClientCommand {
   @Parameters(paramLabel = "TOPIC", arity = "1..*")
   private List<String> topicNames = new ArrayList<>();
   @Option(names = {"-g",
       "--group"}, paramLabel = "GROUP",
-      description = "Read as a member of this consumer group, and commit what was printed.")
+      description = "Join this consumer group, and commit the offsets of printed records.")
   private @Nullable String group;
   @Option(names = "--from-beginning", description = "Start at the first record instead of at the end.")
   private boolean fromBeginning;
-  @Option(names = "--follow", description = "Go on with new records as they come.")
+  @Option(names = "--follow", description = "Keep waiting for new records.")
   private boolean follow;
   @Option(names = {"-n",
       "--max"}, paramLabel = "N", defaultValue = "-1", description = "Stop after N records in total.")
   private long max;
-  @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "Only this partition; repeatable.")
+  @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "Consume only this partition; repeatable.")
   private List<Integer> partitions = new ArrayList<>();
-  @Option(names = "--offset", paramLabel = "N", description = "Start at this offset; wants --partition.")
+  @Option(names = "--offset", paramLabel = "N", description = "Start at this offset. Requires --partition.")
   private @Nullable Long offset;
-  @Option(names = "--values", description = "Print values only, as they are.")
+  @Option(names = "--values", description = "Print only the raw values.")
   private boolean values;
 
   @Override

@@ -24,25 +24,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "groups", description = "Look at consumer groups, move them to other offsets, delete them.",
-    subcommands = {
-        GroupsCommand.ListGroups.class, GroupsCommand.Describe.class, GroupsResetOffsetsCommand.class,
-        GroupsCommand.DeleteOffsets.class,
-        GroupsCommand.Delete.class},
+@Command(name = "groups", description = "Inspect consumer groups, reset their offsets, and delete them.",
+    subcommands = {GroupsCommand.ListGroups.class, GroupsCommand.Describe.class, GroupsResetOffsetsCommand.class,
+        GroupsCommand.DeleteOffsets.class, GroupsCommand.Delete.class},
     footer = {"", "Examples:", "  ottla groups list", "  ottla groups describe billing", "",
-        "`ottla consume TOPIC --group GROUP` reads as a member of one."})
+        "To consume as a member of a group, use `ottla consume TOPIC --group GROUP`."})
 public final class GroupsCommand extends CommandGroup {
   private static String state(JsonNode group) {
     return group.path("state").asText().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  @Command(name = "list",
-      description = "List consumer groups: their state, how many members they have, and how many records they are "
-          + "behind in all.",
-      footer = {
-          "", "Examples:", "  ottla groups list",
-          "  ottla groups list --json | jq -r '.[] | select(.members == 0) | .group'",
-          "", "A lag of >=5 leaves out partitions whose lag is not known; - stands for what is not known."})
+  @Command(name = "list", description = "List consumer groups with their state, member count and total lag.",
+      footer = {"", "Examples:", "  ottla groups list",
+          "  ottla groups list --json | jq -r '.[] | select(.members == 0) | .group'", "",
+          "A lag such as >=5 excludes partitions whose lag is unknown. - means unknown."})
   static final class ListGroups extends ClientCommand {
     @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
@@ -82,12 +77,12 @@ public final class GroupsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "describe", description = "Show a consumer group: its members, and how far it is in each partition.",
-      footer = {
-          "", "Examples:", "  ottla groups describe billing",
+  @Command(name = "describe",
+      description = "Show a consumer group's members, and its offset and lag in each partition.",
+      footer = {"", "Examples:", "  ottla groups describe billing",
           "  ottla groups describe billing --json | jq '[.partitions[].lag] | max'", "",
-          "COMMITTED is the offset at which the group resumes: its commit, or else the offset at which it started. LAG "
-              + "does not count deleted records. - means unknown."})
+          "COMMITTED is the offset at which the group resumes: its commit, or else the offset at which it started. "
+              + "LAG does not count deleted records. - means unknown."})
   static final class Describe extends ClientCommand {
     private static final String UNKNOWN = "-";
     @Parameters(paramLabel = "GROUP")
@@ -167,8 +162,7 @@ public final class GroupsCommand extends CommandGroup {
 
   @Command(name = "delete-offsets",
       description = "Delete a consumer group's offsets in one topic. Asks for the topic's name unless --yes is given.",
-      footer = {
-          "", "Examples:", "  ottla groups delete-offsets billing --topic refunds",
+      footer = {"", "Examples:", "  ottla groups delete-offsets billing --topic refunds",
           "  ottla groups delete-offsets billing --topic refunds --yes", "",
           "The command fails while a member of the group reads the topic. Offsets in other topics are kept."})
   static final class DeleteOffsets extends ClientCommand {
@@ -177,7 +171,7 @@ public final class GroupsCommand extends CommandGroup {
     @Option(names = "--topic", required = true, paramLabel = "TOPIC",
         description = "The topic that the group no longer reads.")
     private String topic = "";
-    @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
     private boolean yes;
 
     @Override
@@ -194,13 +188,13 @@ public final class GroupsCommand extends CommandGroup {
   }
 
   @Command(name = "delete",
-      description = "Delete a consumer group with its offsets. Asks for the name unless --yes is given.", footer = {
-          "", "Examples:", "  ottla groups delete billing", "  ottla groups delete billing --yes", "",
-          "Refused while members read."})
+      description = "Delete a consumer group with its offsets. Asks for the name unless --yes is given.",
+      footer = {"", "Examples:", "  ottla groups delete billing", "  ottla groups delete billing --yes", "",
+          "The command fails while the group has active members."})
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "GROUP")
     private String group = "";
-    @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
     private boolean yes;
 
     @Override

@@ -27,12 +27,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "reset-offsets",
-    description = "Have a consumer group read on elsewhere. Shows what would change, and changes it with --execute.",
-    footer = {
-        "", "Examples:", "  ottla groups reset-offsets billing --topic orders --to-earliest",
+    description = "Reset a consumer group's committed offsets. Without --execute, only show the changes.",
+    footer = {"", "Examples:", "  ottla groups reset-offsets billing --topic orders --to-earliest",
         "  ottla groups reset-offsets billing --topic orders:0,3 --shift-by -100 --execute",
         "  ottla groups reset-offsets billing --all-topics --to-datetime 2026-12-31T08:00:00Z --execute", "",
-        "Refused while members read. An offset outside a partition's range becomes its nearest end."})
+        "The command fails while the group has active members. An offset outside a partition's range is clamped to "
+            + "that range."})
 final class GroupsResetOffsetsCommand extends ClientCommand {
   @Parameters(paramLabel = "GROUP")
   private String group = "";
@@ -47,25 +47,26 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
 
   /** Where to: one of these. */
   private static final class Target {
-    @Option(names = "--to-earliest", description = "To the first record that is there.")
+    @Option(names = "--to-earliest", description = "Reset to the earliest offset.")
     private boolean earliest;
-    @Option(names = "--to-latest", description = "Behind the last record.")
+    @Option(names = "--to-latest", description = "Reset to the end offset.")
     private boolean latest;
-    @Option(names = "--to-offset", paramLabel = "N", description = "To this offset.")
+    @Option(names = "--to-offset", paramLabel = "N", description = "Reset to this offset.")
     private @Nullable Long offset;
-    @Option(names = "--shift-by", paramLabel = "N", description = "So many records on, or back when negative.")
+    @Option(names = "--shift-by", paramLabel = "N", description = "Add N to the current offset. N can be negative.")
     private @Nullable Long shift;
     @Option(names = "--to-datetime", paramLabel = "TIME",
-        description = "To the first record that is not earlier, such as 2026-12-31T08:00:00Z.")
+        description = "Reset to the first record at or after this time, such as 2026-12-31T08:00:00Z.")
     private @Nullable String time;
   }
 
   /** In which partitions: one of these. */
   private static final class Scope {
     @Option(names = "--topic", paramLabel = "TOPIC[:N,N]",
-        description = "In this topic, or in some of its partitions; repeatable.")
+        description = "Reset this topic, or some of its partitions; repeatable.")
     private List<String> topics = new ArrayList<>();
-    @Option(names = "--all-topics", description = "In all topics in which the group has a commit or a start position.")
+    @Option(names = "--all-topics",
+        description = "Reset all topics in which the group has a commit or a start position.")
     private boolean all;
   }
 

@@ -26,28 +26,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "partitions",
-    description = "Move partitions between brokers, elect their leaders, compare their replicas.", subcommands = {
-        PartitionsCommand.Reassign.class, PartitionsCommand.Reassignments.class, PartitionsCommand.Cancel.class,
-        PartitionsCommand.Elect.class, PartitionsDescribeCommand.class},
-    footer = {"", "Examples:",
-        "  ottla partitions reassign orders:0=101,102,103 --wait",
+    description = "Reassign partitions, elect leaders, and compare replicas.",
+    subcommands = {PartitionsCommand.Reassign.class, PartitionsCommand.Reassignments.class,
+        PartitionsCommand.Cancel.class, PartitionsCommand.Elect.class, PartitionsDescribeCommand.class},
+    footer = {"", "Examples:", "  ottla partitions reassign orders:0=101,102,103 --wait",
         "  ottla partitions reassignments", "  ottla partitions elect orders",
         "  ottla partitions describe orders --digests"})
 public final class PartitionsCommand extends CommandGroup {
-  @Command(name = "reassign", description = "Have partitions held by other brokers.", footer = {"", "Examples:",
-      "  ottla partitions reassign orders:0=101,102,103 orders:1=102,103,101 --wait",
-      "  ottla partitions reassign --plan plan.json", "",
-      "The first broker named is the preferred leader. A plan is what Kafka's tools write:",
-      "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[101,102,103]}]}",
-      "The data is copied first, and the old replicas go when the new ones are in sync."})
+  @Command(name = "reassign", description = "Reassign partition replicas to other brokers.",
+      footer = {"", "Examples:", "  ottla partitions reassign orders:0=101,102,103 orders:1=102,103,101 --wait",
+          "  ottla partitions reassign --plan plan.json", "",
+          "The first broker is the preferred leader. The old replicas are removed when the new replicas have copied "
+              + "the data and are in sync. A plan has the format of Kafka's tools:",
+          "{\"version\":1,\"partitions\":[{\"topic\":\"orders\",\"partition\":0,\"replicas\":[101,102,103]}]}"})
   static final class Reassign extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC:PARTITION=BROKER,...", arity = "0..*", description = "Where a partition is to be.")
+    @Parameters(paramLabel = "TOPIC:PARTITION=BROKER,...", arity = "0..*",
+        description = "A partition and its new replicas.")
     private List<String> moves = new ArrayList<>();
-    @Option(names = "--plan", paramLabel = "FILE", description = "Read the moves from a JSON file.")
+    @Option(names = "--plan", paramLabel = "FILE", description = "Read the reassignments from a JSON file.")
     private @Nullable Path plan;
-    @Option(names = "--wait", description = "Wait until all of them are complete.")
+    @Option(names = "--wait", description = "Wait until all reassignments are complete.")
     private boolean wait;
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the response as JSON.")
     private boolean json;
 
     @Override
@@ -111,12 +111,10 @@ public final class PartitionsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "reassignments", description = "Show which partitions are moving, and what each waits "
-      + "for.",
-      footer = {
-          "", "Examples:", "  ottla partitions reassignments", "  ottla partitions reassignments orders --json"})
+  @Command(name = "reassignments", description = "Show the reassignments in progress and what each is waiting for.",
+      footer = {"", "Examples:", "  ottla partitions reassignments", "  ottla partitions reassignments orders --json"})
   static final class Reassignments extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Only those of this topic.")
+    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Show only this topic.")
     private @Nullable String topic;
     @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
@@ -143,15 +141,15 @@ public final class PartitionsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "cancel", description = "Stop moving partitions: they stay with the brokers they had.", footer = {"",
-      "Examples:", "  ottla partitions cancel orders:0 orders:1", "  ottla partitions cancel --all", "",
-      "Refused while only brokers that would be removed hold everything."})
+  @Command(name = "cancel", description = "Cancel reassignments. The partitions keep their original replicas.",
+      footer = {"", "Examples:", "  ottla partitions cancel orders:0 orders:1", "  ottla partitions cancel --all", "",
+          "The command fails while the only complete replicas are those that it would remove."})
   static final class Cancel extends ClientCommand {
     @Parameters(paramLabel = "TOPIC:PARTITION", arity = "0..*")
     private List<String> partitions = new ArrayList<>();
-    @Option(names = "--all", description = "All that are moving.")
+    @Option(names = "--all", description = "Cancel all reassignments.")
     private boolean all;
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the response as JSON.")
     private boolean json;
 
     @Override
@@ -175,21 +173,20 @@ public final class PartitionsCommand extends CommandGroup {
 
   }
 
-  @Command(name = "elect", description = "Have preferred leaders lead, or anybody where no leader is left.",
-      footer = {"",
-          "Examples:", "  ottla partitions elect", "  ottla partitions elect orders:3",
+  @Command(name = "elect", description = "Elect preferred leaders, or any replica for partitions without a leader.",
+      footer = {"", "Examples:", "  ottla partitions elect", "  ottla partitions elect orders:3",
           "  ottla partitions elect orders --unclean", "",
-          "Without --unclean nothing can be lost. With it, partitions without a leader get one that may lack",
-          "records that were acknowledged: start the brokers that have them instead, if there is any way."})
+          "Without --unclean, no records can be lost. With --unclean, a partition without a leader gets a leader that "
+              + "may lack acknowledged records. If possible, start the brokers that have those records instead."})
   static final class Elect extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC[:PARTITION]", arity = "0..1", description = "Default: all partitions of all "
-        + "topics.")
+    @Parameters(paramLabel = "TOPIC[:PARTITION]", arity = "0..1",
+        description = "Default: all partitions of all topics.")
     private @Nullable String where;
-    @Option(names = "--unclean", description = "Elect any replica where there is no leader; may lose records.")
+    @Option(names = "--unclean", description = "Elect any replica if there is no leader. Records may be lost.")
     private boolean unclean;
-    @Option(names = {"-y", "--yes"}, description = "Do not ask before an unclean election.")
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt before an unclean election.")
     private boolean yes;
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the response as JSON.")
     private boolean json;
 
     @Override

@@ -30,23 +30,24 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code ottla partitions describe}: asks every broker for its own replicas, so that one that disagrees shows. */
-@Command(name = "describe", description = "Show each replica as its broker has it, and whether replicas agree.",
-    footer = {
-        "", "With --digests contents are compared too: replicas that stand at the same place must hold the same bytes.",
-        "", "Examples:", "  ottla partitions describe orders --digests",
+@Command(name = "describe",
+    description = "Show each replica as its broker reports it, and whether the replicas match.",
+    footer = {"", "Examples:", "  ottla partitions describe orders --digests",
         "  ottla partitions describe orders --broker 10.0.0.1:9090,10.0.0.2:9090 --json", "",
-        "Exit code 1 when contents differ, 3 when no broker that answers has the topic, 6 when no broker answers."})
+        "With --digests, the contents are also compared: replicas with the same offsets must contain the same bytes. "
+            + "The exit code is 1 if contents differ, 3 if no responding broker has the topic, and 6 if no broker "
+            + "responds."})
 final class PartitionsDescribeCommand extends BaseCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Parameters(paramLabel = "TOPIC")
   private String topic = "";
-  @Option(names = "--digests", description = "Have brokers read their replicas and compare the contents.")
+  @Option(names = "--digests", description = "Also compare checksums of the replicas' contents.")
   private boolean digests;
   @Option(names = "--broker", paramLabel = "URL", split = ",",
-      description = "Internal URL or host:port of a broker; name all of them (default: those of the local cluster).")
+      description = "Internal URL or host:port of a broker; specify all brokers. Default: the local cluster's brokers.")
   private List<String> brokers = new ArrayList<>();
-  @Option(names = "--data-dir", paramLabel = "DIR", description = "The local cluster whose data is there.")
+  @Option(names = "--data-dir", paramLabel = "DIR", description = "Use the local cluster in this data directory.")
   private @Nullable Path dataDirectory;
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;

@@ -19,39 +19,41 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "produce",
-    description = "Write standard input to a topic, one record a line: JSON when it begins with a JSON object or "
-        + "array, else text. Records with the same key stay in order.",
-    footer = {
-        "", "Examples:", "  printf 'one\\ntwo\\n' | ottla produce demo",
+    description = "Produce standard input to a topic, one record per line. Input that starts with a JSON object or "
+        + "array is JSON; other input is text. Records with the same key stay in order.",
+    footer = {"", "Examples:", "  printf 'one\\ntwo\\n' | ottla produce demo",
         "  ottla produce orders --key-field customer.id < orders.ndjson",
         "  ottla produce orders --input csv --key-field id < orders.csv",
         "  ottla consume orders --from-beginning | ottla produce copy", "",
-        "Keys: --key-field and curl's JSON format keep a string's quotes, --key-separator and the text format",
-        "do not. These are two keys in two partitions; --keys json or --keys text makes all ways meet.", "",
-        "What the beginning of the input shows to be wrong or ambiguous is refused before anything is written.",
-        "A record that was certainly not written is tried again. When the answer is lost, the run stops with",
-        "exit code 7 and says which lines are in doubt; --retry-unknown sends those again instead.", "",
-        "Exit codes: 0 all written, 1 refused, 2 usage, 3 no such topic, 5 denied, 6 not written because no",
-        "server took it, 7 unknown whether written, 8 written but for the lines that were refused"})
+        "--key-field and the REST API's JSON format keep the quotes of a string key; --key-separator and the text "
+            + "format do not. The two forms are different keys and can go to different partitions. Use --keys json or "
+            + "--keys text to make them match.",
+        "",
+        "If the start of the input is invalid or ambiguous, the command fails before it writes anything. A record "
+            + "that was definitely not written is retried. If a response is lost, the command exits with code 7 and "
+            + "reports the affected lines; --retry-unknown retries them instead.",
+        "",
+        "Exit codes: 0 all records written, 1 rejected, 2 usage error, 3 topic not found, 5 access denied, 6 not "
+            + "written because no server was available, 7 outcome unknown, 8 written except for rejected lines."})
 public final class ProduceCommand extends ClientCommand {
   @Parameters(paramLabel = "TOPIC")
   private String topic = "";
   @Option(names = "--input", paramLabel = "FORMAT", defaultValue = "auto",
-      description = "auto, text, json, array (each element of a JSON array), csv (each row a JSON object of texts), "
-          + "or record (what consume prints).")
+      description = "auto, text, json, array (one record per element of a JSON array), csv (one JSON object of "
+          + "strings per row), or record (the output of consume).")
   private InputFormat format = InputFormat.AUTO;
   @Option(names = "--encoding", paramLabel = "NAME", defaultValue = "",
-      description = "Of input that is not Unicode, e.g. windows-1252; binary takes every line as it is.")
+      description = "The encoding of non-Unicode input, such as windows-1252. binary sends each line unchanged.")
   private String encoding = "";
   @Option(names = "--line-ends", paramLabel = "auto|lf|any", defaultValue = "auto",
-      description = "any: a carriage return ends a line of text too, as on old Macs.")
+      description = "With any, a carriage return also ends a line, as on classic Mac OS.")
   private LineEnds lineEnds = LineEnds.AUTO;
   @Option(names = {"--key-field",
       "--key-column"}, paramLabel = "FIELD", defaultValue = "",
-      description = "The field whose value is the key, e.g. user.id; with csv the column.")
+      description = "The JSON field (such as user.id) or CSV column that contains the key.")
   private String keyField = "";
   @Option(names = "--value-column", paramLabel = "NAME", defaultValue = "",
-      description = "With csv: this column's text is the value, not the row.")
+      description = "With csv: use this column as the value instead of the whole row.")
   private String valueColumn = "";
   @Option(names = "--columns", paramLabel = "NAME", split = ",",
       description = "With csv: the column names of a file that has no header.")
@@ -71,30 +73,30 @@ public final class ProduceCommand extends ClientCommand {
   private @Nullable KeyBytes keys;
   @Option(names = "--text-keys", description = "The same as --keys text.")
   private boolean textKeys;
-  @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "Everything to this partition.")
+  @Option(names = {"-p", "--partition"}, paramLabel = "N", description = "Produce all records to this partition.")
   private @Nullable Integer partition;
-  @Option(names = "--keep-partitions", description = "With --input record: to the partitions the records name.")
+  @Option(names = "--keep-partitions", description = "With --input record: keep each record's partition.")
   private boolean keepPartitions;
   @Option(names = "--acks", paramLabel = "all|1|0", defaultValue = "all",
-      description = "Who must have a record before it counts (default: ${DEFAULT-VALUE}).")
+      description = "The acknowledgments that a record requires (default: ${DEFAULT-VALUE}).")
   private String acks = "all";
   @Option(names = "--in-flight", paramLabel = "N", defaultValue = "8",
-      description = "Batches on their way at once (default: ${DEFAULT-VALUE}).")
+      description = "Maximum number of batches in flight (default: ${DEFAULT-VALUE}).")
   private int inFlight;
   @Option(names = "--batch", paramLabel = "RECORDS", defaultValue = "500",
-      description = "Most records of one request (default: ${DEFAULT-VALUE}).")
+      description = "Maximum records per request (default: ${DEFAULT-VALUE}).")
   private int batchRecords;
   @Option(names = "--batch-bytes", paramLabel = "BYTES", defaultValue = "524288",
-      description = "Most bytes of one request (default: ${DEFAULT-VALUE}).")
+      description = "Maximum bytes per request (default: ${DEFAULT-VALUE}).")
   private int batchBytes;
   @Option(names = "--retry-for", paramLabel = "SECONDS", defaultValue = "60",
-      description = "How long to try again what was certainly not written (default: ${DEFAULT-VALUE}).")
+      description = "How long to retry records that were definitely not written (default: ${DEFAULT-VALUE}).")
   private int retrySeconds;
   @Option(names = "--retry-unknown",
-      description = "Send again what may have been written: nothing is lost, records may appear twice.")
+      description = "Retry records whose outcome is unknown. No record is lost, but duplicates are possible.")
   private boolean retryUnknown;
   @Option(names = "--skip-rejected",
-      description = "Go on after a bad line or a refused record; exit code 8 at the end.")
+      description = "Continue after an invalid line or a rejected record, and exit with code 8.")
   private boolean skipRejected;
   @Option(names = "--print-offsets", description = "Print {line, partition, offset} for each acknowledged record.")
   private boolean printOffsets;

@@ -12,10 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "features", description = "Show the level of the metadata, and the levels that each node supports.",
-    footer = {
-        "", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
-        "After all nodes run a new version, `upgrade` lets them use what is new in it."})
+@Command(name = "features", description = "Show the metadata feature level and the levels that each node supports.",
+    footer = {"", "Examples:", "  ottla features", "  ottla features upgrade --dry-run", "",
+        "When all nodes run a new version, use `upgrade` to enable its features."})
 public final class FeaturesCommand extends ClientCommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
@@ -42,12 +41,12 @@ public final class FeaturesCommand extends ClientCommand {
   }
 
   @Command(name = "upgrade",
-      description = "Raise the level of the metadata. Older versions cannot be part of the cluster after that.",
-      footer = {
-          "", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
+      description = "Raise the metadata feature level. Older versions can then no longer join the cluster.",
+      footer = {"", "Examples:", "  ottla features upgrade --dry-run", "  ottla features upgrade"})
   void upgrade(@Mixin ServerOptions servers,
-      @Option(names = "--level", description = "Default: the newest that the server knows.") @Nullable Integer level,
-      @Option(names = "--dry-run", description = "Only check whether all nodes support it.") boolean dryRun) {
+      @Option(names = "--level",
+          description = "Default: the latest level that the server supports.") @Nullable Integer level,
+      @Option(names = "--dry-run", description = "Only check whether all nodes support the level.") boolean dryRun) {
     ObjectNode body = Json.object().put("validate_only", dryRun).put("level", level);
     JsonNode feature = servers.client(context()).change("POST", "/features:upgrade", body).json();
     console().print(feature.path("name").asText() + (dryRun ? " could be raised to " : " is ")

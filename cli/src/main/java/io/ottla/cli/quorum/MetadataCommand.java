@@ -19,14 +19,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "metadata", description = "Look into the replicated metadata log.",
-    subcommands = MetadataCommand.Dump.class, footer = {
-        "", "Examples:", "  ottla metadata dump | head", "  ottla metadata dump --from 100"})
+@Command(name = "metadata", description = "Inspect the replicated metadata log.",
+    subcommands = MetadataCommand.Dump.class,
+    footer = {"", "Examples:", "  ottla metadata dump | head", "  ottla metadata dump --from 100"})
 public final class MetadataCommand extends CommandGroup {
   /** {@code ottla metadata dump}: the committed entries as any one controller has them. */
-  @Command(name = "dump", description = "Print the committed metadata log, one JSON entry a line.", footer = {"",
-      "Examples:",
-      "  ottla metadata dump", "  ottla metadata dump --from 100 | jq -c '.records[]'"})
+  @Command(name = "dump", description = "Print the committed metadata log, one JSON entry per line.",
+      footer = {"", "Examples:", "  ottla metadata dump", "  ottla metadata dump --from 100 | jq -c '.records[]'"})
   static final class Dump extends BaseCommand implements Callable<Integer> {
     private static final List<String> SECRETS = List.of("verifier", "hash");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);

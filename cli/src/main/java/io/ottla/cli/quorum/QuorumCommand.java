@@ -22,12 +22,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "quorum", description = "Look at the controllers' quorum, and change it.", subcommands = {
-    QuorumStatusCommand.class, QuorumCommand.AddVoter.class, QuorumCommand.RemoveVoter.class,
-    QuorumCommand.Transfer.class,
-    QuorumCommand.Snapshot.class},
-    footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --json",
-        "  ottla quorum add-voter 4", "  ottla quorum transfer --to 2"})
+@Command(name = "quorum", description = "Inspect and change the controller quorum.",
+    subcommands = {QuorumStatusCommand.class, QuorumCommand.AddVoter.class, QuorumCommand.RemoveVoter.class,
+        QuorumCommand.Transfer.class, QuorumCommand.Snapshot.class},
+    footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --json", "  ottla quorum add-voter 4",
+        "  ottla quorum transfer --to 2"})
 public final class QuorumCommand extends CommandGroup {
   private static String voters(JsonNode response) {
     return response.path("voters").valueStream()
@@ -40,7 +39,7 @@ public final class QuorumCommand extends CommandGroup {
     @Mixin
     private ControllerOptions controllers = new ControllerOptions();
 
-    @Option(names = "--json", description = "Print the answer as JSON.")
+    @Option(names = "--json", description = "Print the response as JSON.")
     private boolean json;
 
     ActiveController active() {
@@ -58,11 +57,11 @@ public final class QuorumCommand extends CommandGroup {
 
   /** A change that applies to one voter. */
   private abstract static class VoterChange extends Change {
-    @Parameters(paramLabel = "NODE", description = "Node id of the controller.")
+    @Parameters(paramLabel = "NODE", description = "The controller's node ID.")
     int nodeId;
 
     @Option(names = "--directory", paramLabel = "UUID",
-        description = "Id of its metadata directory, where the node id alone is ambiguous.")
+        description = "The ID of the controller's metadata directory, if the node ID is ambiguous.")
     @Nullable
     UUID directory;
 
@@ -72,16 +71,15 @@ public final class QuorumCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "add-voter", description = "Make a controller that follows as observer a voter.", footer = {"",
-      "Examples:",
-      "  ottla quorum add-voter 3", "  ottla quorum add-voter 4 --timeout 300", "",
-      "The controller must run and follow the quorum; this waits until it has caught up."})
+  @Command(name = "add-voter", description = "Promote a controller from observer to voter.",
+      footer = {"", "Examples:", "  ottla quorum add-voter 3", "  ottla quorum add-voter 4 --timeout 300", "",
+          "The controller must be running and following the quorum. The command waits until it has caught up."})
   static final class AddVoter extends VoterChange {
     private static final long RETRY_MS = 200;
     /** A controller whose disk was replaced may still be starting; the directory that it had is a voter meanwhile. */
     private static final long APPEARS_MS = 20_000;
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
-        description = "How long to wait for it to appear and catch up (default: ${DEFAULT-VALUE}).")
+        description = "How long to wait for the controller to appear and catch up (default: ${DEFAULT-VALUE}).")
     private int timeoutSeconds;
 
     @Override
@@ -164,10 +162,8 @@ public final class QuorumCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "remove-voter", description = "Take a controller's vote away; it may go on as observer.",
-      footer = {"",
-          "Examples:",
-          "  ottla quorum remove-voter 3",
+  @Command(name = "remove-voter", description = "Remove a controller from the voters. It can continue as an observer.",
+      footer = {"", "Examples:", "  ottla quorum remove-voter 3",
           "  ottla quorum remove-voter 3 --directory 87dfcb46-a293-4761-9111-51a5a642a07c"})
   static final class RemoveVoter extends VoterChange {
     @Override
@@ -176,12 +172,10 @@ public final class QuorumCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "transfer", description = "Hand leadership of the quorum to another voter.",
-      footer = {"", "Examples:",
-          "  ottla quorum transfer", "  ottla quorum transfer --to 2"})
+  @Command(name = "transfer", description = "Transfer leadership of the quorum to another voter.",
+      footer = {"", "Examples:", "  ottla quorum transfer", "  ottla quorum transfer --to 2"})
   static final class Transfer extends Change {
-    @Option(names = "--to", paramLabel = "NODE",
-        description = "The voter that is to lead (default: the one that is furthest).")
+    @Option(names = "--to", paramLabel = "NODE", description = "The new leader. Default: the most up-to-date voter.")
     private @Nullable Integer target;
 
     @Override
@@ -196,12 +190,9 @@ public final class QuorumCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "snapshot", description = "Have the active controller write a snapshot of the metadata "
-      + "now.",
-      footer = {
-          "", "Examples:",
-          "  ottla quorum snapshot", "  ottla quorum snapshot --json", "",
-          "Controllers do so by themselves after 20 MiB of log or an hour."})
+  @Command(name = "snapshot", description = "Write a metadata snapshot on the active controller.",
+      footer = {"", "Examples:", "  ottla quorum snapshot", "  ottla quorum snapshot --json", "",
+          "Controllers write snapshots automatically after 20 MiB of log or one hour."})
   static final class Snapshot extends Change {
     @Override
     public Integer call() throws InterruptedException {

@@ -28,14 +28,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code ottla quorum status}: asks every controller, so that one that disagrees or is away shows. */
-@Command(name = "status", description = "Show each controller's term, role and log.", footer = {"", "Examples:",
-    "  ottla quorum status", "  ottla quorum status --controller 127.0.0.1:9081 --json", "",
-    "Exit code 6 when no controller leads."})
+@Command(name = "status", description = "Show each controller's term, role and log.",
+    footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --controller 127.0.0.1:9081 --json", "",
+        "The exit code is 6 if there is no leader."})
 public final class QuorumStatusCommand extends BaseCommand implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   @Mixin
   private ControllerOptions controllers = new ControllerOptions();
-  @Option(names = "--json", description = "Print every controller's own report as a JSON array.")
+  @Option(names = "--json", description = "Print each controller's status as a JSON array.")
   private boolean json;
 
   /** One controller's report, or why there is none. */

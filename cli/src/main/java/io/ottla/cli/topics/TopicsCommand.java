@@ -30,18 +30,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "topics", description = "Create, list, describe, change and delete topics.", subcommands = {
-    TopicsCommand.Create.class, TopicsCommand.ListTopics.class, TopicsCommand.Describe.class, TopicsCommand.Alter.class,
-    TopicsCommand.Config.class, TopicsCommand.Delete.class, TopicsDeleteRecordsCommand.class},
-    footer = {"", "Examples:",
-        "  ottla topics create orders --partitions 6",
-        "  ottla topics describe orders"})
+@Command(name = "topics", description = "Create, list, describe, change and delete topics.",
+    subcommands = {TopicsCommand.Create.class, TopicsCommand.ListTopics.class, TopicsCommand.Describe.class,
+        TopicsCommand.Alter.class, TopicsCommand.Config.class, TopicsCommand.Delete.class,
+        TopicsDeleteRecordsCommand.class},
+    footer = {"", "Examples:", "  ottla topics create orders --partitions 6", "  ottla topics describe orders"})
 public final class TopicsCommand extends CommandGroup {
-  @Command(name = "create", description = "Create a topic.", footer = {"", "Examples:",
-      "  ottla topics create orders --partitions 6 --replication-factor 3",
-      "  ottla topics create audit --config min.insync.replicas=2 --if-not-exists"})
+  @Command(name = "create", description = "Create a topic.",
+      footer = {"", "Examples:", "  ottla topics create orders --partitions 6 --replication-factor 3",
+          "  ottla topics create audit --config min.insync.replicas=2 --if-not-exists"})
   static final class Create extends ClientCommand {
-    @Parameters(paramLabel = "TOPIC", description = "1 to 249 of A-Z a-z 0-9 . _ -")
+    @Parameters(paramLabel = "TOPIC", description = "1 to 249 characters from A-Z a-z 0-9 . _ -")
     private String topic = "";
     @Option(names = "--partitions", paramLabel = "N", description = "Default: the cluster's num.partitions.")
     private @Nullable Integer partitions;
@@ -50,9 +49,9 @@ public final class TopicsCommand extends CommandGroup {
     private @Nullable Integer replicationFactor;
     @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A topic setting; repeatable.")
     private Map<String, String> configs = new LinkedHashMap<>();
-    @Option(names = "--if-not-exists", description = "Succeed when the topic exists already.")
+    @Option(names = "--if-not-exists", description = "Succeed if the topic already exists.")
     private boolean ifNotExists;
-    @Option(names = "--json", description = "Print what was made as JSON.")
+    @Option(names = "--json", description = "Print the created topic as JSON.")
     private boolean json;
 
     @Override
@@ -78,8 +77,8 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "list", description = "List topics by name.", footer = {"", "Examples:", "  ottla topics list",
-      "  ottla topics list --json | jq -r '.[].topic'"})
+  @Command(name = "list", description = "List topics by name.",
+      footer = {"", "Examples:", "  ottla topics list", "  ottla topics list --json | jq -r '.[].topic'"})
   static final class ListTopics extends ClientCommand {
     @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
@@ -101,9 +100,9 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "describe", description = "Show a topic: health first, then partitions, then settings.", footer = {"",
-      "Examples:", "  ottla topics describe orders", "  ottla topics describe orders --json | jq "
-          + "'.partitions[].leader'"})
+  @Command(name = "describe", description = "Show a topic's health, partitions and settings.",
+      footer = {"", "Examples:", "  ottla topics describe orders",
+          "  ottla topics describe orders --json | jq '.partitions[].leader'"})
   static final class Describe extends ClientCommand {
     @Parameters(paramLabel = "TOPIC")
     private String topic = "";
@@ -194,19 +193,18 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "alter", description = "Give a topic more partitions, or other settings.", footer = {"", "Examples:",
-      "  ottla topics alter orders --partitions 12",
-      "  ottla topics alter orders --config retention.ms=86400000 --reset cleanup.policy", "",
-      "Settings are changed all or none. With more partitions, the records of a key may go to another one than "
-          + "before."})
+  @Command(name = "alter", description = "Add partitions to a topic, or change its settings.",
+      footer = {"", "Examples:", "  ottla topics alter orders --partitions 12",
+          "  ottla topics alter orders --config retention.ms=86400000 --reset cleanup.policy", "",
+          "Settings are changed atomically. After you add partitions, a key may map to a different partition."})
   static final class Alter extends ClientCommand {
     @Parameters(paramLabel = "TOPIC")
     private String topic = "";
-    @Option(names = "--partitions", paramLabel = "N", description = "How many partitions it is to have in all.")
+    @Option(names = "--partitions", paramLabel = "N", description = "The new total number of partitions.")
     private @Nullable Integer partitions;
     @Mixin
     private ConfigChanges changes = new ConfigChanges();
-    @Option(names = "--json", description = "Print what was changed as JSON.")
+    @Option(names = "--json", description = "Print the changes as JSON.")
     private boolean json;
 
     @Override
@@ -263,16 +261,14 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "config", description = "Show the settings in force for a topic, and where each comes "
-      + "from.",
-      footer = {
-          "", "Examples:", "  ottla topics config orders --changed",
+  @Command(name = "config", description = "Show a topic's effective settings and their sources.",
+      footer = {"", "Examples:", "  ottla topics config orders --changed",
           "  ottla topics config orders --json | jq -r '.[] | select(.name == \"retention.ms\") | .value'", "",
-          "`ottla topics alter` changes them."})
+          "Use `ottla topics alter` to change settings."})
   static final class Config extends ClientCommand {
     @Parameters(paramLabel = "TOPIC")
     private String topic = "";
-    @Option(names = "--changed", description = "Only those that this topic sets itself.")
+    @Option(names = "--changed", description = "Show only the settings that the topic overrides.")
     private boolean changed;
     @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
@@ -285,14 +281,12 @@ public final class TopicsCommand extends CommandGroup {
     }
   }
 
-  @Command(name = "delete", description = "Delete a topic and everything in it. Asks for the name unless --yes is "
-      + "given.",
-      footer = {
-          "", "Examples:", "  ottla topics delete orders", "  ottla topics delete orders --yes"})
+  @Command(name = "delete", description = "Delete a topic and its records. Asks for the name unless --yes is given.",
+      footer = {"", "Examples:", "  ottla topics delete orders", "  ottla topics delete orders --yes"})
   static final class Delete extends ClientCommand {
     @Parameters(paramLabel = "TOPIC")
     private String topic = "";
-    @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+    @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
     private boolean yes;
 
     @Override

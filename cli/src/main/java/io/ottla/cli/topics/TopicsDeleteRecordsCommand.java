@@ -27,8 +27,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(name = "delete-records",
     description = "Delete a topic's oldest records, up to an offset. Asks for the topic's name unless --yes is given.",
-    footer = {
-        "", "Examples:", "  ottla topics delete-records orders --before-offset 5000",
+    footer = {"", "Examples:", "  ottla topics delete-records orders --before-offset 5000",
         "  ottla topics delete-records orders --partition 0:5000 --partition 3:4800 --yes"})
 final class TopicsDeleteRecordsCommand extends ClientCommand {
   private static final Pattern PARTITION_AND_OFFSET = Pattern.compile("(\\d{1,9}):(\\d{1,18})");
@@ -36,7 +35,7 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
   private String topic = "";
   @ArgGroup(multiplicity = "1")
   private Limit limit = new Limit();
-  @Option(names = {"-y", "--yes"}, description = "Do not ask.")
+  @Option(names = {"-y", "--yes"}, description = "Do not prompt for confirmation.")
   private boolean yes;
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
@@ -44,10 +43,11 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
   /** Either, or. */
   private static final class Limit {
     @Option(names = "--before-offset", paramLabel = "N",
-        description = "In every partition, the records before this offset.")
+        description = "Delete the records before this offset in every partition.")
     private @Nullable Long all;
     @Option(names = {"-p",
-        "--partition"}, paramLabel = "P:N", description = "In partition P, the records before offset N; repeatable.")
+        "--partition"}, paramLabel = "P:N",
+        description = "Delete the records before offset N in partition P; repeatable.")
     private List<String> partitions = new ArrayList<>();
   }
 
