@@ -6,6 +6,7 @@ import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
 import io.ottla.cli.client.Reply;
+import io.ottla.cli.client.Topics;
 import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -43,17 +44,14 @@ public final class Api {
     }
   }
 
-  /** GET. */
   public Answer get(String url, Duration limit) throws IOException {
     return send(url, Call.get("", "*/*"), limit);
   }
 
-  /** POST. */
   public Answer post(String url, String contentType, String body, Duration limit) throws IOException {
     return send(url, new Call("POST", "", "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), limit);
   }
 
-  /** DELETE. */
   public Answer delete(String url, Duration limit) throws IOException {
     return send(url, new Call("DELETE", "", "*/*", "", new byte[0]), limit);
   }
@@ -110,7 +108,7 @@ public final class Api {
       try {
         Answer answer = get(broker + "/topics/" + topic, Duration.ofSeconds(5));
         last = answer.toString();
-        if (answer.status() == 200 && inSync(answer.json().path("partitions"), partitions, replicas)) {
+        if (answer.status() == 200 && Topics.isInSync(answer.json(), partitions, replicas)) {
           return answer.json();
         }
       } catch (IOException e) {
@@ -119,18 +117,6 @@ public final class Api {
       pause(STEP_MS);
     }
     throw new BenchmarkFailure(topic + " is not in sync within " + limit.toSeconds() + " s: " + last);
-  }
-
-  private static boolean inSync(JsonNode partitions, int count, int replicas) {
-    int good = 0;
-    for (JsonNode partition : partitions) {
-      int inSync = 0;
-      for (JsonNode replica : partition.path("replicas")) {
-        inSync += replica.path("in_sync").booleanValue() ? 1 : 0;
-      }
-      good += partition.path("leader").asInt(-1) >= 0 && inSync == replicas ? 1 : 0;
-    }
-    return good == count;
   }
 
   /** Waits a moment between two attempts. */

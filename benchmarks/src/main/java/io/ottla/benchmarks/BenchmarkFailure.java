@@ -4,12 +4,10 @@ package io.ottla.benchmarks;
 public final class BenchmarkFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  /** A failure with what was seen. */
   public BenchmarkFailure(String message) {
     super(message);
   }
 
-  /** A failure with what was seen and why. */
   public BenchmarkFailure(String message, Throwable cause) {
     super(message, cause);
   }

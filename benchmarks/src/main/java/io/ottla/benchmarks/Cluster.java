@@ -47,22 +47,18 @@ public final class Cluster implements AutoCloseable {
     return cluster.directory();
   }
 
-  /** All nodes. */
   public List<NodeSpec> nodes() {
     return cluster.spec().nodes();
   }
 
-  /** The nodes that serve clients. */
   public List<NodeSpec> brokers() {
     return cluster.spec().brokers();
   }
 
-  /** The nodes of the quorum. */
   public List<NodeSpec> controllers() {
     return cluster.spec().controllers();
   }
 
-  /** The node with that id. */
   public NodeSpec node(int id) {
     return cluster.spec().node(id).orElseThrow(() -> new BenchmarkFailure("no node " + id + " in the cluster"));
   }

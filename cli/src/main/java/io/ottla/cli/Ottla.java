@@ -115,7 +115,7 @@ public final class Ottla extends CommandGroup {
       console.flush();
       failure.printStackTrace(console.err());
     }
-    // Where --json takes a file, only the report goes there.
+    // Errors are JSON only if --json is a flag, not if it specifies a file.
     boolean json = failed.getParseResult() != null
         && Boolean.TRUE.equals(failed.getParseResult().matchedOptionValue("--json", (Object) false));
     return switch (failure) {

@@ -9,10 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/**
- * Which access control entries are meant, with the options of Kafka's {@code kafka-acls}: every combination of what is
- * named.
- */
+/** Selects ACLs with the options of {@code kafka-acls}. Every combination of the specified values is selected. */
 final class AclOptions {
   private static final String ANY = "ANY";
   private static final String LITERAL = "LITERAL";
@@ -56,12 +53,12 @@ final class AclOptions {
   /** @param hosts empty if no address is specified */
   private record Principal(@Nullable String name, String permission, List<String> hosts) {}
 
-  /** Whether nothing narrows the entries down. */
+  /** Whether no filter is specified. */
   boolean isEmpty() {
     return resources().isEmpty() && principals().isEmpty() && hosts.isEmpty() && operations.isEmpty();
   }
 
-  /** Entries to make; what is not said is as wide as it can be. */
+  /** The ACLs to create. An unspecified host or operation means all hosts or operations. */
   List<ObjectNode> toMake() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
       throw new IllegalArgumentException("say for what (--topic, --group, --cluster) and for whom (--allow-principal)");

@@ -19,12 +19,9 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/**
- * The cluster that {@code bench} starts for itself, on ports and in a directory of its own. It never outlives the
- * command.
- */
+/** A temporary cluster with its own ports and directory. It never outlives the command. */
 final class BenchCluster implements AutoCloseable {
-  /** What shells say of a command that was interrupted. */
+  /** The conventional exit code after SIGINT. */
   private static final int INTERRUPTED = 130;
   private final Context context;
   private final Layout layout;
@@ -34,7 +31,6 @@ final class BenchCluster implements AutoCloseable {
   private boolean finished;
   private boolean closed;
 
-  /** What it is to be. */
   static final class Layout {
     @Option(names = "--controllers", paramLabel = "N", defaultValue = "3",
         description = "Number of controllers to start (default: ${DEFAULT-VALUE}).")
@@ -97,12 +93,12 @@ final class BenchCluster implements AutoCloseable {
     return (bytes >> 20) + " MiB resident, all nodes together";
   }
 
-  /** What was wanted is known: logs and data are of no use any more. */
+  /** Marks the run as successful, so that logs and data are deleted on close. */
   void finished() {
     finished = true;
   }
 
-  /** Ends the nodes. After a failure their logs and data stay. */
+  /** Kills the nodes. Logs and data are kept after a failure. */
   @Override
   public synchronized void close() {
     closed = true;
@@ -116,7 +112,7 @@ final class BenchCluster implements AutoCloseable {
     }
   }
 
-  /** On Ctrl-C. Halts, so that the load does not complain that its servers are gone. */
+  /** Handles Ctrl-C. Halts the JVM so that the load generator does not report the killed servers. */
   private synchronized void interrupted() {
     if (closed)
       return;
@@ -125,7 +121,7 @@ final class BenchCluster implements AutoCloseable {
     Runtime.getRuntime().halt(INTERRUPTED);
   }
 
-  /** Until there are none: the thread that starts them may still be at it. */
+  /** Repeats until no node is running, because another thread may still be starting nodes. */
   private void end() {
     for (List<ProcessHandle> running = running(); !running.isEmpty(); running = running()) {
       running.forEach(ProcessHandle::destroyForcibly);

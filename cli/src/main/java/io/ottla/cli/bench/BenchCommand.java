@@ -37,7 +37,6 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   @Mixin
   private LoginOptions login = new LoginOptions();
 
-  /** Either, or. */
   private static final class Where {
     @Option(names = "--url", split = ",", paramLabel = "URL",
         description = "A running server with a Kafka REST Proxy API. Connections are spread over a comma-separated "

@@ -5,7 +5,7 @@ import io.ottla.cli.terminal.ExitCode;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one partition from its start to an end known beforehand, in large pieces. */
+/** Consumes one partition up to a known end offset, with large fetches. */
 final class DrainScript implements Script {
   private static final int PIECE_BYTES = 4 << 20;
 
@@ -15,7 +15,7 @@ final class DrainScript implements Script {
   private final long endOffset;
   private long offset;
   private int fromBatches;
-  /** The last key and value: without a reader the compiler would not copy them. */
+  /** Keeps the last key and value, so that the JIT compiler cannot eliminate the copies. */
   private final byte[] @Nullable [] last = new byte[2][];
 
   DrainScript(Endpoint endpoint, String topic, int partition, ReadFormat format, long endOffset) {

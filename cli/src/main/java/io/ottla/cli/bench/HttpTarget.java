@@ -1,6 +1,5 @@
 package io.ottla.cli.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
@@ -54,7 +53,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
         new NewTopic(name, OptionalInt.of(options.partitions), OptionalInt.of(options.replicas), Map.of()));
     made.add(name);
     long deadline = System.nanoTime() + IN_SYNC_LIMIT.toNanos();
-    while (!inSync(topics.describe(name).path("partitions"))) {
+    while (!Topics.isInSync(topics.describe(name), options.partitions, options.replicas)) {
       if (System.nanoTime() > deadline) {
         throw new CommandFailure(ExitCode.FAILED,
             "not all replicas of " + name + " are in sync after " + IN_SYNC_LIMIT.toSeconds() + " s");
@@ -62,18 +61,6 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
       Thread.sleep(STEP_MS);
     }
     return name;
-  }
-
-  private boolean inSync(JsonNode partitions) {
-    int good = 0;
-    for (JsonNode partition : partitions) {
-      int replicas = 0;
-      for (JsonNode replica : partition.path("replicas")) {
-        replicas += replica.path("in_sync").booleanValue() ? 1 : 0;
-      }
-      good += partition.path("leader").asInt(-1) >= 0 && replicas == options.replicas ? 1 : 0;
-    }
-    return good == options.partitions;
   }
 
   /** Other servers read through consumer groups only. */

@@ -5,7 +5,7 @@ import io.ottla.cli.terminal.ExitCode;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Keyed produce requests with acks=all, built beforehand and sent in turn. */
+/** Cycles through prebuilt, keyed produce requests with acks=all. */
 final class ProduceScript implements Script {
   private static final int BYTES_BUILT_PER_SCRIPT = 256 * 1024;
   private static final int MOST_VARIANTS = 64;
@@ -32,7 +32,7 @@ final class ProduceScript implements Script {
     }
   }
 
-  /** For one more connection: the same requests, so that thousands take no more memory than a few. */
+  /** Shares another script's requests, so that thousands of connections need little memory. */
   ProduceScript(ProduceScript like, int firstTurn, boolean toleratesOverload) {
     this.endpoint = like.endpoint;
     this.recordsPerRequest = like.recordsPerRequest;
@@ -68,7 +68,7 @@ final class ProduceScript implements Script {
 
   @Override
   public int verify(Response response) {
-    // A record that was refused has no offset, or null for one.
+    // A rejected record has no offset or a null offset.
     if (response.status() != 200 || response.offsets() != recordsPerRequest) {
       throw new CommandFailure(ExitCode.FAILED,
           "a produce failed, status " + response.status() + ": " + response.bodyText());

@@ -68,7 +68,7 @@ public final class BrokersCommand extends CommandGroup {
               + "a topic with one replica, is only listed. To check a controller, set OTTLA_CONTROLLERS or use a "
               + "local cluster."})
   static final class RestartCheck extends ClientCommand {
-    /** A voter that was not heard for so long does not count, nor does one that lacks so many entries. */
+    /** A voter does not count if it exceeds this silence or this lag. */
     private static final long MAX_SILENCE_MS = 2_000;
     private static final long MAX_LAG = 1_000;
 
@@ -112,7 +112,7 @@ public final class BrokersCommand extends CommandGroup {
       return safe ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** Null when the node is none of the controllers. */
+    /** Returns null if the node is not a controller. */
     private @Nullable Quorum quorum(JsonNode leader) {
       int voters = leader.path("voters").size();
       boolean member = Stream.of("voters", "observers").flatMap(kind -> leader.path(kind).findValues("nodeId").stream())

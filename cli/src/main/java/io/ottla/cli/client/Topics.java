@@ -45,6 +45,14 @@ public final class Topics {
     return ClusterClient.checked(reply).json();
   }
 
+  /** Whether a topic's description has this many partitions with a leader and this many in-sync replicas. */
+  public static boolean isInSync(JsonNode description, int partitions, int replicas) {
+    return partitions == description.path("partitions").valueStream()
+        .filter(one -> one.path("leader").asInt(-1) >= 0
+            && one.findValues("in_sync").stream().filter(JsonNode::booleanValue).count() == replicas)
+        .count();
+  }
+
   /** First readable offset and the offset the next record will get. */
   public record Offsets(long beginning, long end) {}
 

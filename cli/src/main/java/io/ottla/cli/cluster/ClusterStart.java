@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** From a layout to a cluster that serves: applications unpacked and trained, processes started, readiness awaited. */
+/** Starts a local cluster: unpacks the applications, builds AOT caches, starts processes and waits for readiness. */
 public final class ClusterStart {
   private static final Duration ABORT_GRACE = Duration.ofSeconds(10);
   private static final Duration RESTART_GRACE = Duration.ofSeconds(30);
@@ -41,10 +41,7 @@ public final class ClusterStart {
     this.commandLine = new NodeCommandLine(context.java());
   }
 
-  /**
-   * The cluster of this directory, with the wanted settings laid over its own: the stored one if there is one, grown by
-   * the brokers that are wanted in addition, else the wanted one.
-   */
+  /** Stores the wanted cluster. If a cluster is already stored, adds the wanted settings and brokers to it. */
   public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
     return adopt(directory, wanted, List.of());
   }
@@ -106,16 +103,16 @@ public final class ClusterStart {
     return spec.controllers().size() + " controllers, " + spec.brokers().size() + " brokers (" + ports + ")";
   }
 
-  /** Makes the AOT caches that these nodes lack. */
+  /** Builds the missing AOT caches of these nodes. */
   public void train(List<NodeSpec> nodes) throws InterruptedException {
-    // Before the training, which takes a while.
+    // Check the ports first, because training takes a while.
     Ports.requireFree(nodes);
     if (!context.environment().containsKey("OTTLA_NO_AOT")) {
       new AotTraining(distribution, commandLine, message -> context.console().say(faint(message))).train(apps(nodes));
     }
   }
 
-  /** Starts these nodes of the cluster and waits until the whole of what was started serves. */
+  /** Starts the nodes and waits until the awaited nodes are ready. */
   public void start(LocalCluster cluster, List<NodeSpec> nodes, List<NodeSpec> awaited, Duration limit)
       throws InterruptedException {
     Map<App, Packaged> packaged = new EnumMap<>(App.class);
@@ -127,7 +124,7 @@ public final class ClusterStart {
       cluster.awaitReady(awaited, limit, narrator);
     } catch (CommandFailure failure) {
       if (failure.exitCode() == ExitCode.FAILED) {
-        // A node that ended at once will not come back by itself: leave nothing half started behind.
+        // A node that exited will not restart, so do not leave a partly started cluster.
         cluster.stop(nodes, ABORT_GRACE, LocalCluster.Listener.SILENT);
       }
       throw failure;
@@ -142,7 +139,7 @@ public final class ClusterStart {
     return context.console().coloured(Console.Colour.FAINT, text);
   }
 
-  /** Says on standard error what happens to each node. */
+  /** Reports the state changes of nodes on standard error. */
   static final class Narrator implements LocalCluster.Listener {
     private final Console console;
     private final int count;

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which local clusters {@code status}, {@code node} and {@code down} are about. */
+/** Selects the local clusters for {@code status}, {@code node} and {@code down}. */
 final class LocalOptions {
   @Option(names = "--data-dir", paramLabel = "DIR",
       description = "The cluster's data directory. Default: the directories of `up` and `dev`.")
   private @Nullable Path dataDirectory;
 
-  /** The one named, or whatever {@code up} and {@code dev} left in their default places; never empty. */
+  /** Returns the specified cluster or those in the default directories. Fails if there is none. */
   List<LocalCluster> clusters(Context context) {
     List<LocalCluster> clusters = find(context);
     if (clusters.isEmpty()) {

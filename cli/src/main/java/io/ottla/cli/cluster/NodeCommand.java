@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Examples:", "  ottla node stop 101", "  ottla node restart 1"})
 public final class NodeCommand extends CommandGroup {
   /** A command that acts on one node while it holds the lock of the node's cluster. */
-  private abstract static class Action extends BaseCommand implements Callable<Integer> {
+  abstract static class Action extends BaseCommand implements Callable<Integer> {
     @Mixin
     private LocalOptions options = new LocalOptions();
     @Parameters(paramLabel = "ID", description = "The node ID, as shown by `ottla status`.")

@@ -23,7 +23,7 @@ import java.util.Locale;
 final class RemoteStatus {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** One row: a controller's state is its role in the quorum, a broker's what the controllers made of it. */
+  /** The state is a controller's Raft role or a broker's registration state. */
   private record Node(int id, String role, String address, String state, boolean inService) {}
 
   private final List<Node> nodes = new ArrayList<>();
@@ -72,7 +72,7 @@ final class RemoteStatus {
     inSync += broker.path("in_sync").asInt();
   }
 
-  /** Whether any node may be stopped without that a partition or the quorum loses more than this one. */
+  /** Whether all nodes are in service and in sync, so that stopping one node removes only one replica or vote. */
   boolean inSync() {
     return replicas == inSync && nodes.stream().anyMatch(node -> node.state().equals("leader"))
         && nodes.stream().allMatch(Node::inService);

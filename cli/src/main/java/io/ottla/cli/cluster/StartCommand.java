@@ -102,7 +102,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
   }
 
-  /** Commands find a cluster in a default place by themselves. */
+  /** Commands find a cluster in a default directory without this option. */
   private static String dataDirectory(LocalCluster cluster) {
     boolean standard = cluster.directory().root().getParent() != null
         && cluster.directory().root().getParent().endsWith(".ottla");

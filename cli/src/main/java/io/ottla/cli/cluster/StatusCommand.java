@@ -43,7 +43,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     List<LocalCluster> clusters = options.clusters(context());
     Console console = console();
     if (json) {
-      // One object, so that scripts need not care: the cluster that runs, else the first.
+      // Scripts always get one object: the running cluster, or else the first.
       console.print(
           StatusJson.of(clusters.stream().filter(LocalCluster::isRunning)
               .findFirst().orElse(clusters.getFirst())));

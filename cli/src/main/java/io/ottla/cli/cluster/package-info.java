@@ -1,5 +1,4 @@
-/** The commands that start, stop and show a cluster: {@code up}, {@code dev}, {@code node}, {@code down} and
- * {@code status}. */
+/** The commands that start and stop a local cluster, and {@code status}. */
 @NullMarked
 package io.ottla.cli.cluster;
 

@@ -89,13 +89,13 @@ public record Context(Console console, Path home, String java, Map<String, Strin
         : Stream.of(dataDirectory)).map(DataDirectory::new);
   }
 
-  /** Where {@code up} keeps its cluster unless told otherwise. */
+  /** The default data directory of {@code up}. */
   public Path defaultClusterDirectory() {
     String chosen = environment.get("OTTLA_DATA_DIR");
     return chosen == null ? installation().state().resolve("cluster") : Path.of(chosen);
   }
 
-  /** Where {@code dev} keeps its node unless told otherwise. */
+  /** The default data directory of {@code dev}. */
   public Path defaultDevDirectory() {
     String chosen = environment.get("OTTLA_DATA_DIR");
     return chosen == null ? installation().state().resolve("dev") : Path.of(chosen);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Who the command is to the cluster. Options count before variables; passwords are no arguments, which others on the
- * machine can read.
+ * Client credentials. Options override environment variables. Passwords are never arguments, because other users of the
+ * machine can read those.
  */
 public final class LoginOptions {
   @Option(names = "--user", paramLabel = "NAME",
@@ -74,7 +74,7 @@ public final class LoginOptions {
             password(context, or(passwordFile, path(context, "OTTLA_PASSWORD_FILE")), "Password of " + name));
   }
 
-  /** The password in a file, or the one that a person types. */
+  /** Reads the password from the file, or prompts for it. */
   public static String password(Context context, @Nullable Path file, String question) {
     if (file != null) {
       return SecretFile.read(file);

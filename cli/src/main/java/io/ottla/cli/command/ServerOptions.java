@@ -73,10 +73,7 @@ public final class ServerOptions {
         () -> new ActiveController(context.internalCalls(dataDirectory), controllers(context), timeout()));
   }
 
-  /**
-   * Internal listeners of the local cluster's controllers, or of those that {@code OTTLA_CONTROLLERS} names; none when
-   * none is known.
-   */
+  /** The internal URLs of the local cluster's controllers, or else of {@code OTTLA_CONTROLLERS}. May be empty. */
   public List<URI> controllers(Context context) {
     Optional<LocalCluster> local = local(context);
     if (local.isPresent()) {

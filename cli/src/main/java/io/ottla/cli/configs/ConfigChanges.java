@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The settings that a command stores and takes back, all or none. */
+/** The settings that a command sets and resets atomically. */
 public final class ConfigChanges {
   @Option(names = "--config", paramLabel = "KEY=VALUE", description = "A setting to store; repeatable.")
   private Map<String, String> configs = new LinkedHashMap<>();
@@ -31,14 +31,13 @@ public final class ConfigChanges {
     return new Maintenance.Changes(configs, resets, dryRun);
   }
 
-  /** Adds them to what a command reports as JSON. */
+  /** Adds the changes to a command's JSON output. */
   public void report(ObjectNode changed) {
     changed.put("dryRun", dryRun);
     configs.forEach(changed.putObject("set")::put);
     resets.forEach(changed.putArray("reset")::add);
   }
 
-  /** What a command says of them. */
   @Override
   public String toString() {
     return Stream.concat(configs.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue()),

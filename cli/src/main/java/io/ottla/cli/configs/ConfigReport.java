@@ -6,7 +6,7 @@ import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
 import java.util.function.Predicate;
 
-/** Settings as a table or as JSON, each with where its value comes from. */
+/** Prints settings and their sources as a table or as JSON. */
 public final class ConfigReport {
   private ConfigReport() {
   }

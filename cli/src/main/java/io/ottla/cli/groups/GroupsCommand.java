@@ -63,7 +63,7 @@ public final class GroupsCommand extends CommandGroup {
       return ExitCode.OK;
     }
 
-    /** Nothing for a group that was deleted meanwhile. One that cannot be asked about does not hide the others. */
+    /** Returns empty if the group has been deleted. A failure for one group does not hide the other groups. */
     private Optional<Row> row(Groups groups, JsonNode group) {
       String name = group.path("consumer_group_id").asText();
       String state = state(group);
@@ -210,7 +210,7 @@ public final class GroupsCommand extends CommandGroup {
   }
 
   /**
-   * How many records a group is behind in all.
+   * The total lag of a group.
    *
    * @param known   the sum over the partitions whose lag is known
    * @param unknown how many others have records: the group has no commit or start position there, or they have no

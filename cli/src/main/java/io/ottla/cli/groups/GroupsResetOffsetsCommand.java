@@ -45,7 +45,6 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
   @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  /** Where to: one of these. */
   private static final class Target {
     @Option(names = "--to-earliest", description = "Reset to the earliest offset.")
     private boolean earliest;
@@ -60,7 +59,6 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     private @Nullable String time;
   }
 
-  /** In which partitions: one of these. */
   private static final class Scope {
     @Option(names = "--topic", paramLabel = "TOPIC[:N,N]",
         description = "Reset this topic, or some of its partitions; repeatable.")
@@ -70,7 +68,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     private boolean all;
   }
 
-  /** What becomes of a partition's offset; before is null where the group has committed none. */
+  /** The previous offset is null if the group has not committed one. */
   private record Change(Partition partition, @Nullable Long before, long after) {}
 
   @Override

@@ -1,5 +1,7 @@
 package io.ottla.cli.partitions;
 
+import static io.ottla.cli.terminal.Progress.nowMs;
+
 import io.ottla.cli.client.Maintenance;
 import io.ottla.cli.client.Maintenance.Partition;
 import io.ottla.cli.client.ServerUnreachable;
@@ -25,7 +27,7 @@ public final class MoveWatch {
     this.console = console;
     this.maintenance = maintenance;
     this.patienceMs = patience.toMillis();
-    this.progress = new Progress(console, nowMs());
+    this.progress = new Progress(console);
   }
 
   /** Waits until none of the partitions is being reassigned. */
@@ -48,20 +50,17 @@ public final class MoveWatch {
           progress.clear();
           return seen;
         }
-        progress.update(nowMs(), () -> line.apply(seen));
+        progress.update(() -> line.apply(seen));
       } catch (ServerUnreachable away) {
         if (nowMs() - answeredMs > patienceMs) {
           progress.clear();
           throw away;
         }
-        progress.update(nowMs(), () -> "waiting for an answer: " + away.getMessage());
+        progress.update(() -> "waiting for an answer: " + away.getMessage());
       }
       console.flush();
       Thread.sleep(POLL_MS);
     }
   }
 
-  private static long nowMs() {
-    return System.nanoTime() / 1_000_000;
-  }
 }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ottla partitions describe}: asks every broker for its own replicas, so that one that disagrees shows. */
+/** Queries every broker for its own replicas, so that differences between brokers are visible. */
 @Command(name = "describe",
     description = "Show each replica as its broker reports it, and whether the replicas match.",
     footer = {"", "Examples:", "  ottla partitions describe orders --digests",

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What brokers report of their replicas of one topic. One thread. */
+/** Collects and compares the brokers' reports on one topic's replicas. Not thread-safe. */
 final class ReplicaReports {
   private final String topic;
   private final boolean digests;
@@ -17,17 +17,16 @@ final class ReplicaReports {
   private final List<String> problems = new ArrayList<>();
   private boolean anyAnswer;
 
-  /** One replica as its broker has it; offsets as in the cluster's own terms. */
   record Replica(int broker, String role, int leaderEpoch, long logStart, long highWatermark, long durable, long logEnd,
       String digest) {}
 
   /** How the replicas of a partition compare. */
   enum Agreement {
-    /** At the same place, and with --digests with the same contents. */
+    /** The offsets are equal and, with --digests, so are the contents. */
     EQUAL,
-    /** Not at the same place, as under load: contents cannot be compared. */
+    /** The offsets differ, as is normal under load, so the contents cannot be compared. */
     APART,
-    /** From the same start to the same high watermark they hold different bytes. */
+    /** The replicas contain different bytes for the same offset range. */
     DIFFERENT
   }
 
@@ -36,7 +35,6 @@ final class ReplicaReports {
     this.digests = digests;
   }
 
-  /** Takes in the answer of one broker. */
   void add(JsonNode report) {
     anyAnswer = true;
     for (JsonNode one : report.path("replicas")) {
@@ -66,7 +64,7 @@ final class ReplicaReports {
     return Collections.unmodifiableSortedMap(partitions);
   }
 
-  /** Contents differ as soon as two replicas with the same range have different digests, wherever the others stand. */
+  /** Contents differ if any two replicas with the same range have different digests. */
   Agreement agreement(int partition) {
     List<Replica> replicas = partitions.getOrDefault(partition, List.of());
     if (digests && distinct(replicas, one -> List.of(one.logStart(), one.highWatermark(), one.digest())) > distinct(
@@ -82,7 +80,7 @@ final class ReplicaReports {
     return replicas.stream().map(by).distinct().count();
   }
 
-  /** Partitions whose replicas compare like that. */
+  /** The number of partitions with this result. */
   int count(Agreement wanted) {
     return (int) partitions.keySet().stream().filter(partition -> agreement(partition) == wanted).count();
   }

@@ -54,10 +54,10 @@ public final class ProduceRun {
     Thread hook = Thread.ofPlatform().unstarted(this::finishAfterInterrupt);
     Runtime.getRuntime().addShutdownHook(hook);
     Thread reader = Thread.ofPlatform().daemon().name("reader").start(this::read);
-    Progress progress = new Progress(console, startNs / 1_000_000);
+    Progress progress = new Progress(console);
     while (reader.isAlive() && !producer.failed()) {
       reader.join(REDRAW_MS);
-      progress.update(System.nanoTime() / 1_000_000, () -> line(startNs));
+      progress.update(() -> line(startNs));
     }
     producer.close();
     progress.clear();

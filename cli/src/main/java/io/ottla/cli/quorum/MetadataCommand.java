@@ -23,7 +23,6 @@ import picocli.CommandLine.Option;
     subcommands = MetadataCommand.Dump.class,
     footer = {"", "Examples:", "  ottla metadata dump | head", "  ottla metadata dump --from 100"})
 public final class MetadataCommand extends CommandGroup {
-  /** {@code ottla metadata dump}: the committed entries as any one controller has them. */
   @Command(name = "dump", description = "Print the committed metadata log, one JSON entry per line.",
       footer = {"", "Examples:", "  ottla metadata dump", "  ottla metadata dump --from 100 | jq -c '.records[]'"})
   static final class Dump extends BaseCommand implements Callable<Integer> {
@@ -44,7 +43,7 @@ public final class MetadataCommand extends CommandGroup {
       while (end < 0 || next <= end) {
         JsonNode page = client
             .get("/cluster/v1/metadata?fromIndex=" + next + "&maxBytes=" + PAGE_BYTES + "&maxWaitMs=0");
-        // The end as first seen: a busy cluster's log grows while it is read.
+        // Stop at the first commit index seen, because the log may grow while it is read.
         if (end < 0)
           end = page.path("commitIndex").asLong();
         if (page.path("logStartIndex").asLong(1) > next) {
@@ -64,10 +63,7 @@ public final class MetadataCommand extends CommandGroup {
       return ExitCode.OK;
     }
 
-    /**
-     * The log begins later: the state that took the place of its beginning, line by line. Returns the index up to which
-     * it speaks.
-     */
+    /** Prints the snapshot that replaces the start of the log, and returns the snapshot's last index. */
     private long printSnapshot(ClusterClient client) {
       Reply reply = ClusterClient.checked(client.read("/cluster/v1/snapshot", "*/*"));
       long index = reply.headers().firstValueAsLong("Ottla-Snapshot-Index").orElseThrow(
@@ -77,7 +73,7 @@ public final class MetadataCommand extends CommandGroup {
       return index;
     }
 
-    /** People send dumps to each other: what proves a password or a key stays where it is. */
+    /** Masks password and API key hashes, because operators share dumps. */
     private static JsonNode withoutSecrets(JsonNode entry) {
       for (String secret : SECRETS) {
         entry.findParents(secret).forEach(holder -> ((ObjectNode) holder).put(secret, "***"));

@@ -1,5 +1,7 @@
 package io.ottla.cli.quorum;
 
+import static io.ottla.cli.terminal.Progress.nowMs;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.client.ActiveController;
@@ -35,7 +37,7 @@ public final class QuorumCommand extends CommandGroup {
   }
 
   /** A command that sends a request to the active controller. */
-  private abstract static class Change extends BaseCommand implements Callable<Integer> {
+  abstract static class Change extends BaseCommand implements Callable<Integer> {
     @Mixin
     private ControllerOptions controllers = new ControllerOptions();
 
@@ -56,7 +58,7 @@ public final class QuorumCommand extends CommandGroup {
   }
 
   /** A change that applies to one voter. */
-  private abstract static class VoterChange extends Change {
+  abstract static class VoterChange extends Change {
     @Parameters(paramLabel = "NODE", description = "The controller's node ID.")
     int nodeId;
 
@@ -87,7 +89,7 @@ public final class QuorumCommand extends CommandGroup {
       ActiveController active = active();
       long startMs = nowMs();
       long deadlineMs = startMs + timeoutSeconds * 1_000L;
-      Progress progress = new Progress(console(), nowMs());
+      Progress progress = new Progress(console());
       boolean answerLost = false;
       while (true) {
         Reply reply = null;
@@ -110,7 +112,7 @@ public final class QuorumCommand extends CommandGroup {
           return conclude(reply, answerLost);
         }
         String why = reason;
-        progress.update(nowMs(), () -> "waiting for controller " + nodeId + ": " + why);
+        progress.update(() -> "waiting for controller " + nodeId + ": " + why);
         Thread.sleep(RETRY_MS);
       }
     }
@@ -145,10 +147,6 @@ public final class QuorumCommand extends CommandGroup {
 
     private static String message(Reply reply) {
       return reply.json().path("message").asText();
-    }
-
-    private static long nowMs() {
-      return System.nanoTime() / 1_000_000;
     }
 
     private static boolean mayAppear(Reply reply) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code ottla quorum status}: asks every controller, so that one that disagrees or is away shows. */
+/** Queries every controller, so that a controller that disagrees or is unreachable is visible. */
 @Command(name = "status", description = "Show each controller's term, role and log.",
     footer = {"", "Examples:", "  ottla quorum status", "  ottla quorum status --controller 127.0.0.1:9081 --json", "",
         "The exit code is 6 if there is no leader."})
@@ -77,7 +77,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     };
   }
 
-  /** The leader of the highest term: one that was deposed while cut off may still believe in itself. */
+  /** Selects the highest term, because a partitioned former leader may still report itself as the leader. */
   private static Optional<JsonNode> leader(List<Answer> answers) {
     return answers.stream().flatMap(answer -> Optional.ofNullable(answer.report()).stream())
         .filter(report -> report.path("role").asText().equalsIgnoreCase("leader"))

@@ -6,13 +6,13 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who asks, and which servers are believed to be who they say.
+ * A client's credentials and TLS configuration.
  *
  * @param authorization value of the header of that name, or null
  * @param trust the trusted CAs and the client certificate, or null for the JDK's CAs and no certificate
  */
 public record Login(@Nullable String authorization, @Nullable SSLContext trust) {
-  /** Nobody in particular. */
+  /** An anonymous client. */
   public static final Login NONE = new Login(null, null);
 
   /** The header for a user with a password, or an API key with its secret. */

@@ -11,11 +11,11 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * By which a command calls nodes that talk TLS among themselves.
+ * The TLS configuration for internal listeners.
  *
- * @param tls shows the certificate, and believes nodes whose certificate comes from one of its authorities
- * @param optional whether nodes that have no TLS are called without
- * @param nodes {@code host:port} of those it is for; empty for all
+ * @param tls holds the client certificate and the trusted CAs
+ * @param optional whether to fall back to plaintext for nodes without TLS
+ * @param nodes {@code host:port} of the nodes to use it for, or empty for all nodes
  */
 public record NodeCertificate(SSLContext tls, boolean optional, Set<String> nodes) {
   /** As the other, for all nodes. */
@@ -23,7 +23,7 @@ public record NodeCertificate(SSLContext tls, boolean optional, Set<String> node
     return of(settings, Set.of());
   }
 
-  /** Of a node with these settings, which are empty where there is none; null where nodes talk without TLS. */
+  /** Builds the configuration from node settings (empty if unset). Returns null if nodes do not use TLS. */
   public static @Nullable NodeCertificate of(UnaryOperator<String> settings, Set<String> nodes) {
     String bundle = settings.apply("ssl.bundle.internal");
     if (bundle.isEmpty()) {

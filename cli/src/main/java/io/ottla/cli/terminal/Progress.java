@@ -13,13 +13,19 @@ public final class Progress {
   private long lastMs;
   private boolean drawn;
 
-  public Progress(Console console, long nowMs) {
+  public Progress(Console console) {
     this.console = console;
-    this.lastMs = nowMs;
+    this.lastMs = nowMs();
   }
 
-  /** Draws the line if it is time to. {@code nowMs} is a monotonic reading in milliseconds. */
-  public void update(long nowMs, Supplier<String> line) {
+  /** A monotonic clock in milliseconds. */
+  public static long nowMs() {
+    return System.nanoTime() / 1_000_000;
+  }
+
+  /** Draws the line if it is time to. */
+  public void update(Supplier<String> line) {
+    long nowMs = nowMs();
     long pauseMs = console.terminals().err() ? REDRAW_MS : PLAIN_MS;
     if (nowMs - lastMs < pauseMs)
       return;

@@ -150,7 +150,7 @@ public final class TopicsCommand extends CommandGroup {
       try {
         return Optional.of(topics.offsets(topic, partition));
       } catch (CommandFailure failure) {
-        // The leader may be moving just now; the rest of the description is still worth showing.
+        // The leader may be changing. The rest of the description is still useful.
         return Optional.empty();
       }
     }

@@ -40,7 +40,6 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  /** Either, or. */
   private static final class Limit {
     @Option(names = "--before-offset", paramLabel = "N",
         description = "Delete the records before this offset in every partition.")
@@ -51,7 +50,7 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     private List<String> partitions = new ArrayList<>();
   }
 
-  /** The records before an offset of a partition are to go. */
+  /** A request to delete a partition's records before an offset. */
   private record Cut(Partition partition, long before, long records) {}
 
   @Override
@@ -82,8 +81,7 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
       if (before != null) {
         Offsets range = topics.offsets(topic, partition.number());
         long reached = Math.clamp(before, range.beginning(), range.end());
-        // An offset for all partitions lies behind the end of some; one that was meant for a partition is the server's
-        // to judge.
+        // Clamp --before-offset, which may exceed some end offsets. The broker validates per-partition offsets.
         if (limit.all == null || reached > range.beginning()) {
           cuts.add(new Cut(partition, limit.all == null ? before : reached, reached - range.beginning()));
         }
