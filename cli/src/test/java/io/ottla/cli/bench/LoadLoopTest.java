@@ -3,6 +3,7 @@ package io.ottla.cli.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.ottla.cli.security.Login;
 import io.ottla.cli.terminal.CommandFailure;
@@ -136,6 +137,27 @@ class LoadLoopTest {
 
     assertThatThrownBy(() -> LoadLoop.run(List.of(new ProduceScript(script(1, 5), 0, true)), Schedule.untilDone()))
         .isInstanceOf(CommandFailure.class).hasMessageContaining("status 503");
+  }
+
+  @Test
+  void aRejectionThatArrivesBeforeTheBodyIsSentIsCounted() {
+    server.createContext("/topics/t", exchange -> {
+      exchange.getResponseHeaders().set("Retry-After", "1");
+      exchange.getResponseHeaders().set("Connection", "close");
+      exchange.sendResponseHeaders(429, -1);
+      exchange.close();
+    });
+    ProduceScript large = new ProduceScript(endpoint(), "t", RecordFormat.JSON, 1, new SampleRecords(8 << 20, 1), 2);
+
+    assertThat(LoadLoop.run(List.of(new ProduceScript(large, 0, true)), Schedule.untilDone()).refused()).isEqualTo(2);
+  }
+
+  @Test
+  void aConnectionThatClosesWithoutAResponseEndsTheRun() {
+    server.createContext("/topics/t", HttpExchange::close);
+
+    assertThatThrownBy(() -> LoadLoop.run(List.of(script(1, 5), script(1, 5)), Schedule.untilDone()))
+        .isInstanceOf(CommandFailure.class).hasMessageContaining("the connection to 127.0.0.1");
   }
 
   @Test
