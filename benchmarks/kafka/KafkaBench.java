@@ -8,7 +8,7 @@ import io.ottla.cli.bench.Measured;
 import io.ottla.cli.bench.ReadFormat;
 import io.ottla.cli.bench.SampleRecords;
 import io.ottla.cli.bench.Schedule;
-import io.ottla.cli.client.Login;
+import io.ottla.cli.security.Login;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
