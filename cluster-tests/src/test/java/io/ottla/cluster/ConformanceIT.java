@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Clients of Kafka's REST proxies get from three brokers what they know, whichever of them answers: each call goes to
  * another, by chance. {@code -Dottla.conformance.seed=N} repeats a run.
  */
-@Tag("smoke")
 class ConformanceIT {
   private static final long SEED = Long.getLong("ottla.conformance.seed", System.nanoTime());
 
@@ -40,6 +39,7 @@ class ConformanceIT {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("scenarios")
+  @Tag("smoke")
   void confluent(Scenario scenario) throws Exception {
     run(scenario, Dialect.CONFLUENT);
   }

@@ -6,10 +6,12 @@ import io.ottla.common.record.Record;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Without TLS a long answer goes to the socket past Tomcat. With TLS that would send records unencrypted. */
+@Tag("extended")
 class LongAnswerOverTlsTest {
   @Test
   @Timeout(120)

@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Controllers that serve metadata over HTTP, and some that are slow, broken, absent, or lie. */
@@ -152,6 +153,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
 
   /** F21: every piece comes in time, and the whole never does. */
   @Test
+  @Tag("extended")
   void aDrippingBodyIsGivenUp() {
     log.create("a", 500, 1, 2, 3);
     beImpatient(new Timeouts(1_000, 30_000, 30_000, 1_000));
@@ -160,6 +162,7 @@ class HttpMetadataSourceTest extends MetadataSourceContract {
   }
 
   @Test
+  @Tag("extended")
   void aStalledBodyIsGivenUp() {
     log.create("a", 500, 1, 2, 3);
     beImpatient(new Timeouts(1_000, 30_000, 500, 60_000));
