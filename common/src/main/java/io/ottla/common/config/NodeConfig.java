@@ -248,7 +248,8 @@ public record NodeConfig(
   /** How consumer groups are kept. */
   public record GroupDefaults(
       @Name("offsets.topic.num.partitions") @DefaultValue("50") @Positive(message = COUNT)
-      @Doc("Partitions of the internal topic that keeps consumer groups, when the first group makes it.") int partitions,
+      @Doc("Partitions of the internal topic that keeps consumer groups, when the first group makes it.")
+      int partitions,
       @Name("offsets.topic.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
       @Doc("Replicas of that topic; never more than there are brokers then.") int replicationFactor,
       @Name("offsets.retention.minutes") @DefaultValue("10080") @Positive(message = COUNT)

@@ -30,7 +30,8 @@ record ReadLimits(int timeoutMs, int maxBytes, int minBytes, int maxRecords) {
       @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records.",
           schema = @Schema(implementation = Integer.class, minimum = "1")),
       @Parameter(name = "topic_id", in = ParameterIn.QUERY, schema = @Schema(implementation = UUID.class),
-          description = "The expected ID of the topic, from the header `Topic-Id`. A cursor also contains it. If the name now "
+          description = "The expected ID of the topic, from the header `Topic-Id`. A cursor also contains it. "
+              + "If the name now "
               + "belongs to another topic, the response is 404 (40403).")})
   @interface Described {}
 

@@ -1,5 +1,7 @@
 package io.ottla.broker.http.api.v3.produce;
 
+import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
+
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.swagger.v3.oas.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
@@ -14,14 +16,14 @@ sealed interface RecordReport {
    * @param timestamp null when the record was written by an earlier attempt and is gone already
    */
   @Schema(name = "WrittenRecord")
-  record Written(@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String id,
+  record Written(@JsonInclude(NON_NULL) @Nullable String id,
       @Schema(
-          description = "200; absent in a batch.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer errorCode,
+          description = "200; absent in a batch.") @JsonInclude(NON_NULL) @Nullable Integer errorCode,
       String clusterId, String topicName, int partitionId, long offset, @Nullable String timestamp,
       @Schema(
-          description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size key,
+          description = "Absent when the record has none.") @JsonInclude(NON_NULL) @Nullable Size key,
       @Schema(
-          description = "Absent when the record has none.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Size value)
+          description = "Absent when the record has none.") @JsonInclude(NON_NULL) @Nullable Size value)
       implements
         RecordReport {}
 
@@ -31,6 +33,6 @@ sealed interface RecordReport {
 
   /** It is refused, or nobody knows. */
   @Schema(name = "FailedRecord")
-  record Failed(@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String id, int errorCode, String message,
+  record Failed(@JsonInclude(NON_NULL) @Nullable String id, int errorCode, String message,
       @Schema(ref = "#/components/schemas/Outcome") String outcome) implements RecordReport {}
 }
