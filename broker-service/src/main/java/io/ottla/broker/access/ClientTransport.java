@@ -1,13 +1,9 @@
 package io.ottla.broker.access;
 
+import io.ottla.broker.admission.UserLimits.Connection;
+
 /** What a protocol adapter reports about the transport of one request. */
 public interface ClientTransport {
-  /** A client's connection. Two instances are equal if they stand for the same connection. */
-  interface Connection {
-    /** Returns whether the broker has not closed the connection yet. Thread-safe. */
-    boolean isOpen();
-  }
-
   /** Returns the connection that carries the request. */
   Connection connection();
 

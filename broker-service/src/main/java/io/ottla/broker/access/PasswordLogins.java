@@ -1,5 +1,6 @@
 package io.ottla.broker.access;
 
+import io.ottla.broker.admission.ThrottledException;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.User;
 import io.ottla.common.time.MonotonicClock;

@@ -1,5 +1,7 @@
 package io.ottla.broker.access;
 
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.security.Quotas;
 import io.ottla.common.security.Caller;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,11 @@ package io.ottla.broker.access;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.common.security.Caller;
+import io.ottla.broker.admission.ThrottledException;
 import io.ottla.broker.security.Quotas;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Caller;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;

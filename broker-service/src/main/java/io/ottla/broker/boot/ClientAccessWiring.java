@@ -8,7 +8,8 @@ import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.SecurityWarnings;
 import io.ottla.broker.access.Throttle;
-import io.ottla.broker.access.UserLimits;
+import io.ottla.broker.admission.ClientCapacity;
+import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.Entrance;
@@ -20,6 +21,7 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.PemBundles;
+import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.time.MonotonicClock;
 import java.util.List;
@@ -72,9 +74,9 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Admission admission(BrokerView view, ClientServer server, MeterRegistry meters) {
+  Admission admission(BrokerView view, ClientCapacity capacity, MemoryBudget memory, MeterRegistry meters) {
     return new Admission(new Throttle(() -> view.image().security(), MonotonicClock.system(), meters),
-        new UserLimits(server.connectionsPerListener(), server.longLivedRequests()));
+        new UserLimits(capacity.connectionsPerListener(), capacity.longLivedRequests(memory)));
   }
 
   @Bean

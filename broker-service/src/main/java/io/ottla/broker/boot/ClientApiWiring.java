@@ -7,6 +7,7 @@ import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.http.api.AdmissionFilter;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
@@ -14,7 +15,6 @@ import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.Entrance;
 import io.ottla.broker.http.api.ErrorAdvice;
-import io.ottla.broker.http.api.JsonErrorReportValve;
 import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.v2.AdminController;
@@ -32,30 +32,22 @@ import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
-import io.ottla.common.http.AnyHostProtocol;
-import io.ottla.common.http.PemBundles;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.time.MonotonicClock;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
-import org.apache.catalina.core.StandardHost;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
-import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.PropertySource;
 import org.springframework.core.Ordered;
-import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -75,22 +67,6 @@ public class ClientApiWiring {
       ObjectMapper json, MemoryBudget memory) {
     return new ProduceRecordsController(new PerRequest<>(cluster::records), view, config.http(), json, memory,
         MonotonicClock.system());
-  }
-
-  @Bean
-  ClientTls clientTls(NodeConfig config, SslBundles bundles, Environment environment) {
-    return new ClientTls(config.security(), new PemBundles(bundles, environment));
-  }
-
-  @Bean
-  ClientServer clientServer(NodeConfig config, ClientTls tls) {
-    return new ClientServer(config.clientListeners().keySet().stream()
-        .sorted(Comparator.comparing(one -> !one.name().equals(Listener.CLIENT))).toList(), tls);
-  }
-
-  @Bean
-  MemoryBudget requestMemory(ClientServer clients) {
-    return clients.memory();
   }
 
   @Bean
@@ -123,7 +99,8 @@ public class ClientApiWiring {
       ObjectProvider<Entrance> entrance, ObjectProvider<DirectHandler> direct, ObjectProvider<ErrorCounters> errors) {
     SingletonSupplier<ErrorCounters> counters = SingletonSupplier.of(errors::getObject);
     FilterRegistrationBean<ApiFilter> registration = new FilterRegistrationBean<>(
-        new ApiFilter(config.http().maxBodyBytes(), memory, SingletonSupplier.of(entrance::getObject),
+        new ApiFilter(new AdmissionFilter(config.http().maxBodyBytes(), memory),
+            SingletonSupplier.of(entrance::getObject),
             SingletonSupplier.of(direct::getObject),
             byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at))),
             code -> counters.obtain().accept(code)));
@@ -139,19 +116,5 @@ public class ClientApiWiring {
     config.clientListeners().forEach((at, dialect) -> byPort.put(at.port(), of.apply(at, dialect)));
     T main = Objects.requireNonNull(byPort.get(config.listener(Listener.CLIENT).port()));
     return port -> byPort.getOrDefault(port, main);
-  }
-
-  /** Tomcat for whatever name clients have for this host, with its own refusals in the API's shape. */
-  @Bean
-  WebServerFactoryCustomizer<TomcatServletWebServerFactory> tomcatCustomizer() {
-    return factory -> {
-      factory.setProtocol(AnyHostProtocol.class.getName());
-      factory.addContextCustomizers(context -> {
-        if (context.getParent() instanceof StandardHost host) {
-          host.getPipeline().addValve(new JsonErrorReportValve());
-          host.setErrorReportValveClass(JsonErrorReportValve.class.getName());
-        }
-      });
-    };
   }
 }

@@ -1,25 +1,50 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.http.api.AllowedHostsFilter;
 import io.ottla.broker.http.api.ClientAddressFilter;
 import io.ottla.broker.http.api.RejectionMetricsFilter;
 import io.ottla.broker.metrics.RequestTimers;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
+import io.ottla.common.http.PemBundles;
+import io.ottla.common.memory.MemoryBudget;
 import jakarta.servlet.Filter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.Environment;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The servlet filters that run before the API's own filter, in the order of their declaration. */
+/** The client listeners, their limits, and the filters that run before the API's own filter, in declaration order. */
 @Configuration(proxyBeanMethods = false)
 class ClientFilterWiring {
+  @Bean
+  ClientCapacity clientCapacity(NodeConfig config) {
+    return new ClientCapacity(Runtime.getRuntime().maxMemory(), ClientServer.maxFiles(),
+        config.clientListeners().size());
+  }
+
+  @Bean
+  MemoryBudget requestMemory(ClientCapacity capacity) {
+    return new MemoryBudget(capacity.memoryBytes());
+  }
+
+  @Bean
+  ClientServer clientServer(NodeConfig config, SslBundles bundles, Environment environment, ClientCapacity capacity,
+      MemoryBudget memory) {
+    List<Listener> mainFirst = config.clientListeners().keySet().stream()
+        .sorted(Comparator.comparing(one -> !one.name().equals(Listener.CLIENT))).toList();
+    return new ClientServer(mainFirst, config.security(), new PemBundles(bundles, environment), capacity, memory);
+  }
+
   @Bean
   FilterRegistrationBean<RejectionMetricsFilter> rejectionMetricsFilter(ObjectProvider<MeterRegistry> meters) {
     SingletonSupplier<RequestTimers> timers = SingletonSupplier.of(() -> new RequestTimers(meters.getObject()));

@@ -9,6 +9,7 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.admin.TopicAdmin;
+import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.catalog.FixedView;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.common.config.NodeSettings;

@@ -8,6 +8,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.Acks;
 import io.ottla.broker.gateway.GatewayFactory;

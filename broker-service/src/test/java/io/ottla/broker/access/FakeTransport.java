@@ -1,7 +1,9 @@
 package io.ottla.broker.access;
 
+import io.ottla.broker.admission.UserLimits.Connection;
+
 /** A connection and the sizes of its current request, set by the test. */
-final class FakeTransport implements ClientTransport, ClientTransport.Connection {
+final class FakeTransport implements ClientTransport, Connection {
   boolean open = true;
   long requestBytes;
   long responseBytes;

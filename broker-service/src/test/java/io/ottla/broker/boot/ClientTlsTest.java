@@ -4,14 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.ottla.broker.admission.ClientCapacity;
+import io.ottla.broker.admission.ConcurrencyLimiter.Permit;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.http.PemBundles;
 import io.ottla.common.http.Tls;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.tomcat.AnyHostProtocol;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServer;
@@ -41,7 +50,7 @@ class ClientTlsTest {
   @TempDir
   Path directory;
 
-  static ClientSecurity settings(String bundle) {
+  private static ClientSecurity settings(String bundle) {
     return NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
         "127.0.0.1:1", "ssl.bundle.client", bundle)).security();
   }
@@ -54,14 +63,46 @@ class ClientTlsTest {
         "--spring.ssl.bundle.pem.web.keystore.private-key=" + directory.resolve("tls.key"));
   }
 
-  private static WebServer start(ClientTls tls) {
+  private static ClientServer server(String bundle, SslBundles bundles) {
+    return new ClientServer(List.of(LISTENER), settings(bundle), bundles, new ClientCapacity(1L << 30, 10_000, 1),
+        MemoryBudget.unlimited());
+  }
+
+  private static WebServer start(ClientServer clients) {
     TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(0);
     factory.setAddress(InetAddress.getLoopbackAddress());
     factory.addProtocolHandlerCustomizers(handler -> handler.setExecutor(Runnable::run));
-    new ClientServer(List.of(LISTENER), tls).customize(factory);
+    clients.customize(factory);
     WebServer server = factory.getWebServer();
     server.start();
     return server;
+  }
+
+  /** Requests take memory before any filter can reject them. */
+  @Test
+  void aListenerLimitsItsRequestsAndReservesMemoryForItsConnections() throws IOException {
+    MemoryBudget memory = MemoryBudget.unlimited();
+    TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(0);
+    factory.setAddress(InetAddress.getLoopbackAddress());
+    new ClientServer(List.of(LISTENER), settings(""), new DefaultSslBundleRegistry(),
+        new ClientCapacity(1L << 30, 10_000, 1), memory).customize(factory);
+    WebServer server = factory.getWebServer(context -> context.addServlet("probe", new HttpServlet() {
+      @Override
+      protected void doGet(HttpServletRequest request, HttpServletResponse response) {
+        response.setHeader("Limited", "" + (request.getAttribute(AnyHostProtocol.PERMIT) instanceof Permit));
+        response.setHeader("Reserved", "" + (memory.connectionBytes() >= ClientCapacity.BYTES_PER_CONNECTION));
+      }
+    }).addMapping("/"));
+    server.start();
+    try (Socket client = new Socket(InetAddress.getLoopbackAddress(), server.getPort())) {
+      client.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+
+      assertThat(new String(client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+          .contains("Limited: true", "Reserved: true");
+    } finally {
+      server.stop();
+      server.destroy();
+    }
   }
 
   private static SSLSocket connect(int port, TestCertificate trusted, String... protocols)
@@ -102,7 +143,7 @@ class ClientTlsTest {
     Files.createSymbolicLink(directory.resolve("tls.key"), Path.of("..data/tls.key"));
     try (ConfigurableApplicationContext context = bundles()) {
       WebServer server = start(
-          new ClientTls(settings("web"), new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
+          server("web", new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
       try (LogLines log = new LogLines(Tls.class); SSLSocket early = connect(server.getPort(), first)) {
         for (int version = 2; version <= 3; version++) {
           TestCertificate next = TestCertificate.of("next");
@@ -138,7 +179,7 @@ class ClientTlsTest {
     certificate.writeTo(directory);
     try (ConfigurableApplicationContext context = bundles()) {
       WebServer server = start(
-          new ClientTls(settings("web"), new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
+          server("web", new PemBundles(context.getBean(SslBundles.class), context.getEnvironment())));
       try (SSLSocket older = connect(server.getPort(), certificate, "TLSv1.2");
           SSLSocket newer = connect(server.getPort(), certificate, "TLSv1.3")) {
         assertThat(older.getSession().getCipherSuite()).startsWith("TLS_ECDHE_").contains("GCM");
@@ -156,9 +197,9 @@ class ClientTlsTest {
     Files.writeString(directory.resolve("tls.crt"), "garbage");
     try (ConfigurableApplicationContext context = bundles()) {
       SslBundles bundles = new PemBundles(context.getBean(SslBundles.class), context.getEnvironment());
-      assertThatThrownBy(() -> new ClientTls(settings("web"), bundles))
+      assertThatThrownBy(() -> server("web", bundles))
           .isInstanceOf(ConfigException.class).hasMessageContaining("ssl.bundle.client=web");
-      assertThatThrownBy(() -> new ClientTls(settings("wbe"), bundles))
+      assertThatThrownBy(() -> server("wbe", bundles))
           .isInstanceOf(ConfigException.class).hasMessageContaining("spring.ssl.bundle.pem.wbe");
     }
   }

@@ -5,6 +5,7 @@ import io.ottla.common.credential.Refusal;
 import io.ottla.common.credential.RefusedCallerException;
 import io.ottla.common.credential.ServedSessions;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

@@ -9,28 +9,16 @@ import io.ottla.common.credential.RefusedCallerException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.tomcat.EmbeddedTomcat;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import org.apache.catalina.Context;
-import org.apache.catalina.Wrapper;
-import org.apache.catalina.LifecycleException;
-import org.apache.catalina.connector.Connector;
-import org.apache.catalina.core.StandardContext;
-import org.apache.catalina.startup.Tomcat;
-import org.apache.coyote.http11.AbstractHttp11Protocol;
-import org.apache.tomcat.util.net.NioEndpoint;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,63 +30,19 @@ import org.slf4j.LoggerFactory;
 public final class InternalServer implements MeterBinder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InternalServer.class);
 
-  private final Tomcat tomcat = new Tomcat();
+  private final EmbeddedTomcat tomcat;
   private final Map<String, InternalHandler> routes = new ConcurrentHashMap<>();
-  private final ExecutorService threads = Executors
-      .newThreadPerTaskExecutor(Thread.ofVirtual().name("internal-", 0).factory());
-  private final Connector connector;
   private final NodeCredentials credentials;
   private final CallerCheck callers;
 
-  private InternalServer(String host, int port, NodeCredentials credentials, Path baseDirectory) {
+  private InternalServer(String host, int port, NodeCredentials credentials) throws IOException {
     this.credentials = credentials;
     this.callers = new CallerCheck(credentials);
-    tomcat.setBaseDir(baseDirectory.toString());
     Tls tls = credentials.tls();
-    connector = new Connector(new AnyHostProtocol(endpoint(tls != null && !credentials.tlsRequired())));
-    connector.setPort(port);
-    connector.setThrowOnFailure(true);
-    connector.setXpoweredBy(false);
-    if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
-      configure(http, host);
-    }
+    tomcat = new EmbeddedTomcat(host, port, tls != null && !credentials.tlsRequired(), new Router());
     if (tls != null) {
-      tls.secure(connector);
+      tls.secure(tomcat.listener());
     }
-    tomcat.setConnector(connector);
-    Context context = tomcat.addContext("", null);
-    if (context instanceof StandardContext standard) {
-      // Nothing is ever redeployed here, so Tomcat need not look for what a redeployment would leak.
-      standard.setClearReferencesRmiTargets(false);
-      standard.setClearReferencesThreadLocals(false);
-      // Long polls are under way at nearly every stop; waiting for them would leave callers on a server that no longer
-      // reads (2 s by default). Tomcat waits a twentieth of this at a time, and for ever when that is 0.
-      standard.setUnloadDelay(20);
-    }
-    Wrapper servlet = Tomcat.addServlet(context, "internal", new Router());
-    servlet.setLoadOnStartup(1);
-    servlet.addMapping("/");
-  }
-
-  private static NioEndpoint endpoint(boolean plainOrTls) {
-    if (plainOrTls) {
-      return new PlainOrTlsEndpoint();
-    }
-    NioEndpoint endpoint = new NioEndpoint();
-    // Else what is written on a connection while it is closed could come out on the next one.
-    endpoint.getSocketProperties().setBufferPool(0);
-    return endpoint;
-  }
-
-  private void configure(AbstractHttp11Protocol<?> http, String host) {
-    http.setMaxKeepAliveRequests(-1);
-    http.setKeepAliveTimeout(300_000);
-    http.setConnectionTimeout(20_000);
-    http.setTcpNoDelay(true);
-    http.setMaxConnections(10_000);
-    http.setMaxSwallowSize(-1);
-    http.setExecutor(threads);
-    http.setAddress(new InetSocketAddress(host, 0).getAddress());
   }
 
   /** Binds and starts for callers of any kind. */
@@ -115,7 +59,7 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
    */
   public static InternalServer start(String host, int port, NodeCredentials credentials) {
     try {
-      InternalServer server = new InternalServer(host, port, credentials, Files.createTempDirectory("ottla-internal"));
+      InternalServer server = new InternalServer(host, port, credentials);
       server.tomcat.start();
       LOG.info("event=internal_listener_started address={}:{}", host, server.port());
       if (!credentials.required() && !InetAddress.getByName(host).isLoopbackAddress()) {
@@ -126,14 +70,14 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
                 : "give all nodes secrets, see docs/security.md");
       }
       return server;
-    } catch (LifecycleException | IOException e) {
+    } catch (IOException e) {
       throw new IllegalStateException("cannot listen on " + host + ":" + port + " (INTERNAL); is the port taken?", e);
     }
   }
 
   /** The bound port. */
   public int port() {
-    return connector.getLocalPort();
+    return tomcat.listener().port();
   }
 
   /** By which this node's callers are known, and this node by those it calls. */
@@ -184,11 +128,9 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
   public void close() {
     try {
       tomcat.stop();
-      tomcat.destroy();
-    } catch (LifecycleException e) {
+    } catch (IOException e) {
       LOG.warn("event=internal_listener_stop_failed", e);
     }
-    threads.shutdownNow();
     credentials.close();
   }
 

@@ -29,12 +29,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /**
  * The secrets and the certificate of this node, by which nodes know each other. The files of the secrets are read again
@@ -109,7 +109,7 @@ public final class NodeCredentials implements AutoCloseable {
     NodeCredentials credentials = new NodeCredentials(settings.controllerFile(), settings.brokerFile(),
         Objects.requireNonNullElse(config.clusterId(), ""), !settings.optional(),
         settings.sslBundle() == null ? null
-            : new Tls("ssl.bundle.internal", settings.sslBundle(), bundles, CertificateVerification.REQUIRED),
+            : new Tls("ssl.bundle.internal", settings.sslBundle(), bundles, ClientAuth.NEED),
         !settings.sslOptional());
     NodeThreads.start("ottla-secrets", credentials::follow);
     return credentials;

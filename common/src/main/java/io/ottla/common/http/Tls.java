@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.ottla.common.config.ConfigException;
+import io.ottla.common.tomcat.TomcatListener;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -17,24 +18,20 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import org.apache.catalina.connector.Connector;
-import org.apache.coyote.http11.AbstractHttp11Protocol;
-import org.apache.tomcat.util.net.SSLHostConfig;
-import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
-import org.apache.tomcat.util.net.SSLHostConfigCertificate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /**
  * TLS with one of Spring Boot's bundles. A certificate that is renewed in its files holds for connections that begin
@@ -42,16 +39,13 @@ import org.springframework.boot.ssl.SslBundles;
  */
 public final class Tls implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
-  /** Only ciphers that also protect against changes, and none that lets a stolen key open what was recorded. */
-  private static final String CIPHERS = "ECDHE+AESGCM:ECDHE+CHACHA20";
   private static final String FOR_SERVERS = "1.3.6.1.5.5.7.3.1";
   private static final String FOR_CLIENTS = "1.3.6.1.5.5.7.3.2";
   private static final String ANY_USE = "2.5.29.37.0";
-  private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   private final String bundleName;
-  private final CertificateVerification callers;
-  private final List<AbstractHttp11Protocol<?>> servers = new CopyOnWriteArrayList<>();
+  private final ClientAuth callers;
+  private final List<TomcatListener> servers = new ArrayList<>();
   private final InstantSource clock;
   private final BiConsumer<Runnable, Duration> scheduler;
   private volatile Current current;
@@ -68,12 +62,12 @@ public final class Tls implements MeterBinder {
    * @param callers whether those who connect show a certificate, too
    * @throws ConfigException when it cannot be used
    */
-  public Tls(String setting, String bundleName, SslBundles bundles, CertificateVerification callers) {
+  public Tls(String setting, String bundleName, SslBundles bundles, ClientAuth callers) {
     this(setting, bundleName, bundles, callers, InstantSource.system(),
         (task, delay) -> CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task));
   }
 
-  Tls(String setting, String bundleName, SslBundles bundles, CertificateVerification callers, InstantSource clock,
+  Tls(String setting, String bundleName, SslBundles bundles, ClientAuth callers, InstantSource clock,
       BiConsumer<Runnable, Duration> scheduler) {
     this.clock = clock;
     this.scheduler = scheduler;
@@ -93,15 +87,10 @@ public final class Tls implements MeterBinder {
     }
   }
 
-  /** Has a connector talk TLS. */
-  public void secure(Connector connector) {
-    if (connector.getProtocolHandler() instanceof AbstractHttp11Protocol<?> http) {
-      connector.setScheme("https");
-      connector.setSecure(true);
-      http.setSSLEnabled(true);
-      http.addSslHostConfig(hostConfig(current.bundle()));
-      servers.add(http);
-    }
+  /** Enables TLS on a listener. */
+  public synchronized void secure(TomcatListener listener) {
+    listener.useTls(current.bundle(), password(current.bundle()), callers);
+    servers.add(listener);
   }
 
   /**
@@ -134,7 +123,7 @@ public final class Tls implements MeterBinder {
     try {
       Current renewed = checked(bundle);
       requireValid(renewed, () -> renew(bundle, update));
-      servers.forEach(http -> http.addSslHostConfig(hostConfig(bundle), true));
+      servers.forEach(listener -> listener.useTls(bundle, password(bundle), callers));
       current = renewed;
       LOG.info("event=certificate_renewed bundle={} expires={}", bundleName, expiry());
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
@@ -176,7 +165,7 @@ public final class Tls implements MeterBinder {
 
   /** Others would notice only during the handshake that a key belongs to another certificate. */
   private Current checked(SslBundle bundle) throws GeneralSecurityException, IOException {
-    if (callers != CertificateVerification.NONE && bundle.getStores().getTrustStore() == null) {
+    if (callers != ClientAuth.NONE && bundle.getStores().getTrustStore() == null) {
       throw new GeneralSecurityException("certificates of callers need its truststore.certificate");
     }
     KeyStore keys = Objects.requireNonNull(bundle.getStores().getKeyStore(), "it has no certificate");
@@ -189,7 +178,7 @@ public final class Tls implements MeterBinder {
       throw new GeneralSecurityException("the private key does not belong to the certificate");
     }
     List<String> uses = certificate.getExtendedKeyUsage();
-    if (callers == CertificateVerification.REQUIRED && uses != null && !uses.contains(ANY_USE)
+    if (callers == ClientAuth.NEED && uses != null && !uses.contains(ANY_USE)
         && !uses.containsAll(List.of(FOR_SERVERS, FOR_CLIENTS))) {
       throw new GeneralSecurityException("the certificate must be good for servers and for clients (extended key usage"
           + " serverAuth, clientAuth)");
@@ -197,7 +186,7 @@ public final class Tls implements MeterBinder {
     return new Current(bundle,
         Arrays.stream(keys.getCertificateChain(alias)).map(X509Certificate.class::cast).toList(),
         new OffLoopSslContext(SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
-            .protocols(PROTOCOLS).endpointIdentificationAlgorithm("HTTPS")
+            .protocols(TomcatListener.TLS_PROTOCOLS).endpointIdentificationAlgorithm("HTTPS")
             .keyManager(bundle.getManagers().getKeyManagerFactory())
             .trustManager(bundle.getManagers().getTrustManagerFactory()).build()));
   }
@@ -218,23 +207,5 @@ public final class Tls implements MeterBinder {
   private static String password(SslBundle bundle) {
     return Objects.requireNonNullElse(bundle.getKey().getPassword(),
         Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), ""));
-  }
-
-  private SSLHostConfig hostConfig(SslBundle bundle) {
-    SSLHostConfig host = new SSLHostConfig();
-    if (callers != CertificateVerification.NONE) {
-      host.setCertificateVerification(callers.name());
-      host.setTrustStore(bundle.getStores().getTrustStore());
-    }
-    host.setProtocols(String.join("+", PROTOCOLS));
-    host.setCiphers(CIPHERS);
-    host.setHonorCipherOrder(true);
-    SSLHostConfigCertificate certificate = new SSLHostConfigCertificate(host, SSLHostConfigCertificate.Type.UNDEFINED);
-    certificate.setCertificateKeystore(bundle.getStores().getKeyStore());
-    certificate.setCertificateKeystorePassword(password(bundle));
-    certificate.setCertificateKeyPassword(password(bundle));
-    certificate.setCertificateKeyAlias(bundle.getKey().getAlias());
-    host.addCertificate(certificate);
-    return host;
   }
 }

@@ -60,7 +60,7 @@ public final class HeldMemory implements AutoCloseable {
 
   /** As {@link #add}, but no more than this could hold if it were alone with the connections that are open. */
   public void addUpToAll(long bytes) {
-    add(Math.clamp(largest() - budget.standing() - bytes(), 0, bytes));
+    add(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes));
   }
 
   private boolean change(long bytes, boolean more) {

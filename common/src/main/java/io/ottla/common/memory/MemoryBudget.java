@@ -1,6 +1,8 @@
 package io.ottla.common.memory;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,7 +30,7 @@ public final class MemoryBudget {
   static final long OWED_NANOS = 3_000_000_000L;
 
   private final long limit;
-  private final LongSupplier standing;
+  private final List<LongSupplier> connections = new CopyOnWriteArrayList<>();
   private final LongSupplier nanoTime;
   private final long[] used = new long[MemoryUse.values().length];
   private final long[] refused = new long[MemoryUse.values().length];
@@ -38,20 +40,11 @@ public final class MemoryBudget {
 
   /** @param limit bytes for everything together */
   public MemoryBudget(long limit) {
-    this(limit, () -> 0);
+    this(limit, System::nanoTime);
   }
 
-  /**
-   * @param limit bytes for everything together
-   * @param standing what is always held and cannot be refused: the buffers of open connections
-   */
-  public MemoryBudget(long limit, LongSupplier standing) {
-    this(limit, standing, System::nanoTime);
-  }
-
-  MemoryBudget(long limit, LongSupplier standing, LongSupplier nanoTime) {
+  MemoryBudget(long limit, LongSupplier nanoTime) {
     this.limit = limit;
-    this.standing = standing;
     this.nanoTime = nanoTime;
   }
 
@@ -75,9 +68,18 @@ public final class MemoryBudget {
     return limit - (used.length - 1) * (limit / SHARE) - limit / FOR_SMALL;
   }
 
-  /** Bytes that stand beside what is held. */
-  public long standing() {
-    return standing.getAsLong();
+  /** Reserves memory for a listener's open connections. The budget cannot reject it; the listener must bound it. */
+  public void reserveForConnections(LongSupplier bytes) {
+    connections.add(bytes);
+  }
+
+  /** Returns the bytes that the open connections of all listeners hold. */
+  public long connectionBytes() {
+    long bytes = 0;
+    for (LongSupplier listener : connections) {
+      bytes += listener.getAsLong();
+    }
+    return bytes;
   }
 
   /** Bytes held at the moment. */
@@ -92,7 +94,7 @@ public final class MemoryBudget {
 
   /** How far a holding can grow from here. */
   synchronized long room(MemoryUse use, long held, boolean large) {
-    long taken = standing.getAsLong() + used[use.ordinal()];
+    long taken = connectionBytes() + used[use.ordinal()];
     for (int other = 0; other < used.length; other++) {
       if (other != use.ordinal()) {
         taken += Math.max(used[other], Math.max(limit / SHARE, large ? owed(other) : 0));

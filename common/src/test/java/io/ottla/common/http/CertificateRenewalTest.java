@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.security.auth.x500.X500Principal;
-import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +35,7 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslStoreBundle;
+import org.springframework.boot.web.server.Ssl.ClientAuth;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
@@ -70,7 +70,7 @@ class CertificateRenewalTest {
 
   private Tls start(String certificates) throws Exception {
     Files.writeString(directory.resolve("tls.crt"), certificates);
-    return new Tls("ssl.bundle.client", "web", bundles, CertificateVerification.NONE, () -> now,
+    return new Tls("ssl.bundle.client", "web", bundles, ClientAuth.NONE, () -> now,
         (Runnable retry, Duration _) -> retries.add(retry));
   }
 

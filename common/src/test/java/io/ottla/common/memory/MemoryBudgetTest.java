@@ -45,7 +45,7 @@ final class MemoryBudgetTest {
   @Test
   void othersLeaveRoomForALargeWriteThatWasRefusedUntilItHasComeBack() {
     long[] now = {0};
-    MemoryBudget crowded = new MemoryBudget(LIMIT, () -> 0, () -> now[0]);
+    MemoryBudget crowded = new MemoryBudget(LIMIT, () -> now[0]);
     HeldMemory reads = crowded.open(MemoryUse.READ);
     reads.hold(reads.room());
     HeldMemory write = crowded.open(MemoryUse.PRODUCE);
@@ -81,7 +81,7 @@ final class MemoryBudgetTest {
   @Test
   void roomForAWriteThatDoesNotComeBackIsGivenToOthers() {
     long[] now = {0};
-    MemoryBudget crowded = new MemoryBudget(LIMIT, () -> 0, () -> now[0]);
+    MemoryBudget crowded = new MemoryBudget(LIMIT, () -> now[0]);
     HeldMemory write = crowded.open(MemoryUse.PRODUCE);
     assertThat(write.tryHold(LIMIT)).isFalse();
     assertThat(crowded.open(MemoryUse.READ).tryHold(60 * MIB)).isFalse();
@@ -152,7 +152,8 @@ final class MemoryBudgetTest {
   @Test
   void openConnectionsLeaveLessForRequests() {
     long[] connections = {0};
-    MemoryBudget beside = new MemoryBudget(LIMIT, () -> connections[0]);
+    MemoryBudget beside = new MemoryBudget(LIMIT);
+    beside.reserveForConnections(() -> connections[0]);
     HeldMemory held = beside.open(MemoryUse.READ);
     long before = held.room();
 
@@ -201,7 +202,8 @@ final class MemoryBudgetTest {
   /** Its own connection stands beside it, so a request that asked for the largest holding would be refused for ever. */
   @Test
   void aRequestThatWantsMoreThanThereIsGoesAlone() {
-    MemoryBudget connected = new MemoryBudget(64 << 20, () -> 24 * 1024);
+    MemoryBudget connected = new MemoryBudget(64 << 20);
+    connected.reserveForConnections(() -> 24 * 1024);
     try (HeldMemory large = connected.open(MemoryUse.PRODUCE)) {
       large.hold(1 << 20);
       large.addUpToAll(100 << 20);

@@ -1,11 +1,7 @@
 package io.ottla.broker.http.api;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.memory.MemoryUse;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -22,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The first filter of the client API: headers every answer carries, paths in one form, bodies refused by their
- * announced length before a byte of them is read, and the memory that a request holds until it is answered.
+ * The entry point of the client API. It adds the headers of every response, applies admission control, normalizes the
+ * path, and has the client authenticated.
  */
 public final class ApiFilter implements Filter {
   /** Header with a client's own name for a request; echoed when it is harmless. */
@@ -32,27 +28,20 @@ public final class ApiFilter implements Filter {
   /** Request attribute: where {@code /v3} was called, empty or {@code /kafka}. */
   static final String MOUNT = "io.ottla.v3.mount";
 
-  /** Request attribute: what the request holds of the broker's memory. */
-  private static final String MEMORY = "io.ottla.memory";
   /** Request attribute: counts what the client is told that went wrong. */
   private static final String ERRORS = "io.ottla.errors";
-  /** Request attribute, set when a handler has begun to read the body. */
-  static final String BODY_BEGUN = "io.ottla.body.begun";
   /** Request attribute that is set when the request has passed all checks and goes to a handler. */
   static final String DISPATCHED = "io.ottla.dispatched";
   /** A browser must load Swagger UI and the API description before the user can enter credentials. */
   private static final Pattern DOCUMENTATION = Pattern
       .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/swagger-config)?");
-  /** Always answered: a broker that is busy needs no restart. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
   private static final Pattern HARMLESS = Pattern.compile("[A-Za-z0-9._~:+/=-]{1,128}");
   private static final String CSP = "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'; "
       + "frame-ancestors 'none'";
 
-  private final long maxBodyBytes;
-  private final MemoryBudget budget;
-  private final UnwantedBodies unwanted;
+  private final AdmissionFilter admission;
   private final Supplier<Entrance> entrance;
   private final Supplier<DirectHandler> direct;
   private final IntFunction<ClientListener> listeners;
@@ -60,20 +49,16 @@ public final class ApiFilter implements Filter {
   private volatile boolean stopping;
 
   /**
-   * Lets bodies of this size through.
-   *
    * @param entrance lets clients in, but for those that only ask whether the broker is well
    * @param direct is asked before everything that stands behind this filter
    * @param listeners by their ports
    * @param errors counts each {@code error_code} that a client is told
    */
-  public ApiFilter(long maxBodyBytes, MemoryBudget budget, Supplier<Entrance> entrance, Supplier<DirectHandler> direct,
+  public ApiFilter(AdmissionFilter admission, Supplier<Entrance> entrance, Supplier<DirectHandler> direct,
       IntFunction<ClientListener> listeners, IntConsumer errors) {
     this.listeners = listeners;
     this.errors = errors;
-    this.maxBodyBytes = maxBodyBytes;
-    this.budget = budget;
-    this.unwanted = new UnwantedBodies(budget.limit(), System::nanoTime);
+    this.admission = admission;
     this.entrance = entrance;
     this.direct = direct;
   }
@@ -88,7 +73,7 @@ public final class ApiFilter implements Filter {
 
   /** What the request may hold of the broker's memory; closed when it is answered. */
   public static HeldMemory memory(HttpServletRequest request) {
-    return request.getAttribute(MEMORY) instanceof HeldMemory memory ? memory : HeldMemory.unlimited();
+    return request.getAttribute(AdmissionFilter.MEMORY) instanceof HeldMemory memory ? memory : HeldMemory.unlimited();
   }
 
   /** Counts that the client is told of an error. */
@@ -107,55 +92,24 @@ public final class ApiFilter implements Filter {
     addHeaders(request, response, path);
     request.setAttribute(ERRORS, errors);
     request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
-    try (HeldMemory memory = budget.open(isRead(request) ? MemoryUse.READ : MemoryUse.PRODUCE)) {
-      request.setAttribute(MEMORY, memory);
-      if (!isProduce(request, path)) {
-        RequestQueue.leave();
-      }
-      if (request.getContentLengthLong() > maxBodyBytes) {
-        ErrorAnswer.write(request, response, tooLarge(maxBodyBytes));
-      } else if (RequestQueue.waitedTooLong()) {
-        refuseAsOverloaded(request, response);
-      } else if (!memory.tryHold(MemoryBudget.REQUEST_BYTES) && !PROBES.contains(ApiPath.normalise(path))) {
-        ErrorAnswer.write(request, response, HeldMemory.busy());
-      } else if (ApiPath.hasForeignSlash(path)) {
-        ErrorAnswer.write(request, response,
-            ErrorCode.INVALID_REQUEST.exception("Only names of consumers and their groups may have a slash (%2F)."));
-      } else {
-        RequestGate.admitted();
-        passOn(request, response, path, chain);
-      }
-    }
-    RequestGate.admitted();
-    RequestQueue.answered();
-    if (UnwantedBodies.isComing(request)) {
-      RequestQueue.leave(); // a refused request keeps nobody out while its body comes
-      unwanted.read(request, response);
-    }
-  }
-
-  private void refuseAsOverloaded(HttpServletRequest request, HttpServletResponse response) throws IOException {
-    RequestGate.admitted(); // its body may come slowly
-    unwanted.readBeforeAnswer(request);
-    Mutes.Mute mute = RequestQueue.mute();
-    if (!ForwardedHeaders.isProxied(request)) { // a proxy would reuse the connection for another client
-      AnyHostProtocol.mute(request, mute.end());
-    }
-    response.setHeader("Retry-After", Integer.toString(mute.seconds()));
-    ErrorAnswer.write(request, response, ErrorCode.OVERLOADED.exception(
-        "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once."));
+    admission.doFilter(request, response, (_, _) -> passOn(request, response, path, chain));
   }
 
   static boolean isRead(HttpServletRequest request) {
     return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
   }
 
-  private static boolean isProduce(HttpServletRequest request, String path) {
-    return request.getMethod().equals("POST") && path.startsWith("/topics/");
+  static boolean isProbe(HttpServletRequest request) {
+    return PROBES.contains(ApiPath.normalise(request.getRequestURI()));
   }
 
   private void passOn(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
       throws IOException, ServletException {
+    if (ApiPath.hasForeignSlash(path)) {
+      ErrorAnswer.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only names of consumers and their "
+          + "groups may have a slash (%2F)."));
+      return;
+    }
     String normal = ApiPath.normalise(path);
     boolean renamed = !normal.equals(path);
     if (renamed) {
@@ -191,10 +145,6 @@ public final class ApiFilter implements Filter {
     if (requestId != null && HARMLESS.matcher(requestId).matches()) {
       response.setHeader(REQUEST_ID, requestId);
     }
-  }
-
-  static OttlaException tooLarge(long maxBodyBytes) {
-    return ErrorCode.REQUEST_TOO_LARGE.exception("The request body is larger than " + maxBodyBytes + " bytes.");
   }
 
   /** The same request under the path it is served at. */

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * allowed.
  */
 public final class BodyReader {
+  /** Request attribute that is set when a handler has started to read the body. */
+  static final String STARTED = "io.ottla.body.started";
   private static final int FIRST_CHUNK = 8 * 1024;
   /** What JSON takes as objects, in its own length: many short names, strings and numbers are the worst. */
   private static final int OBJECTS = 16;
@@ -72,11 +74,11 @@ public final class BodyReader {
       throws IOException {
     long announced = request.getContentLengthLong();
     if (announced > limit) {
-      throw ApiFilter.tooLarge(limit);
+      throw tooLarge(limit);
     }
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
     memory.expect((1L + objects) * announced);
-    request.setAttribute(ApiFilter.BODY_BEGUN, true);
+    request.setAttribute(STARTED, true);
     if (!gzip) {
       byte[] body = readAll(request.getInputStream(), memory, announced, limit, objects);
       if (body.length < announced) {
@@ -94,8 +96,12 @@ public final class BodyReader {
   /** The body as it comes, inflated when it was sent so, for a caller who takes it in parts and bounds these. */
   public static InputStream open(HttpServletRequest request) throws IOException {
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
-    request.setAttribute(ApiFilter.BODY_BEGUN, true);
+    request.setAttribute(STARTED, true);
     return gzip ? HttpTransport.of(request).inflate(FIRST_CHUNK) : request.getInputStream();
+  }
+
+  static OttlaException tooLarge(long maxBodyBytes) {
+    return ErrorCode.REQUEST_TOO_LARGE.exception("The request body is larger than " + maxBodyBytes + " bytes.");
   }
 
   private static boolean isGzip(@Nullable String header) {
@@ -129,7 +135,7 @@ public final class BodyReader {
     int shown = announced >= 0 ? most / SHOWN : most / 2;
     byte[] body = new byte[Math.min(FIRST_CHUNK, most)];
     memory.hold(before + body.length);
-    Pace pace = Pace.begin();
+    MinimumDataRate rate = new MinimumDataRate();
     int length = 0;
     while (length < most) {
       if (length == body.length) {
@@ -147,14 +153,14 @@ public final class BodyReader {
         break;
       }
       length += read;
-      if (pace.isTooSlow(length)) {
+      if (MinimumDataRate.isTooSlow(length, rate.seconds())) {
         throw ErrorCode.CLIENT_TOO_SLOW
-            .exception("The request body came too slowly: " + length + " bytes in " + pace.seconds()
+            .exception("The request body came too slowly: " + length + " bytes in " + rate.seconds()
                 + " seconds.");
       }
     }
     if (length > limit) {
-      throw ApiFilter.tooLarge(limit);
+      throw tooLarge(limit);
     }
     if (length == body.length) {
       return body;

@@ -5,8 +5,7 @@ import io.ottla.broker.access.Authentication;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.RequestUsage;
-import io.ottla.broker.access.ThrottledException;
-import io.ottla.broker.access.TooManyConnectionsException;
+import io.ottla.broker.admission.UserLimits.TooManyConnectionsException;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -101,9 +100,6 @@ public final class ClientEntrance implements Entrance {
         && request.getAttribute(ENTRANCE) instanceof ClientEntrance entrance) {
       entrance.mechanisms.stream().filter(mechanism -> mechanism != Mechanism.MTLS).forEach(mechanism -> response
           .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
-    }
-    if (refusal instanceof ThrottledException throttled) {
-      response.setHeader("Retry-After", Long.toString(throttled.waitSeconds()));
     }
     if (refusal instanceof TooManyConnectionsException) {
       response.setHeader("Connection", "close");

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.ottla.broker.admission.ThrottledException;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;
 import io.ottla.common.http.HttpError;
@@ -49,6 +50,11 @@ public final class ErrorAnswer {
     return body.raw('}');
   }
 
+  /** Returns the body of an error for which only the status is known. */
+  public static String bodyOfStatus(int status) {
+    return body(status, message(status), status < 500 ? Outcome.REFUSED : Outcome.UNKNOWN, Map.of()).toString();
+  }
+
   /** Replaces the response with an error in the listener's dialect, unless the response is already committed. */
   public static void write(HttpServletRequest request, HttpServletResponse response, OttlaException failure)
       throws IOException {
@@ -70,7 +76,9 @@ public final class ErrorAnswer {
     response.setStatus(status);
     response.setContentType(type(request, status));
     response.setContentLength(body.length());
-    if (status == 503 || (status == 429 && !response.containsHeader("Retry-After"))) {
+    if (failure instanceof ThrottledException throttled) {
+      response.setHeader("Retry-After", Long.toString(throttled.waitSeconds()));
+    } else if (status == 503 || status == 429) {
       response.setHeader("Retry-After", "1");
     }
     body.writeTo(response.getOutputStream());

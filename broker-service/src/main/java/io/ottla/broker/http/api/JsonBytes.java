@@ -232,7 +232,7 @@ public final class JsonBytes {
    */
   public void writeTo(OutputStream out) throws IOException {
     if (!full.isEmpty()) {
-      OutputStream paced = new PacedOutput(out);
+      OutputStream paced = MinimumDataRate.enforce(out);
       for (byte[] piece : full) {
         paced.write(piece);
       }

@@ -129,10 +129,10 @@ class BodyReaderTest {
 
   @Test
   void aBodyMayBeSlowButNotForEver() {
-    assertThat(Pace.isTooSlow(1, 59)).isFalse();
-    assertThat(Pace.isTooSlow(1, 61)).isTrue();
-    assertThat(Pace.isTooSlow(32 * 1024 * 1024, 500)).isFalse();
-    assertThat(Pace.isTooSlow(32 * 1024 * 1024, 600)).isTrue();
+    assertThat(MinimumDataRate.isTooSlow(1, 59)).isFalse();
+    assertThat(MinimumDataRate.isTooSlow(1, 61)).isTrue();
+    assertThat(MinimumDataRate.isTooSlow(32 * 1024 * 1024, 500)).isFalse();
+    assertThat(MinimumDataRate.isTooSlow(32 * 1024 * 1024, 600)).isTrue();
   }
 
   private static HttpResponse<String> post(String encoding, byte[] body) throws IOException, InterruptedException {

@@ -3,9 +3,11 @@ package io.ottla.broker.http.api;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.admission.ConcurrencyLimiter;
 import io.ottla.common.config.Dialect;
-import io.ottla.common.http.AnyHostProtocol;
+import io.ottla.common.config.Listener;
 import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.tomcat.TomcatListener;
 import jakarta.servlet.GenericServlet;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
@@ -14,22 +16,20 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.catalina.LifecycleException;
-import org.apache.catalina.connector.Connector;
-import org.apache.catalina.startup.Tomcat;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.web.embedded.tomcat.TomcatServletWebServerFactory;
+import org.springframework.boot.web.server.WebServer;
 
 /** A refused client at a real Tomcat. The test runs the requests that the queue lets in, and its timer. */
 @Timeout(60)
@@ -41,40 +41,41 @@ final class OverloadedServerTest {
   private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
   private final Semaphore arrived = new Semaphore(0);
   private final AtomicLong nowMs = new AtomicLong();
-  private final RequestQueue queue = new RequestQueue(begun::add, 1, nowMs::get, timers::add, () -> 0);
-  private final AnyHostProtocol http = new AnyHostProtocol();
-  private final Tomcat tomcat = new Tomcat();
+  private final ConcurrencyLimiter queue =
+      new ConcurrencyLimiter(1, MemoryBudget.unlimited(), nowMs::get, begun::add, timers::add);
+  private final TomcatServletWebServerFactory factory = new TomcatServletWebServerFactory(0);
+  private final WebServer server = create();
 
   private static final class Api extends GenericServlet {
     private static final long serialVersionUID = 1L;
 
     @Override
     public void service(ServletRequest request, ServletResponse response) throws IOException, ServletException {
-      new ApiFilter(1_000_000, MemoryBudget.unlimited(), () -> (_, _, way) -> way.go(),
+      new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), () -> (_, _, way) -> way.go(),
           () -> (in, _) -> in.getInputStream().readAllBytes().length > 0,
           _ -> new ClientListener(Dialect.CONFLUENT, null), _ -> {}).doFilter(request, response, (_, _) -> {});
     }
   }
 
+  private WebServer create() {
+    factory.setAddress(InetAddress.getLoopbackAddress());
+    TomcatListener.addAll(factory, List.of(new Listener(Listener.CLIENT, "127.0.0.1", 0)),
+        (port, _) -> port.limit(10, 1, (connection, task) -> {
+          queue.execute(connection, task);
+          arrived.release();
+        }));
+    return factory.getWebServer(context -> context.addServlet("api", new Api()).addMapping("/"));
+  }
+
   @BeforeEach
-  void start(@TempDir Path directory) throws LifecycleException {
-    http.setAddress(InetAddress.getLoopbackAddress());
-    http.setExecutor(request -> {
-      queue.execute(request);
-      arrived.release();
-    });
-    Connector connector = new Connector(http);
-    connector.setPort(0);
-    tomcat.setBaseDir(directory.toString());
-    tomcat.setConnector(connector);
-    Tomcat.addServlet(tomcat.addContext("", null), "api", new Api()).addMapping("/");
-    tomcat.start();
+  void start() {
+    server.start();
   }
 
   @AfterEach
-  void stop() throws LifecycleException {
-    tomcat.stop();
-    tomcat.destroy();
+  void stop() {
+    server.stop();
+    server.destroy();
   }
 
   @Test
@@ -100,7 +101,7 @@ final class OverloadedServerTest {
   void aClientIsToldHowLongItIsMuted() throws Exception {
     try (Socket first = connect(); Socket second = connect()) {
       refuse(first);
-      assertThat(refuse(second)).startsWith("HTTP/1.1 429").contains("Retry-After: " + Mutes.MAX_SECONDS + "\r\n");
+      assertThat(refuse(second)).startsWith("HTTP/1.1 429").contains("Retry-After: 5\r\n");
     }
   }
 
@@ -115,7 +116,7 @@ final class OverloadedServerTest {
   }
 
   private Socket connect() throws IOException {
-    return new Socket(InetAddress.getLoopbackAddress(), http.getLocalPort());
+    return new Socket(InetAddress.getLoopbackAddress(), server.getPort());
   }
 
   /** Lets a produce wait too long behind another request; gives its answer. */
@@ -124,10 +125,10 @@ final class OverloadedServerTest {
   }
 
   private String refuse(Socket client, String headers) throws IOException, InterruptedException {
-    queue.execute(() -> {});
+    queue.execute(this, _ -> {});
     produce(client, headers);
     arrived.acquire();
-    nowMs.addAndGet(RequestQueue.MAX_WAIT_MS + 1);
+    nowMs.addAndGet(1_001);
     begun.take().run();
     begun.take().run();
     return answer(client);

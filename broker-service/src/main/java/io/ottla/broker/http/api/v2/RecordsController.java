@@ -12,7 +12,7 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.PacedOutput;
+import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
@@ -23,8 +23,8 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.AnyHostProtocol;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.tomcat.AnyHostProtocol;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.enums.ParameterIn;
@@ -112,7 +112,7 @@ public final class RecordsController {
     ByteBuffer batches = page.batches();
     response.setContentType(MediaTypes.BATCHES);
     response.setContentLength(batches.remaining());
-    new PacedOutput(AnyHostProtocol.bulkOutput(request, response)).write(batches.array(),
+    MinimumDataRate.enforce(AnyHostProtocol.bulkOutput(request, response)).write(batches.array(),
         batches.arrayOffset() + batches.position(), batches.remaining());
   }
 

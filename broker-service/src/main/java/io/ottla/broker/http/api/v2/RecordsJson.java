@@ -4,9 +4,9 @@ import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
-import io.ottla.broker.http.api.PacedOutput;
-import io.ottla.common.http.AnyHostProtocol;
+import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -86,7 +86,7 @@ final class RecordsJson {
   }
 
   void writeTo(OutputStream client) throws IOException {
-    JsonBytes out = new JsonBytes(bufferBytes(), new PacedOutput(client));
+    JsonBytes out = new JsonBytes(bufferBytes(), MinimumDataRate.enforce(client));
     try {
       out.raw('[');
       for (int i = 0; i < parts.size(); i++) {

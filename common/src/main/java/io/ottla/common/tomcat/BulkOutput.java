@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.tomcat;
 
 import java.io.FilterOutputStream;
 import java.io.IOException;

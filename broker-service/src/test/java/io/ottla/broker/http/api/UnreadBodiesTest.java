@@ -15,13 +15,13 @@ import org.springframework.mock.web.MockHttpServletResponse;
 
 /** How long clients may go on to send what is refused already. */
 @Tag("tomcat")
-class UnwantedBodiesTest {
+class UnreadBodiesTest {
   private static final long SECOND = 1_000_000_000L;
 
   private final List<Long> tookSeconds = new ArrayList<>();
   private long nanos;
   /** Two at a time may take long. */
-  private final UnwantedBodies bodies = new UnwantedBodies(2 * 8 * MemoryBudget.REQUEST_BYTES, () -> nanos);
+  private final UnreadBodies bodies = new UnreadBodies(2 * 8 * MemoryBudget.REQUEST_BYTES, () -> nanos);
 
   /** A body of a byte a second that never ends. */
   private final class Trickle extends ServletInputStream {
@@ -36,7 +36,7 @@ class UnwantedBodiesTest {
     @Override
     public int read(byte[] bytes, int offset, int length) {
       if (others > 0) {
-        UnwantedBodiesTest.this.read(others - 1);
+        UnreadBodiesTest.this.read(others - 1);
         others = 0;
         nanos = begunNanos;
       }
@@ -69,7 +69,7 @@ class UnwantedBodiesTest {
     long begunNanos = nanos;
     Trickle trickle = new Trickle(others);
     try {
-      bodies.read(new MockHttpServletRequest("POST", "/topics/t") {
+      bodies.drain(new MockHttpServletRequest("POST", "/topics/t") {
         @Override
         public long getContentLengthLong() {
           return Long.MAX_VALUE;

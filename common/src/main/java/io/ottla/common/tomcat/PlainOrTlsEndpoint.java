@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.tomcat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,17 +11,13 @@ import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketProperties;
 
 /**
- * Serves TLS and plain HTTP on one port, as the first byte of each connection tells: for a cluster that gets TLS while
- * it runs.
+ * Serves TLS and plain HTTP on one port, so that a running cluster can enable TLS. The first byte of a connection
+ * selects the protocol.
  */
 final class PlainOrTlsEndpoint extends NioEndpoint {
   private static final int TLS_HANDSHAKE = 22;
 
-  PlainOrTlsEndpoint() {
-    getSocketProperties().setBufferPool(1);
-  }
-
-  /** Tomcat takes a channel from its pool, and would make one for TLS only if there was none. */
+  /** Tomcat takes a channel from its pool, and creates its own TLS channel only if the pool is empty. */
   @Override
   protected boolean setSocketOptions(SocketChannel socket) {
     SocketProperties properties = getSocketProperties();
@@ -53,7 +49,7 @@ final class PlainOrTlsEndpoint extends NioEndpoint {
         plain = netInBuffer.get(0) != TLS_HANDSHAKE;
         if (plain) {
           handshakeComplete = true;
-          netOutBuffer.limit(0); // nothing waits there
+          netOutBuffer.limit(0); // no output is pending
         }
       }
       return super.handshake(read, write);
@@ -64,7 +60,7 @@ final class PlainOrTlsEndpoint extends NioEndpoint {
       if (!plain) {
         return super.read(into);
       }
-      if (netInBuffer.position() > 0 && into.hasRemaining()) { // the byte that told
+      if (netInBuffer.position() > 0 && into.hasRemaining()) { // the byte that selected the protocol
         into.put(netInBuffer.get(0));
         netInBuffer.clear();
         return 1 + Math.max(0, sc.read(into));

@@ -1,8 +1,9 @@
-package io.ottla.broker.access;
+package io.ottla.broker.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.admission.UserLimits.TooManyConnectionsException;
 import io.ottla.common.security.Caller;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +13,17 @@ class UserLimitsTest {
 
   private final UserLimits limits = new UserLimits(4, 4);
 
-  private FakeTransport connect(Caller caller) {
-    FakeTransport connection = new FakeTransport();
+  private static final class FakeConnection implements UserLimits.Connection {
+    boolean open = true;
+
+    @Override
+    public boolean isOpen() {
+      return open;
+    }
+  }
+
+  private FakeConnection connect(Caller caller) {
+    FakeConnection connection = new FakeConnection();
     limits.claim(caller, "CLIENT", connection);
     return connection;
   }
@@ -32,11 +42,11 @@ class UserLimitsTest {
 
   @Test
   void aUserGetsHalfOfTheConnectionsOfEachListener() {
-    FakeTransport first = connect(ALICE);
+    FakeConnection first = connect(ALICE);
     connect(ALICE);
     assertThatThrownBy(() -> connect(ALICE)).isInstanceOf(TooManyConnectionsException.class);
     limits.claim(ALICE, "CLIENT", first); // another request on a connection that is already counted
-    limits.claim(ALICE, "STRIMZI", new FakeTransport());
+    limits.claim(ALICE, "STRIMZI", new FakeConnection());
     connect(BOB);
     first.open = false;
     connect(ALICE);
@@ -45,7 +55,7 @@ class UserLimitsTest {
 
   @Test
   void aSharedConnectionCountsForTheUserOfItsLatestRequest() {
-    FakeTransport shared = connect(ALICE);
+    FakeConnection shared = connect(ALICE);
     connect(ALICE);
     connect(BOB);
     limits.claim(BOB, "CLIENT", shared);

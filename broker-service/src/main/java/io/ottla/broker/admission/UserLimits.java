@@ -1,6 +1,5 @@
-package io.ottla.broker.access;
+package io.ottla.broker.admission;
 
-import io.ottla.broker.access.ClientTransport.Connection;
 import io.ottla.common.security.Caller;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +20,21 @@ public final class UserLimits {
   private final Map<String, Integer> longLived = new HashMap<>();
   private int sweepAtSize;
 
+  /** A client's connection. Two instances are equal if they stand for the same connection. */
+  public interface Connection {
+    /** Returns whether the broker has not closed the connection yet. Thread-safe. */
+    boolean isOpen();
+  }
+
+  /** A user has reached its share of a listener's connections. The listener closes the connection after responding. */
+  public static final class TooManyConnectionsException extends ThrottledException {
+    private static final long serialVersionUID = 1L;
+
+    private TooManyConnectionsException(String message) {
+      super(message, RETRY_MS);
+    }
+  }
+
   private record Owner(String principal, String listener) {}
 
   /**
@@ -37,14 +51,14 @@ public final class UserLimits {
    *
    * @throws ThrottledException if the user has too many other connections; the adapter must then close the connection
    */
-  void claim(Caller caller, String listener, Connection connection) {
+  public void claim(Caller caller, String listener, Connection connection) {
     if (isAnonymous(caller)) {
       return;
     }
     Owner owner = new Owner(caller.principal(), listener);
     if (!owner.equals(owners.get(connection)) && !tryClaim(owner, connection)) {
       throw new TooManyConnectionsException(caller.principal() + " already has " + maxConnections
-          + " connections to this listener, which is the limit for one user. Close or reuse connections.", RETRY_MS);
+          + " connections to this listener, which is the limit for one user. Close or reuse connections.");
     }
   }
 
@@ -74,10 +88,11 @@ public final class UserLimits {
    *
    * @throws ThrottledException if the user has too many of them
    */
-  void beginLongLived(Caller caller) {
+  public void beginLongLived(Caller caller) {
     if (!isAnonymous(caller) && !tryBegin(caller.principal())) {
       throw new ThrottledException(caller.principal() + " already has " + maxLongLived
-          + " waiting reads, polls and produce streams on this broker, which is the limit for one user.", RETRY_MS);
+          + " waiting reads, polls and produce streams on this broker, which is the limit for one user.",
+          RETRY_MS);
     }
   }
 
@@ -89,7 +104,7 @@ public final class UserLimits {
     return true;
   }
 
-  void endLongLived(Caller caller) {
+  public void endLongLived(Caller caller) {
     if (!isAnonymous(caller)) {
       synchronized (this) {
         decrement(longLived, caller.principal());

@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.tomcat;
 
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.apache.coyote.Adapter;
 import org.apache.coyote.Constants;
@@ -24,28 +23,37 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tomcat's HTTP/1.1 for hosts with an underscore in their name, which Compose gives to containers and DNS resolves:
- * Tomcat itself refuses them with 400 on every path and has no setting for it. It also tells handlers whether their
- * client is still there, and closes connections whose requests do not begin in time: Tomcat waits anew after every
- * byte. A request that tells the length of its body in two ways is refused: whoever stands before this server may have
- * read the other one.
+ * Tomcat's HTTP/1.1 protocol with four changes for which Tomcat has no setting.
+ *
+ * <ul>
+ * <li>It accepts host names with an underscore, which Compose gives to containers.
+ * <li>It limits the total time for a request's headers. Tomcat restarts its timeout after every byte.
+ * <li>It rejects a request with both Content-Length and Transfer-Encoding, to prevent request smuggling.
+ * <li>It gives handlers access to the state of their connection.
+ * </ul>
  */
 public final class AnyHostProtocol extends Http11NioProtocol {
+  /** Request attribute with the permit of the limiter that was given to {@link TomcatListener#limit}. */
+  public static final String PERMIT = "io.ottla.permit";
   private static final String CONNECTION = "io.ottla.connection";
 
   private volatile int headTimeoutMs = 10_000;
 
-  /** Made by the container. */
+  /** Tomcat calls this constructor by reflection. */
   public AnyHostProtocol() {
-    super(new MutingEndpoint());
+    super(new AdmissionEndpoint());
   }
 
   AnyHostProtocol(NioEndpoint endpoint) {
     super(endpoint);
   }
 
-  /** Whether the client talks TLS. */
-  static boolean isEncrypted(ServletRequest request) {
+  AdmissionEndpoint admission() {
+    return (AdmissionEndpoint) getEndpoint();
+  }
+
+  /** Returns whether the connection uses TLS. */
+  public static boolean isEncrypted(ServletRequest request) {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection && connection.isEncrypted();
   }
 
@@ -91,13 +99,6 @@ public final class AnyHostProtocol extends Http11NioProtocol {
   public static void endInput(ServletRequest request) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
-    }
-  }
-
-  /** The next request of this connection is not read before then, unless it is there when this one ends. */
-  public static void mute(ServletRequest request, CompletionStage<?> until) {
-    if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
-      connection.mute(until);
     }
   }
 
@@ -225,13 +226,6 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       }
     }
 
-    private void mute(CompletionStage<?> until) {
-      SocketWrapperBase<?> socket = getSocketWrapper();
-      if (socket != null && http.getEndpoint() instanceof MutingEndpoint endpoint) {
-        endpoint.mute(socket, until);
-      }
-    }
-
     private void endInput() {
       SocketWrapperBase<?> socket = getSocketWrapper();
       try {
@@ -249,6 +243,9 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     @Override
     protected void parseHost(MessageBytes host) {
       request.setAttribute(CONNECTION, this);
+      if (http.getEndpoint() instanceof AdmissionEndpoint endpoint) {
+        request.setAttribute(PERMIT, endpoint.permit(getSocketWrapper()));
+      }
       bypassedBytes = 0;
       if (hasTwoLengths) {
         response.setStatus(400);

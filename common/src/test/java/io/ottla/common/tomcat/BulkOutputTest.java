@@ -1,8 +1,10 @@
-package io.ottla.common.http;
+package io.ottla.common.tomcat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.common.http.InternalHandler;
+import io.ottla.common.http.InternalServer;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

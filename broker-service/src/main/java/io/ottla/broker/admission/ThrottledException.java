@@ -1,0 +1,26 @@
+package io.ottla.broker.admission;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+
+/** A rejection that has changed nothing, with the time after which the client may retry. */
+public sealed class ThrottledException extends OttlaException permits UserLimits.TooManyConnectionsException {
+  private static final long serialVersionUID = 1L;
+
+  private final long waitMs;
+
+  /** Rejects a request that exceeds a quota or a limit of its user. */
+  public ThrottledException(String message, long waitMs) {
+    this(ErrorCode.THROTTLED, message + " Try again in " + Math.ceilDiv(waitMs, 1000L) + " s.", waitMs);
+  }
+
+  ThrottledException(ErrorCode code, String message, long waitMs) {
+    super(code, message);
+    this.waitMs = waitMs;
+  }
+
+  /** Returns the wait, rounded up to whole seconds. */
+  public long waitSeconds() {
+    return Math.ceilDiv(waitMs, 1000L);
+  }
+}

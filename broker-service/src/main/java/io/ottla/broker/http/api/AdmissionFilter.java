@@ -1,0 +1,73 @@
+package io.ottla.broker.http.api;
+
+import io.ottla.broker.admission.ConcurrencyLimiter.Permit;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.memory.MemoryBudget;
+import io.ottla.common.memory.MemoryUse;
+import io.ottla.common.tomcat.AnyHostProtocol;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpFilter;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP adapter of {@link io.ottla.broker.admission}. Before the body is read, it rejects a request that is too
+ * large (413), was queued for too long (429) or does not fit into the memory budget (503).
+ */
+public final class AdmissionFilter extends HttpFilter {
+  /** Request attribute with the request's share of the memory budget. */
+  static final String MEMORY = "io.ottla.memory";
+
+  private final long maxBodyBytes;
+  private final MemoryBudget budget;
+  private final UnreadBodies unread;
+
+  public AdmissionFilter(long maxBodyBytes, MemoryBudget budget) {
+    this.maxBodyBytes = maxBodyBytes;
+    this.budget = budget;
+    this.unread = new UnreadBodies(budget.limit(), System::nanoTime);
+  }
+
+  @Override
+  protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+      throws IOException, ServletException {
+    Permit permit = (Permit) request.getAttribute(AnyHostProtocol.PERMIT);
+    try (HeldMemory memory = budget.open(ApiFilter.isRead(request) ? MemoryUse.READ : MemoryUse.PRODUCE)) {
+      request.setAttribute(MEMORY, memory);
+      OttlaException rejection = admit(request, permit, memory);
+      if (rejection == null) {
+        chain.doFilter(request, response);
+      } else {
+        ErrorAnswer.write(request, response, rejection);
+      }
+    }
+    permit.responded();
+    if (UnreadBodies.isPending(request)) {
+      permit.release();
+      unread.drain(request, response);
+    }
+  }
+
+  /** Returns the rejection, or null if the request is admitted. */
+  private @Nullable OttlaException admit(HttpServletRequest request, Permit permit, HeldMemory memory)
+      throws IOException {
+    permit.allowExpiry();
+    boolean produce = request.getMethod().equals("POST") && request.getRequestURI().startsWith("/topics/");
+    if (!produce) {
+      permit.release(); // long polls and streams must not block produce requests
+    }
+    if (request.getContentLengthLong() > maxBodyBytes) {
+      return BodyReader.tooLarge(maxBodyBytes);
+    }
+    if (produce && permit.timedOut()) {
+      unread.drainBeforeResponse(request);
+      return permit.reject(ForwardedHeaders.isProxied(request));
+    }
+    // A busy broker still responds to probes, because it needs no restart.
+    return memory.tryHold(MemoryBudget.REQUEST_BYTES) || ApiFilter.isProbe(request) ? null : HeldMemory.busy();
+  }
+}

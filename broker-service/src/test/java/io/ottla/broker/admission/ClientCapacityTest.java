@@ -1,0 +1,35 @@
+package io.ottla.broker.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ottla.common.memory.MemoryBudget;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClientCapacityTest {
+  private static final long MIB = 1024 * 1024;
+
+  @Test
+  void connectionsLeaveDescriptorsForLogsAndOtherNodes() {
+    assertThat(new ClientCapacity(8192 * MIB, 16_384, 1).connections()).isEqualTo(8_192);
+    assertThat(new ClientCapacity(8192 * MIB, 1_024, 1).connections()).isEqualTo(512);
+    assertThat(new ClientCapacity(8192 * MIB, Long.MAX_VALUE, 1).connections()).isEqualTo(20_000);
+  }
+
+  @Test
+  void idleConnectionsLeaveMemoryForRequests() {
+    ClientCapacity small = new ClientCapacity(320 * MIB, 1_000_000, 1);
+
+    assertThat(small.connections()).isGreaterThan(2_000);
+    assertThat(small.connections() * 24L * 1024).isLessThan(small.memoryBytes() / 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"64, 1", "320, 1", "320, 8", "8192, 3"})
+  void requestsThatTheBudgetDoesNotCountYetFitIntoTheHeap(long heapMib, int listeners) {
+    long permits = (long) listeners * new ClientCapacity(heapMib * MIB, 1_000_000, listeners).permitsPerListener();
+
+    assertThat(permits * MemoryBudget.REQUEST_BYTES).isPositive().isLessThan(heapMib * MIB / 4);
+  }
+}
