@@ -63,11 +63,6 @@ final class LateFile implements SegmentFile {
   }
 
   @Override
-  public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-    return made().transferTo(position, count, target);
-  }
-
-  @Override
   public void truncate(long size) throws IOException {
     if (file != null || size > 0) {
       made().truncate(size);

@@ -8,10 +8,9 @@ import java.nio.channels.WritableByteChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whole batches of one segment, as a region of its file: to be sent with {@link #transferTo} or decoded from
- * {@link #readFully}. Immutable and free of resources. The region's bytes stay as they are unless the log is truncated
- * below {@link #nextOffset}; below the high watermark that never happens. The first batch may begin before the offset
- * that was asked for.
+ * Whole batches of one segment, as a region of its file. A slice is immutable and holds no resources. Its bytes change
+ * only if the log is truncated below {@link #nextOffset}, which never happens below the high watermark. The first batch
+ * may begin before the requested offset.
  */
 public final class LogSlice {
   private final @Nullable SegmentFile file;
@@ -83,24 +82,6 @@ public final class LogSlice {
       throw new LogFailedException("cannot read " + this, e);
     }
     target.position(target.position() + size);
-  }
-
-  /**
-   * Sends bytes from the file to a channel.
-   *
-   * @param from bytes of the slice already sent
-   * @return bytes sent now
-   * @throws IOException if the channel fails
-   */
-  public long transferTo(long from, WritableByteChannel target) throws IOException {
-    if (file == null) {
-      return 0;
-    }
-    long sent = file.transferTo(position + from, size - from, target);
-    if (sent == 0 && from < size && file.size() < position + size) {
-      throw gone(new IOException("file ends before the slice"));
-    }
-    return sent;
   }
 
   private SliceGoneException gone(IOException cause) {

@@ -1,123 +1,49 @@
 package io.ottla.broker.storage;
 
-import io.ottla.broker.log.port.DiskSpace;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
-import io.ottla.broker.log.port.NewPartition;
-import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.common.disk.DirectoryIo.Operation;
 import io.ottla.common.fault.NodeFaults;
-import io.ottla.common.id.TopicIdPartition;
 import java.io.IOException;
-import java.util.Collection;
-import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory on a disk that does wrong when a test says so: writes hang, forces are late or fail, there is no
- * room, and what segment files were not forced to keep is lost with the process. Checkpoints are forced when they are
- * written, so there is nothing of theirs to lose; names of files change at once. Safe for concurrent use.
+ * A fault-injection decorator for a log directory: writes hang, flushes are slow or fail, the disk is full, or
+ * unflushed data is lost with the process. Checkpoints are flushed when they are written, so they are never lost, and
+ * changes of file names take effect immediately. Thread-safe.
  */
-public final class FaultyLogDirectory implements LogDirectory {
-  private final LogDirectory disk;
+public final class FaultyLogDirectory extends DecoratedLogDirectory {
   private final NodeFaults faults;
 
   private FaultyLogDirectory(LogDirectory disk, NodeFaults faults) {
-    this.disk = disk;
+    super(disk);
     this.faults = faults;
   }
 
-  /** The directory itself, unless faults can be switched on. */
+  /** Returns the directory undecorated unless fault injection is enabled. */
   public static LogDirectory over(LogDirectory disk, NodeFaults faults) {
     return faults.isEnabled() ? new FaultyLogDirectory(disk, faults) : disk;
   }
 
   @Override
-  public UUID directoryId() {
-    return disk.directoryId();
+  <T extends @Nullable Object> T call(Access access, Operation<T> operation) throws IOException {
+    if (access == Access.WRITE || access == Access.WRITE_AND_FLUSH) {
+      faults.beforeWrite(directoryId());
+    }
+    if (access == Access.FLUSH || access == Access.WRITE_AND_FLUSH) {
+      faults.beforeForce();
+    }
+    return operation.run();
   }
 
   @Override
-  public DiskSpace space() throws IOException {
-    return disk.space();
+  SegmentFile decorate(SegmentFile file) throws IOException {
+    return new FaultySegmentFile(file, faults, directoryId());
   }
 
   @Override
-  public Scan scan() throws IOException {
-    Scan scan = disk.scan();
-    return new Scan(scan.partitions().stream().<PartitionDirectory>map(
-        one -> new FaultyPartitionDirectory(one, faults, directoryId())).toList(), scan.setAside());
-  }
-
-  @Override
-  public List<PartitionDirectory> create(List<NewPartition> partitions) throws IOException {
-    faults.beforeWrite(directoryId());
-    faults.beforeForce();
-    return disk.create(partitions).stream()
-        .<PartitionDirectory>map(one -> new FaultyPartitionDirectory(one, faults, directoryId()))
-        .toList();
-  }
-
-  @Override
-  public void delete(Collection<TopicIdPartition> ids) throws IOException {
-    faults.beforeWrite(directoryId());
-    disk.delete(ids);
-  }
-
-  @Override
-  public void setAside(TopicIdPartition id) throws IOException {
-    disk.setAside(id);
-  }
-
-  @Override
-  public boolean isJournalRequired() throws IOException {
-    return disk.isJournalRequired();
-  }
-
-  @Override
-  public void setJournalRequired(boolean required) throws IOException {
-    faults.beforeWrite(directoryId());
-    faults.beforeForce();
-    disk.setJournalRequired(required);
-  }
-
-  @Override
-  public boolean hasJournal(String name) throws IOException {
-    return disk.hasJournal(name);
-  }
-
-  @Override
-  public JournalFile openJournal(String name) throws IOException {
-    return new FaultyJournalFile(disk.openJournal(name), faults, directoryId());
-  }
-
-  @Override
-  public byte @Nullable [] readCheckpoint(String name) throws IOException {
-    return disk.readCheckpoint(name);
-  }
-
-  @Override
-  public void writeCheckpoint(String name, byte[] content) throws IOException {
-    faults.beforeWrite(directoryId());
-    faults.beforeForce();
-    disk.writeCheckpoint(name, content);
-  }
-
-  @Override
-  public void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
-    faults.beforeWrite(directoryId());
-    faults.beforeForce();
-    disk.writeOptionalCheckpoint(name, content);
-  }
-
-  @Override
-  public void deleteCheckpoint(String name) throws IOException {
-    faults.beforeForce();
-    disk.deleteCheckpoint(name);
-  }
-
-  @Override
-  public void close() throws IOException {
-    disk.close();
+  JournalFile decorate(JournalFile file) {
+    return new FaultyJournalFile(file, faults, directoryId());
   }
 }

@@ -99,21 +99,6 @@ final class FaultySegmentFile implements SegmentFile {
   }
 
   @Override
-  public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-    ByteBuffer fromTail;
-    synchronized (this) {
-      if (position < kept) {
-        fromTail = null;
-        count = Math.min(count, kept - position);
-      } else {
-        int from = (int) Math.min(tailLength, position - kept);
-        fromTail = ByteBuffer.wrap(Arrays.copyOfRange(tail, from, (int) Math.min(tailLength, from + count)));
-      }
-    }
-    return fromTail == null ? disk.transferTo(position, count, target) : target.write(fromTail);
-  }
-
-  @Override
   public synchronized void truncate(long size) throws IOException {
     if (size > kept + tailLength) {
       throw new IllegalArgumentException("cannot cut " + name() + " of " + size() + " bytes to " + size);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A channel also closes itself for all threads when one thread inside it is interrupted. Reads, writes and
  * truncations specify their position, so they are retried on a new channel, and the thread's interrupt status is
- * restored afterwards. A transfer ends with the interrupt, and a flush that is cut off has failed. Without memory or a
+ * restored afterwards. A flush that is cut off has failed. Without memory or a
  * descriptor, a read or truncation waits, an append is rejected, and a flush fails.
  */
 final class NioSegmentFile implements SegmentFile, JournalFile {
@@ -128,12 +128,6 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
 
   private static ByteBuffer piece(ByteBuffer buffer) {
     return buffer.slice(buffer.position(), Math.min(buffer.remaining(), PIECE_BYTES));
-  }
-
-  @Override
-  public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-    // The number of bytes that a failed transfer has sent is unknown, so it is not retried.
-    return use(source -> source.transferTo(position, count, target));
   }
 
   @Override

@@ -135,17 +135,6 @@ public abstract class LogDirectoryContract {
   }
 
   @Test
-  void regionsAreTransferred() throws IOException {
-    try (SegmentFile file = create(directory, METADATA).open("a.log")) {
-      file.append(bytes("0123456789"));
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      assertThat(file.transferTo(2, 5, Channels.newChannel(out))).isEqualTo(5);
-      assertThat(file.transferTo(8, 5, Channels.newChannel(out))).isEqualTo(2);
-      assertThat(out.toString(StandardCharsets.US_ASCII)).isEqualTo("2345689");
-    }
-  }
-
-  @Test
   void aClosedFileSaysSo() throws IOException {
     SegmentFile file = create(directory, METADATA).open("a.log");
     file.append(bytes("abc"));

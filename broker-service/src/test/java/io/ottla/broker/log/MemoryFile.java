@@ -141,17 +141,6 @@ final class MemoryFile {
     }
 
     @Override
-    public long transferTo(long position, long count, WritableByteChannel target) throws IOException {
-      ByteBuffer bytes;
-      synchronized (disk) {
-        checkOpen();
-        int size = (int) Math.max(0, Math.min(count, current.length - position));
-        bytes = ByteBuffer.wrap(Arrays.copyOfRange(current, (int) position, (int) position + size));
-      }
-      return target.write(bytes);
-    }
-
-    @Override
     public void truncate(long size) throws IOException {
       synchronized (disk) {
         checkOpen();

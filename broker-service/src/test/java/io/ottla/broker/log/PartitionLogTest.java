@@ -233,18 +233,6 @@ class PartitionLogTest {
   }
 
   @Test
-  void aSliceCanBeSentToAChannel() throws IOException {
-    append(Batches.join(Batches.of("a"), Batches.of("b")));
-    LogSlice slice = log.read(1, 1_000, 2);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    long sent = 0;
-    while (sent < slice.sizeInBytes()) {
-      sent += slice.transferTo(sent, Channels.newChannel(out));
-    }
-    assertThat(ByteBuffer.wrap(out.toByteArray())).isEqualTo(slice.readFully());
-  }
-
-  @Test
   void flushMovesTheDurableOffsetToTheEnd() {
     append(Batches.of("a", "b"));
     assertThat(log.durableOffset()).isZero();

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
 /**
- * A file that grows at its end. One thread at a time appends or truncates; any number read, transfer and force
+ * A file that grows at its end. One thread at a time appends or truncates; any number read and flush
  * meanwhile. A reader asks only for bytes whose append has returned.
  *
  * <p>Interrupting a thread must not harm the file for others.
@@ -29,13 +29,6 @@ public interface SegmentFile extends AutoCloseable {
    * Fills the buffer from {@code position} as far as the file goes, and returns how many bytes that were.
    */
   int read(ByteBuffer target, long position) throws IOException;
-
-  /**
-   * Sends bytes to a channel without copying them through the heap, as many as the channel takes now.
-   *
-   * @return bytes sent, possibly fewer than {@code count}
-   */
-  long transferTo(long position, long count, WritableByteChannel target) throws IOException;
 
   /** Cuts the file to {@code size}, which is not above its size. Durable only after the next {@link #force}. */
   void truncate(long size) throws IOException;
