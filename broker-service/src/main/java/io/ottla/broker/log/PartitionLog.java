@@ -21,15 +21,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The log of one replica: batches at contiguous offsets from {@link #logStartOffset} up to {@link #logEndOffset} (LEO),
- * of which those below {@link #durableOffset} are forced.
+ * of which those below {@link #durableOffset} are flushed.
  *
- * <p>Thread rule: the caller serialises all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one
+ * <p>The caller serializes all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one
  * log. Reads, queries and {@link #force} may run at any time on any thread; readers see an append only when it is
  * complete.
  *
- * <p>Errors: what a producer or leader sent and cannot be taken is an {@link io.ottla.common.error.OttlaException} with
+ * <p>Invalid batches from a producer or leader cause an {@link io.ottla.common.error.OttlaException} with
  * its code, and the log is unchanged. {@code STORAGE_FULL} also leaves it unchanged. A failed write that cannot be
- * undone or a failed force is a {@link LogFailedException}, and then so is every later call.
+ * undone or a failed flush is a {@link LogFailedException}, and then so is every later call.
  */
 public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PartitionLog.class);
@@ -38,32 +38,21 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private final LogSegments segments;
   private final LeaderEpochCache epochs;
   private final ProducerTracker producers;
-  private final RecoveryPoint recoveryPoint;
   private final CleanerPoint cleaned;
   private final FreeSpaceMargin margin;
-  /**
-   * Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was
-   * just lowered.
-   */
-  private volatile long recoveryPointLimit = Long.MAX_VALUE;
-  /**
-   * Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes
-   * the reset.
-   */
-  private boolean resetPending;
+  private final LogTruncation truncation;
 
-  /** Takes over recovered segments, all of them forced. */
+  /** Takes over recovered segments, all of them flushed. */
   PartitionLog(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
       CleanerPoint cleaned, FreeSpaceMargin margin) {
     this.margin = margin;
     this.segments = segments;
     this.epochs = epochs;
     this.producers = producers;
-    this.recoveryPoint = recoveryPoint;
     this.cleaned = cleaned;
+    this.truncation = new LogTruncation(segments, epochs, producers, recoveryPoint, cleaned);
   }
 
-  /** The partition. */
   public TopicIdPartition id() {
     return segments.id();
   }
@@ -73,18 +62,15 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.directory().metadata().replicaIncarnation();
   }
 
-  /** What it consists of. */
   LogSegments segments() {
     return segments;
   }
 
   /** The offset that a checkpoint may store as this log's recovery point. */
   long recoveryPoint() {
-    long limit = recoveryPointLimit; // read first: the limit is lifted only after the segments' value is lowered
-    return Math.min(limit, segments.recoveryPoint());
+    return truncation.recoveryPoint();
   }
 
-  /** How far the log is cleaned. */
   CleanerPoint cleaned() {
     return cleaned;
   }
@@ -114,12 +100,11 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.hasFailed();
   }
 
-  /** Settings in force. */
   public LogConfig config() {
     return segments.config();
   }
 
-  /** Settings for the appends to come. */
+  /** The new settings apply to later appends. */
   public void updateConfig(LogConfig newConfig) {
     segments.updateConfig(newConfig);
   }
@@ -200,7 +185,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private void prepareAppend(int bytes) {
     try {
       margin.admitAppend(segments.directory().metadata().topicName(), bytes);
-      finishReset();
+      truncation.finishReset();
       epochs.save();
     } catch (StorageFullException e) {
       throw segments.full(e);
@@ -209,12 +194,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
   }
 
-  /** Forces what was appended before the call and returns the new durable offset. Appends may go on meanwhile. */
+  /** Flushes the earlier appends and returns the new durable offset. Appends may continue concurrently. */
   public long force() {
     return segments.force();
   }
 
-  /** Whether the topic asks for a force because of the number of records since the last ({@code flush.messages}). */
+  /** Whether the topic requires a flush because of the number of unflushed records ({@code flush.messages}). */
   public boolean hasMuchToForce() {
     return logEndOffset() - durableOffset() >= config().flushing().records();
   }
@@ -255,8 +240,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   /**
    * The first record below {@code upTo}, the high watermark for consumers, whose timestamp is at least
-   * {@code timestamp}; empty if there is none. Timestamps of a log need not ascend: records before it may be later than
-   * records behind it.
+   * {@code timestamp}; empty if there is none. The timestamps of a log need not ascend.
    */
   public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
     return segments.reading("cannot look up timestamp " + timestamp,
@@ -322,108 +306,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   @Override
   public long truncateTo(long offset) {
-    segments.checkUsable();
-    LogView before = segments.view();
-    if (offset > before.logEndOffset()) {
-      throw new IllegalArgumentException(id() + ": cannot truncate to " + offset + " beyond the end "
-          + before.logEndOffset());
-    }
-    if (offset < before.logStartOffset()) {
-      resetTo(offset);
-      return offset;
-    }
-    try {
-      if (offset < before.logEndOffset()) {
-        truncateBatches(before, offset);
-      }
-      epochs.truncateFromEnd(logEndOffset());
-      if (logEndOffset() < before.logEndOffset()) {
-        producers.truncated(segments.view());
-      }
-    } catch (IOException e) {
-      throw segments.failed("cannot truncate to " + offset, e);
-    }
+    truncation.truncateTo(offset);
     return logEndOffset();
-  }
-
-  private void truncateBatches(LogView before, long offset) throws IOException {
-    int i = before.segmentOf(offset);
-    BatchWalk walk = before.segments()[i].walkTo(offset, before.sizeOf(i));
-    if (walk.problem() != null || walk.lastOffset() < offset) {
-      throw new CorruptLogException("no batch with offset " + offset + " was found: " + walk.problem());
-    }
-    long newEnd = walk.baseOffset();
-    if (newEnd < before.logStartOffset()) {
-      // The log starts inside this batch, so nothing of it is left.
-      resetTo(newEnd);
-      return;
-    }
-    int position = (int) walk.position();
-    try {
-      lowerCheckpoints(newEnd);
-      segments.publishShorter(before.truncated(i, position, newEnd));
-    } catch (StorageFullException e) {
-      throw segments.full(e);
-    } finally {
-      recoveryPointLimit = Long.MAX_VALUE;
-    }
-    segments.cutFiles(before.segments(), i, position, newEnd);
-  }
-
-  /**
-   * The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log
-   * unchanged.
-   */
-  private void lowerCheckpoints(long newEnd) throws IOException {
-    recoveryPointLimit = newEnd;
-    recoveryPoint.lower(newEnd);
-    cleaned.lower(newEnd);
   }
 
   @Override
   public void resetTo(long newStartOffset) {
-    segments.checkUsable();
-    // Before the intent: a start that finishes the reset may make a segment of the same name.
-    force();
-    segments.leaveJournal();
-    try {
-      lowerCheckpoints(newStartOffset);
-      LogReset.intend(segments.directory(), newStartOffset);
-      restart(newStartOffset);
-    } catch (StorageFullException e) {
-      throw segments.full(e);
-    } catch (IOException e) {
-      throw segments.failed("cannot restart at " + newStartOffset, e);
-    } finally {
-      recoveryPointLimit = Long.MAX_VALUE;
-    }
-  }
-
-  /** Empties the log. The reset is already durable, so a full disk only defers the remaining steps. */
-  private void restart(long newStartOffset) throws IOException {
-    resetPending = true;
-    producers.reset();
-    try {
-      try {
-        segments.restart(newStartOffset);
-      } finally {
-        epochs.clear();
-      }
-      finishReset();
-    } catch (StorageFullException e) {
-      LOG.debug("log={} finishes its reset before the next append: {}", id(), e.getMessage());
-    }
-  }
-
-  private void finishReset() throws IOException {
-    if (resetPending) {
-      if (segments.view().segments().length == 0) {
-        segments.restart(logStartOffset());
-      }
-      epochs.save();
-      LogReset.done(segments.directory(), logStartOffset());
-      resetPending = false;
-    }
+    truncation.resetTo(newStartOffset);
   }
 
   // ---- the log's start
@@ -499,14 +388,14 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
 
   // ---- end of life
 
-  /** Forces everything and closes the files. After a failure the files are closed without a force. */
+  /** Flushes and closes the files. After a failure, closes them without a flush. */
   @Override
   public void close() {
     if (segments.isClosed()) {
       return;
     }
     try {
-      if (!hasFailed() && !resetPending) { // the next start finishes a pending reset
+      if (!hasFailed() && !truncation.isResetPending()) { // the next start finishes a pending reset
         force();
         segments.view().active().forceIndexes();
         producers.close(logEndOffset());

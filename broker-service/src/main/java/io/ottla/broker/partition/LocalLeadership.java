@@ -103,7 +103,7 @@ final class LocalLeadership implements Leadership {
 
   @Override
   public CompletableFuture<Boolean> committed(long offset) {
-    DelayedProduce wait = replica.locked(() -> {
+    DelayedProduce wait = replica.lock().call(() -> {
       LeaderReplica leader = replica.leader();
       boolean lost = leader == null || leader.leaderEpoch() != epoch;
       if (lost || replica.core().highWatermark() >= offset || !context.purgatory().admit()) {
@@ -125,7 +125,7 @@ final class LocalLeadership implements Leadership {
   }
 
   private boolean isCommitted(long offset) {
-    return replica.locked(() -> {
+    return replica.lock().call(() -> {
       LeaderReplica leader = replica.leader();
       return leader != null && leader.leaderEpoch() == epoch && replica.core().highWatermark() >= offset;
     });

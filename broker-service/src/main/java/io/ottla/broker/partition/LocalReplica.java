@@ -13,13 +13,9 @@ import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicaInvariantException;
 import io.ottla.broker.replica.ReplicaRole;
 import io.ottla.broker.replica.Transition;
-import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.process.NodeThreads;
-import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -29,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers
- * and forces. The requests that wait for such a change are under the same lock, and answered after it is released.
+ * and flushes.
  *
  * <p>A replica whose log or log directory failed serves nothing from that instant on, whatever the metadata says: no
  * ack, no read and no fetch leaves it. A broken invariant ends the process.
@@ -44,7 +40,7 @@ public final class LocalReplica {
   private final PartitionLog log;
   private final PartitionReplica core;
   private final PartitionContext context;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final ReplicaLock lock;
   private final Waiters waiters;
   private final UnforcedAge unforced;
   private volatile boolean closed;
@@ -77,6 +73,7 @@ public final class LocalReplica {
     this.core = core;
     this.context = context;
     this.waiters = new Waiters(core);
+    this.lock = new ReplicaLock(dir.io(), waiters);
     this.unforced = new UnforcedAge(log);
   }
 
@@ -108,7 +105,7 @@ public final class LocalReplica {
       waiters.abandon("this broker cannot apply the metadata of the partition");
       throw e;
     } finally {
-      unlock();
+      lock.unlock();
     }
     if (transition == Transition.BECAME_LEADER && context.forceBeforeAck()) {
       context.forces().accept(this);
@@ -142,13 +139,13 @@ public final class LocalReplica {
 
   /** Where to fetch from that leader next; null when this replica does not follow it. */
   public FollowerReplica.@Nullable Position positionFor(int leaderId) {
-    return locked(() -> {
+    return lock.call(() -> {
       FollowerReplica follower = follower();
       return follower == null || follower.leader() != leaderId ? null : follower.position();
     });
   }
 
-  /** Applies a leader's answer: appends, truncates, or begins anew. */
+  /** Applies a fetch response: appends to, truncates or resets the log. */
   public FollowerStep onAnswer(FollowerAnswer answer) {
     return guarded(FollowerStep.BACK_OFF, () -> {
       FollowerReplica follower = follower();
@@ -178,7 +175,7 @@ public final class LocalReplica {
     if (!leads || atRest) {
       return;
     }
-    tryRun(() -> asLeader(leader -> {
+    lock.tryRun(() -> asLeader(leader -> {
       propose(leader);
       followerLag = leader.followerLag();
       atRest = leader.isAtRest();
@@ -190,22 +187,22 @@ public final class LocalReplica {
         .ifPresent(proposal -> context.isr().accept(this, proposal));
   }
 
-  /** What the controllers said to a proposal. */
+  /** Applies the controller's response to a proposal. */
   public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
-    runOrDefer(() -> asLeader(leader -> {
+    lock.runOrDefer(() -> asLeader(leader -> {
       leader.onProposalAnswer(proposal, answer);
       settle();
     }));
   }
 
-  /** This process stood still: followers that could say nothing meanwhile are not late. */
+  /** Restarts the lag time of the followers, which could not fetch while this process was paused. */
   public void onOwnStall() {
-    tryRun(() -> asLeader(leader -> leader.onOwnStall(context.clock().millis())));
+    lock.tryRun(() -> asLeader(leader -> leader.onOwnStall(context.clock().millis())));
   }
 
-  // ---- forces and other work on the log
+  // ---- flushes and other work on the log
 
-  /** Forces the log by itself, and answers what waited for it. */
+  /** Flushes the log's segment and completes the requests that waited for the flush. */
   public void force() {
     afterForce(() -> {
       long durable = log.durableOffset();
@@ -217,13 +214,13 @@ public final class LocalReplica {
     });
   }
 
-  /** Notes how long a force of its directory took. */
+  /** Records the duration of a flush. */
   void forced(long nanos) {
     dir.forces().forced(nanos);
     context.observer().forced(dir.name(), nanos);
   }
 
-  /** Answers what waited for appends that have become durable in another way. */
+  /** Completes the requests whose appends the journal has made durable. */
   void onDurable() {
     afterForce(dir::offsetsMoved);
   }
@@ -247,14 +244,13 @@ public final class LocalReplica {
     } catch (ReplicaInvariantException e) {
       context.fatal().accept(e);
     } catch (IllegalStateException e) {
-      // The log was closed under a force that no request waits for any more.
+      // The log was closed during a flush that no request waits for any more.
       requireGone(e);
     }
   }
 
   /**
-   * Asks for a force after an append if acks wait for it, or the topic wants it because of the number of its new
-   * records.
+   * Requests a flush after an append if acknowledgements wait for one, or if {@code flush.messages} is reached.
    */
   public void forceIfDue() {
     if (context.forceBeforeAck() || log.hasMuchToForce()) {
@@ -262,7 +258,7 @@ public final class LocalReplica {
     }
   }
 
-  /** Asks for a force where acks do not wait for one, if the topic wants it because of the age of its new records. */
+  /** Requests a flush if {@code flush.ms} has elapsed and acknowledgements do not wait for flushes. */
   public void forceIfOld() {
     if (!context.forceBeforeAck() && serves() && unforced.isOver(context.clock().millis())) {
       context.forces().accept(this);
@@ -287,13 +283,13 @@ public final class LocalReplica {
   }
 
   /**
-   * Changes the log in its turn among appends and truncations, unless this replica no longer serves.
+   * Changes the log under the lock, unless this replica no longer serves.
    *
    * @param change is given the high watermark
    * @return what the change returned; false if there was none
    */
   public boolean changeLog(LongPredicate change) {
-    return locked(() -> {
+    return lock.call(() -> {
       boolean changed = serves() && change.test(core.highWatermark());
       if (changed) {
         settle(); // followers hear where the log begins now
@@ -334,12 +330,12 @@ public final class LocalReplica {
 
   /** Answers the requests that wait on a replica that went offline, as by the end of a leadership. */
   public void abandonWaits() {
-    locked(() -> waiters.abandon("the storage failed before the acks; the records may commit later"));
+    lock.run(() -> waiters.abandon("the storage failed before the acks; the records may commit later"));
   }
 
   /** The topic is gone, or the broker stops: nothing is served any more. */
   public void close() {
-    locked(() -> {
+    lock.run(() -> {
       closed = true;
       waiters.abandon("the partition was closed before the acks");
     });
@@ -349,16 +345,15 @@ public final class LocalReplica {
   // ---- status
 
   /**
-   * A consistent look at this replica.
+   * A consistent snapshot of this replica.
    *
    * @param role LEADER, FOLLOWER or OFFLINE
    */
   public record Snapshot(String role, int leaderEpoch, long logStartOffset, long highWatermark, long durableOffset,
       long logEndOffset) {}
 
-  /** How this replica stands now. */
   public Snapshot snapshot() {
-    return locked(() -> {
+    return lock.call(() -> {
       ReplicaRole role = core.role();
       String name = leader() != null ? "LEADER" : follower() != null ? "FOLLOWER" : "OFFLINE";
       return new Snapshot(name, role == null ? NO_EPOCH : role.leaderEpoch(), log.logStartOffset(),
@@ -366,27 +361,27 @@ public final class LocalReplica {
     });
   }
 
-  /** The partition. */
   public TopicIdPartition id() {
     return id;
   }
 
-  /** Name of the topic. */
   public String topic() {
     return topic;
   }
 
-  /** The log. */
+  public ReplicaLock lock() {
+    return lock;
+  }
+
   public PartitionLog log() {
     return log;
   }
 
-  /** Where the log is. */
   public LogDir dir() {
     return dir;
   }
 
-  /** The core; to be used by the only thread there is. */
+  /** The replication state machine. The caller holds the lock, or is a single-threaded simulation. */
   public PartitionReplica core() {
     return core;
   }
@@ -403,7 +398,7 @@ public final class LocalReplica {
 
   /** First offset not known to be committed. */
   public long highWatermark() {
-    return locked(core::highWatermark);
+    return lock.call(core::highWatermark);
   }
 
   /** Whether this replica leads and serves. Takes no lock. */
@@ -443,8 +438,8 @@ public final class LocalReplica {
   }
 
   /**
-   * The leader role, or a refusal. A broker that stood still first hears who leads now, also for what was under way
-   * meanwhile.
+   * Returns the leader role or throws NOT_LEADER. A broker that was paused must first learn the current leader, also
+   * for requests that arrived during the pause.
    */
   LeaderReplica requireLeader() {
     if (context.session().outdated()) {
@@ -459,13 +454,12 @@ public final class LocalReplica {
     return leader;
   }
 
-  /** What a follower is told that asks for another leadership than this replica has. */
+  /** The error for a follower that fetches in a leader epoch in which this replica does not lead. */
   ErrorCode notLeading(int askedEpoch) {
     ReplicaRole role = core.role();
     return role == null || role.leaderEpoch() < askedEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER;
   }
 
-  /** The requests that wait on this replica. */
   Waiters waiters() {
     return waiters;
   }
@@ -478,65 +472,12 @@ public final class LocalReplica {
   }
 
   private void asLeader(Consumer<LeaderReplica> action) {
-    locked(() -> {
+    lock.run(() -> {
       LeaderReplica leader = leader();
       if (leader != null) {
         action.accept(leader);
       }
     });
-  }
-
-  void locked(Runnable action) {
-    lock.lock();
-    try {
-      action.run();
-    } finally {
-      unlock();
-    }
-  }
-
-  <T extends @Nullable Object> T locked(Supplier<T> action) {
-    lock.lock();
-    try {
-      return action.get();
-    } finally {
-      unlock();
-    }
-  }
-
-  /**
-   * Runs the action under the lock, unless the lock's holder may be blocked by a stall of the log directory.
-   *
-   * @param stallMs how long a file operation must have been running to count as a stall
-   * @return the result of {@code stalled} if the action did not run
-   */
-  public <T extends @Nullable Object> T unlessStalled(long stallMs, Supplier<T> action, Supplier<T> stalled) {
-    if (!dir.io().lockUnlessStalled(lock, stallMs)) {
-      return stalled.get();
-    }
-    try {
-      return action.get();
-    } finally {
-      unlock();
-    }
-  }
-
-  /**
-   * Runs the action under the lock for a thread that also serves other log directories. Returns false if a stall
-   * prevented that.
-   */
-  public boolean tryRun(Runnable action) {
-    return unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
-      action.run();
-      return true;
-    }, () -> false);
-  }
-
-  /** Like {@link #tryRun}, but after a stall the action runs later on a thread of its own. */
-  public void runOrDefer(Runnable action) {
-    if (!tryRun(action)) {
-      NodeThreads.startVirtual("ottla-stalled", () -> locked(action));
-    }
   }
 
   /**
@@ -548,11 +489,11 @@ public final class LocalReplica {
   }
 
   /**
-   * Like {@link #locked}, but a log that fails takes this replica offline, and a broken invariant ends the process:
+   * Like {@link ReplicaLock#call}, but a log that fails takes this replica offline, and a broken invariant ends the process:
    * then this is returned.
    */
   <T extends @Nullable Object> T guarded(T otherwise, Supplier<T> action) {
-    return locked(() -> {
+    return lock.call(() -> {
       try {
         return action.get();
       } catch (LogFailedException e) {
@@ -562,12 +503,5 @@ public final class LocalReplica {
       }
       return otherwise;
     });
-  }
-
-  /** Releases the lock, then answers the requests whose wait has ended. */
-  private void unlock() {
-    List<Runnable> answers = lock.getHoldCount() == 1 ? waiters.takeAnswers() : List.of();
-    lock.unlock();
-    answers.forEach(Runnable::run);
   }
 }

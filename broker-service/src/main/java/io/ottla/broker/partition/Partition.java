@@ -125,14 +125,14 @@ public final class Partition {
    * pile up.
    */
   private <T> T forClient(Supplier<T> request) {
-    return replica.unlessStalled(DirectoryIo.LONG_STALL_MS, request, () -> {
+    return replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, request, () -> {
       throw io.stalled();
     });
   }
 
   /** Carries out an append in its turn; when the log or the replica fails under it, its fate is unknown. */
   <T> T appending(Supplier<T> append) {
-    return replica.locked(() -> {
+    return replica.lock().call(() -> {
       try {
         replica.waiters().beforeAppend();
         return append.get();
@@ -160,7 +160,7 @@ public final class Partition {
   void expire(DelayedProduce produce) {
     produce.answer(
         new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "the acks took too long; the records may commit later"));
-    replica.runOrDefer(() -> replica.waiters().remove(produce));
+    replica.lock().runOrDefer(() -> replica.waiters().remove(produce));
   }
 
   private static CompletableFuture<AppendOutcome> refused(ErrorCode code, String message) {
@@ -169,7 +169,7 @@ public final class Partition {
 
   /** The leadership that this replica has now; null if it does not lead. */
   public @Nullable Leadership leadership() {
-    return replica.locked(() -> {
+    return replica.lock().call(() -> {
       LeaderReplica leader = replica.currentLeader();
       return leader == null ? null : new LocalLeadership(this, context, leader);
     });
@@ -230,7 +230,7 @@ public final class Partition {
 
   /** Lets a read wait, unless there is news already. */
   private boolean park(DelayedRead read, long knownHighWatermark) {
-    return replica.locked(() -> {
+    return replica.lock().call(() -> {
       boolean waits = replica.leader() != null && replica.highWatermark() <= knownHighWatermark;
       if (waits) {
         replica.waiters().add(read);
@@ -246,7 +246,7 @@ public final class Partition {
    * @return whether the reader now waits here and must be removed later
    */
   boolean await(DelayedNews news, long end) {
-    boolean waits = replica.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
+    boolean waits = replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
       boolean quiet = replica.leader() != null && replica.highWatermark() <= end;
       if (quiet) {
         replica.waiters().add(news);
@@ -261,7 +261,7 @@ public final class Partition {
 
   /** A reader of several partitions waits here no longer. */
   void remove(DelayedNews news) {
-    replica.runOrDefer(() -> replica.waiters().remove(news));
+    replica.lock().runOrDefer(() -> replica.waiters().remove(news));
   }
 
   /** Looks again for a waiting read. Runs on a thread that may read files. */
@@ -272,7 +272,7 @@ public final class Partition {
         ReadOutcome.Ok found = find(committed, read.offset(), read.maxBytes(),
             expired ? 0 : Math.max(1, read.minBytes()), read.memory());
         if (found != null) {
-          replica.runOrDefer(() -> replica.waiters().remove(read));
+          replica.lock().runOrDefer(() -> replica.waiters().remove(read));
           read.answer(found);
         } else if (park(read, committed.highWatermark())) {
           return;
@@ -330,7 +330,7 @@ public final class Partition {
 
   /** Notes what a follower says of itself, and tells what it must hear at once; null when its fetch waits here. */
   public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition asked, DelayedFetch fetch) {
-    return replica.<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
+    return replica.lock().<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
         () -> fetchLocked(request, asked, fetch), () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
   }
 
@@ -374,12 +374,12 @@ public final class Partition {
 
   /** A follower's fetch waits here no longer. */
   public void remove(DelayedFetch fetch) {
-    replica.runOrDefer(() -> replica.waiters().remove(fetch));
+    replica.lock().runOrDefer(() -> replica.waiters().remove(fetch));
   }
 
   /** What there is for a follower now, without records: those are read outside the lock. */
   public FetchedPartition collect(FetchRequest.Partition asked) {
-    return replica.unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
+    return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       LeaderReplica leader = replica.leader();
       return leader == null || leader.leaderEpoch() != asked.currentLeaderEpoch()
           ? FetchedPartition.failed(asked, replica.notLeading(asked.currentLeaderEpoch()))

@@ -107,7 +107,7 @@ final class FetchRounds {
     };
     return writes.isWriting(followed.replica.dir())
         ? retryLater.get()
-        : followed.replica.unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> askNow(followed, parts), retryLater);
+        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> askNow(followed, parts), retryLater);
   }
 
   private boolean askNow(Followed followed, List<FetchRequest.Partition> parts) {

@@ -208,7 +208,7 @@ public final class MetadataApplier implements MetadataListener {
    * that is unknown.
    */
   private boolean startsToLead(LocalReplica hosted, PartitionState state) {
-    return state.leader() == session.brokerId() && hosted.serves() && hosted.unlessStalled(DirectoryIo.LONG_STALL_MS,
+    return state.leader() == session.brokerId() && hosted.serves() && hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS,
         () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
   }
 
@@ -384,7 +384,7 @@ public final class MetadataApplier implements MetadataListener {
       boolean completed = tasks.run(hosted.dir(), List.of(hosted.id()), () -> result[0] = lead(hosted, view));
       transition = completed ? Optional.of(result[0]) : Optional.empty();
     } else {
-      transition = hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, () -> Optional.of(hosted.apply(view)),
+      transition = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> Optional.of(hosted.apply(view)),
           Optional::empty);
     }
     if (transition.isEmpty()) {

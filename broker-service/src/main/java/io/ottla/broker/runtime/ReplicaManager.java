@@ -272,7 +272,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   public ReplicaStatusResponse status(boolean withDigests) {
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
-      LocalReplica.Snapshot at = hosted.unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
+      LocalReplica.Snapshot at = hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, hosted::snapshot,
           () -> stalledSnapshot(hosted.log()));
       String digest = withDigests && hosted.serves()
           ? Long.toHexString(hosted.log().digest(at.logStartOffset(), at.highWatermark()))

@@ -135,7 +135,7 @@ class HungDiskTest {
     long expected = leader == 1 ? writes.size() : 1;
     await().atMost(PATIENCE).until(() -> faults.blockedWrites() > 0
         && broker(1).hosted().stream().filter(replica -> replica.dir().id().equals(HUNG))
-            .filter(replica -> !replica.tryRun(() -> {})).count() >= expected);
+            .filter(replica -> !replica.lock().tryRun(() -> {})).count() >= expected);
     return writes;
   }
 

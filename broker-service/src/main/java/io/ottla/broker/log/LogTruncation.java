@@ -1,0 +1,156 @@
+package io.ottla.broker.log;
+
+import io.ottla.broker.log.port.RecoveryPoint;
+import io.ottla.broker.log.port.StorageFullException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Truncates a {@link PartitionLog}, or resets it to an empty log at another offset. The order of the steps keeps the
+ * log recoverable after a crash or a full disk at any point. The threading rules of the log apply.
+ */
+final class LogTruncation {
+  private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
+
+  private final LogSegments segments;
+  private final LeaderEpochCache epochs;
+  private final ProducerTracker producers;
+  private final RecoveryPoint recoveryPoint;
+  private final CleanerPoint cleaned;
+  /**
+   * Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was
+   * just lowered.
+   */
+  private volatile long recoveryPointLimit = Long.MAX_VALUE;
+  /**
+   * Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes
+   * the reset.
+   */
+  private boolean resetPending;
+
+  LogTruncation(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
+      CleanerPoint cleaned) {
+    this.segments = segments;
+    this.epochs = epochs;
+    this.producers = producers;
+    this.recoveryPoint = recoveryPoint;
+    this.cleaned = cleaned;
+  }
+
+  /** The offset that a checkpoint may store as the log's recovery point. Any thread. */
+  long recoveryPoint() {
+    long limit = recoveryPointLimit; // read first: the limit is lifted only after the segments' value is lowered
+    return Math.min(limit, segments.recoveryPoint());
+  }
+
+  boolean isResetPending() {
+    return resetPending;
+  }
+
+  /** See {@link ReplicaLog#truncateTo}. */
+  void truncateTo(long offset) {
+    segments.checkUsable();
+    LogView before = segments.view();
+    if (offset > before.logEndOffset()) {
+      throw new IllegalArgumentException(segments.id() + ": cannot truncate to " + offset + " beyond the end "
+          + before.logEndOffset());
+    }
+    if (offset < before.logStartOffset()) {
+      resetTo(offset);
+      return;
+    }
+    try {
+      if (offset < before.logEndOffset()) {
+        truncateBatches(before, offset);
+      }
+      epochs.truncateFromEnd(segments.view().logEndOffset());
+      if (segments.view().logEndOffset() < before.logEndOffset()) {
+        producers.truncated(segments.view());
+      }
+    } catch (IOException e) {
+      throw segments.failed("cannot truncate to " + offset, e);
+    }
+  }
+
+  private void truncateBatches(LogView before, long offset) throws IOException {
+    int i = before.segmentOf(offset);
+    BatchWalk walk = before.segments()[i].walkTo(offset, before.sizeOf(i));
+    if (walk.problem() != null || walk.lastOffset() < offset) {
+      throw new CorruptLogException("no batch with offset " + offset + " was found: " + walk.problem());
+    }
+    long newEnd = walk.baseOffset();
+    if (newEnd < before.logStartOffset()) {
+      // The log starts inside this batch, so nothing of it is left.
+      resetTo(newEnd);
+      return;
+    }
+    int position = (int) walk.position();
+    try {
+      lowerCheckpoints(newEnd);
+      segments.publishShorter(before.truncated(i, position, newEnd));
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } finally {
+      recoveryPointLimit = Long.MAX_VALUE;
+    }
+    segments.cutFiles(before.segments(), i, position, newEnd);
+  }
+
+  /**
+   * The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log
+   * unchanged.
+   */
+  private void lowerCheckpoints(long newEnd) throws IOException {
+    recoveryPointLimit = newEnd;
+    recoveryPoint.lower(newEnd);
+    cleaned.lower(newEnd);
+  }
+
+  /** See {@link ReplicaLog#resetTo}. */
+  void resetTo(long newStartOffset) {
+    segments.checkUsable();
+    // Before the intent: a start that finishes the reset may make a segment of the same name.
+    segments.force();
+    segments.leaveJournal();
+    try {
+      lowerCheckpoints(newStartOffset);
+      LogReset.intend(segments.directory(), newStartOffset);
+      restart(newStartOffset);
+    } catch (StorageFullException e) {
+      throw segments.full(e);
+    } catch (IOException e) {
+      throw segments.failed("cannot restart at " + newStartOffset, e);
+    } finally {
+      recoveryPointLimit = Long.MAX_VALUE;
+    }
+  }
+
+  /** Empties the log. The reset is already durable, so a full disk only defers the remaining steps. */
+  private void restart(long newStartOffset) throws IOException {
+    resetPending = true;
+    producers.reset();
+    try {
+      try {
+        segments.restart(newStartOffset);
+      } finally {
+        epochs.clear();
+      }
+      finishReset();
+    } catch (StorageFullException e) {
+      LOG.debug("log={} finishes its reset before the next append: {}", segments.id(), e.getMessage());
+    }
+  }
+
+  /** Completes a reset that a full disk has deferred, if there is one. */
+  void finishReset() throws IOException {
+    if (resetPending) {
+      if (segments.view().segments().length == 0) {
+        segments.restart(segments.view().logStartOffset());
+      }
+      epochs.save();
+      LogReset.done(segments.directory(), segments.view().logStartOffset());
+      resetPending = false;
+    }
+  }
+}
