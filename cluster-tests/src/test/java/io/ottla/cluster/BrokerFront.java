@@ -29,7 +29,7 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
         (at, callers) -> new PeerPartitionService(peers.to(at), view.brokerId(), view.clusterId(),
             node.rights().toForward(callers)),
         clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {},
-        peers.turns());
+        peers.eventLoop());
     return new BrokerFront(new NodeGateways(node, peers, records,
         new AppliedEverywhere(view, (at, index, maxWaitMs) -> CompletableFuture.completedFuture(true), clock),
         MemoryBudget.unlimited(), clock, new SecureRandomSource()), List.of());

@@ -62,7 +62,8 @@ class InvisibleFailoverTest {
         ClusterRecordGateway gateway = new ClusterRecordGateway(node.view(), node::partitions,
             (at, _) -> new PeerPartitionService(peers.to(at), GATEWAY, node.view().clusterId(), null),
             MonotonicClock.system(), GatewayLimits.standard(1 << 20),
-            new ProducerIdManager(node.controllers(), node.view(), MonotonicClock.system()), _ -> {}, peers.turns());
+            new ProducerIdManager(node.controllers(), node.view(), MonotonicClock.system()), _ -> {},
+            peers.eventLoop());
         Map<Long, String> acknowledged = new ConcurrentSkipListMap<>();
         AtomicBoolean enough = new AtomicBoolean();
         List<Future<Integer>> clients = new ArrayList<>();

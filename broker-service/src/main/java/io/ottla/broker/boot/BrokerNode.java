@@ -177,7 +177,8 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       BrokerClock time = new BrokerClock(clock, wallClock, logDirs.stream().map(LogDir::manifest).toList());
       brokerClock = time;
       ReplicaManager manager = new ReplicaManager(new ReplicaManager.Parts(logDirs, logConfig, config.broker(),
-          session, controllers, new PeerFetchCalls(peers), time, random, this::fail, memory, observer, peers.turns()));
+          session, controllers, new PeerFetchCalls(peers), time, random, this::fail, memory, observer,
+          peers.eventLoop()));
       replicas = manager;
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,

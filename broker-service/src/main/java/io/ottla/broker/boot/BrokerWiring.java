@@ -109,7 +109,7 @@ public class BrokerWiring {
             node.rights().toForward(callers)),
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
-        new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.turns());
+        new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.eventLoop());
   }
 
   @Bean

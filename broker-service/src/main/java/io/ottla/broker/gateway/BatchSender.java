@@ -1,38 +1,56 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
-import io.ottla.common.process.Turns;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Sends the batches of all partitions that are ready together, so that each leader gets them in one write, and watches
- * over the deadlines of all of them with one timer. Its virtual threads exist only while there is work. Any thread.
+ * The sender of the produce path, as in Kafka's producer. It sends the ready batches of all partitions in one iteration
+ * of the event loop, so that each leader gets them in one write, and checks all their deadlines with one timer. Its
+ * virtual threads exist only while there is work. Thread-safe.
  */
 final class BatchSender {
   private static final long CHECK_NANOS = 20_000_000;
+  /** As Kafka's {@code linger.ms}: how long ready batches wait for more requests while another batch is in flight. */
+  private static final long LINGER_NANOS = 1_000_000;
 
-  private final Turns turns;
-  private final Linger linger = new Linger();
+  private final EventLoop loop;
   private final Runnable startDrain = this::startDrain;
-  private List<Runnable> ready = new ArrayList<>();
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private List<PartitionBatcher> ready = new ArrayList<>();
   private List<PartitionBatcher> watched = new ArrayList<>();
   private boolean drainStarted;
   private boolean watching;
 
-  /** @param turns where batches are sent if they are few; otherwise a virtual thread does that */
-  BatchSender(Turns turns) {
-    this.turns = turns;
+  BatchSender(EventLoop loop) {
+    this.loop = loop;
   }
 
-  /** The batcher has a batch to send. Those of one {@link Cork} leave together. */
-  void schedule(PartitionBatcher batcher) {
-    synchronized (this) {
-      ready.add(batcher::sendNext);
-    }
-    Cork.defer(startDrain);
+  /** Records that the batcher has a batch to send. The caller then calls {@link #wakeUp}. */
+  synchronized void schedule(PartitionBatcher batcher) {
+    ready.add(batcher);
+  }
+
+  /** Starts sending the scheduled batches, and returns immediately. */
+  void wakeUp() {
+    loop.coalesce(startDrain);
+  }
+
+  void batchStarted() {
+    inFlight.incrementAndGet();
+  }
+
+  void batchEnded() {
+    inFlight.decrementAndGet();
+  }
+
+  /** A client that is alone never waits. */
+  long lingerNanos() {
+    return inFlight.get() == 0 ? 0 : LINGER_NANOS;
   }
 
   private void startDrain() {
@@ -42,43 +60,41 @@ final class BatchSender {
       }
       drainStarted = true;
     }
-    long lingerNanos = linger.nanos();
+    long lingerNanos = lingerNanos();
     if (lingerNanos > 0 || !offerDrain()) {
-      NodeThreads.startVirtual("ottla-produce", () -> lingerThenDrain(lingerNanos));
-    }
-  }
-
-  private void lingerThenDrain(long lingerNanos) {
-    LockSupport.parkNanos(lingerNanos);
-    if (!offerDrain()) {
-      drain();
+      NodeThreads.startVirtual("ottla-produce", () -> {
+        LockSupport.parkNanos(lingerNanos);
+        if (!offerDrain()) {
+          drain();
+        }
+      });
     }
   }
 
   private boolean offerDrain() {
     boolean few;
     synchronized (this) {
-      few = ready.size() <= Turns.MAX_STEPS;
+      few = ready.size() <= EventLoop.MAX_TASKS;
     }
-    return few && turns.offer(this::drain);
+    return few && loop.offer(this::drain);
   }
 
-  /** The next drain does not wait for the end of this one, which a slow disk may hold up. */
+  /** Each batch is a separate task, so a slow disk delays neither the other batches nor the next drain. */
   private void drain() {
-    List<Runnable> sends;
+    List<PartitionBatcher> batchers;
     synchronized (this) {
-      sends = ready;
+      batchers = ready;
       ready = new ArrayList<>();
       drainStarted = false;
     }
-    Cork.each(sends);
+    for (PartitionBatcher batcher : batchers) {
+      if (!loop.defer(Phase.TASK, batcher::sendNext)) {
+        NodeThreads.startVirtual("ottla-produce", batcher::sendNext);
+      }
+    }
   }
 
-  Linger linger() {
-    return linger;
-  }
-
-  /** Checks the batcher again and again, until nothing waits there. */
+  /** Checks the batcher's deadlines periodically until it has no requests. */
   synchronized void watch(PartitionBatcher batcher) {
     watched.add(batcher);
     if (!watching) {

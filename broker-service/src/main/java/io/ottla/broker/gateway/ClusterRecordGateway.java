@@ -12,7 +12,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
@@ -57,12 +57,12 @@ public final class ClusterRecordGateway implements RecordGateway {
    * @param peers a peer's partitions by its INTERNAL endpoint and the callers that requests to it must name
    * @param producerIds under which batches are sent, so that they can be sent again
    * @param queued told how many nanoseconds each batch has waited for its turn
-   * @param turns for sending small batches
+   * @param loop for sending small batches
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers,
-      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, Turns turns) {
-    this.sender = new BatchSender(turns);
+      MonotonicClock clock, GatewayLimits limits, ProducerIdSource producerIds, LongConsumer queued, EventLoop loop) {
+    this.sender = new BatchSender(loop);
     this.view = view;
     this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
     this.news = new LeaderNews();
@@ -102,7 +102,8 @@ public final class ClusterRecordGateway implements RecordGateway {
     MetadataImage image = view.image();
     TopicImage topic = image.topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
     requireOwn(image, topic);
-    return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher).run(memory);
+    return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
+        .run(memory);
   }
 
   private ProduceRules rules(MetadataImage image, TopicImage topic) {

@@ -48,7 +48,7 @@ final class PartitionBatcher {
     }
   }
 
-  /** Writes the records, alone or joined with others. Returns at once; their outcome follows. */
+  /** Queues the records. The caller adds all partitions of its request and then calls {@link BatchSender#wakeUp}. */
   synchronized void add(PendingProduce produce) {
     waiting.add(produce);
     waitingBytes += produce.size();
@@ -60,7 +60,7 @@ final class PartitionBatcher {
       watched = true;
       sender.watch(this);
     }
-    scheduleIfReady();
+    schedule();
   }
 
   /** Requests that wait for a batch. */
@@ -69,10 +69,18 @@ final class PartitionBatcher {
   }
 
   private void scheduleIfReady() {
-    if (!scheduled && isReady()) {
-      scheduled = true;
-      sender.schedule(this);
+    if (schedule()) {
+      sender.wakeUp();
     }
+  }
+
+  private boolean schedule() {
+    if (scheduled || !isReady()) {
+      return false;
+    }
+    scheduled = true;
+    sender.schedule(this);
+    return true;
   }
 
   private boolean isReady() {
@@ -120,14 +128,14 @@ final class PartitionBatcher {
     InFlightBatch batch = new InFlightBatch(router, partition, new SharedBatch(requests), producers.removeFirst(),
         this::ended);
     inFlight.add(batch);
-    sender.linger().batchBegun();
+    sender.batchStarted();
     scheduleIfReady();
     return batch;
   }
 
   private synchronized void ended(InFlightBatch batch) {
     inFlight.remove(batch);
-    sender.linger().batchEnded(router.nowMs() - batch.sinceMs());
+    sender.batchEnded();
     producers.addFirst(batch.producer());
     scheduleIfReady();
   }

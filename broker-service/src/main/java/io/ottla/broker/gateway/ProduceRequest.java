@@ -5,7 +5,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.process.Cork;
 import io.ottla.common.security.Caller;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Collection;
@@ -37,6 +36,7 @@ final class ProduceRequest {
   private final TopicImage topic;
   private final ProduceRules rules;
   private final Function<TopicIdPartition, PartitionBatcher> batchers;
+  private final BatchSender sender;
   private final long deadlineMs;
   private final ProducerRecords records;
   private final RecordResults results;
@@ -50,12 +50,13 @@ final class ProduceRequest {
 
   ProduceRequest(ProduceCommand command, List<Caller> callers, TopicImage topic, ProduceRules rules,
       MonotonicClock clock,
-      Function<TopicIdPartition, PartitionBatcher> batchers) {
+      Function<TopicIdPartition, PartitionBatcher> batchers, BatchSender sender) {
     this.command = command;
     this.callers = callers;
     this.topic = topic;
     this.rules = rules;
     this.batchers = batchers;
+    this.sender = sender;
     this.deadlineMs = clock.millis() + command.timeoutMs();
     this.records = ProducerRecords.of(command.records());
     this.results = new RecordResults(records.size());
@@ -65,10 +66,10 @@ final class ProduceRequest {
     Collection<PartitionWrite> writes = place();
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
     memory.addUpToAll(batches); // the largest requests go alone
-    if (writes.size() > 1) {
-      Cork.around(() -> writes.forEach(this::sendNext));
-    } else {
+    try {
       writes.forEach(this::sendNext);
+    } finally {
+      sender.wakeUp();
     }
     while (unsettled > 0) {
       Answered next = answered.poll();
@@ -76,6 +77,7 @@ final class ProduceRequest {
         unsettled--;
         next.write().settle(next.outcome());
         sendNext(next.write());
+        sender.wakeUp();
       } else if (thread.isInterrupted()) {
         abandon();
       } else {

@@ -1,6 +1,7 @@
 package io.ottla.broker.partition;
 
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,12 +21,18 @@ public final class FollowerNews {
   private static final long NOW = Long.MIN_VALUE;
   private static final ScheduledThreadPoolExecutor TIMER = NodeThreads.timer("ottla-fetch-timer");
 
+  private final EventLoop loop;
   private List<DelayedFetch> fetches = new ArrayList<>();
   private long dueNanos = NEVER;
   /** When the timer looks next. Nearly all waits end before their time, so it is not set and cancelled for each. */
   private long alarmNanos = NEVER;
   private @Nullable CompletableFuture<Boolean> waiting;
   private volatile long heardMs;
+
+  /** @param loop builds the response if the wait ends during one of its iterations */
+  public FollowerNews(EventLoop loop) {
+    this.loop = loop;
+  }
 
   /** The follower has asked again, so it still waits for all that it was not told yet. */
   public void heard(long nowMs) {
@@ -64,8 +71,8 @@ public final class FollowerNews {
     waiting = null;
     if (ended != null) {
       Runnable answer = () -> ended.complete(true);
-      if (!Cork.inThisTurn(answer)) {
-        Cork.defer(() -> NodeThreads.startVirtual("internal-stream", answer));
+      if (!loop.defer(Phase.TASK, answer)) {
+        loop.workers().execute(answer);
       }
     }
   }
@@ -96,7 +103,7 @@ public final class FollowerNews {
   public synchronized CompletableFuture<Boolean> dueBy(long deadlineNanos) {
     endWait();
     dueNanos = Math.min(dueNanos, deadlineNanos);
-    if (isDue() && !Cork.isTurn()) {
+    if (isDue() && !loop.inEventLoop()) {
       return CompletableFuture.completedFuture(true);
     }
     CompletableFuture<Boolean> due = new CompletableFuture<>();

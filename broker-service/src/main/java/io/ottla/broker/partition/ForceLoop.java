@@ -1,8 +1,8 @@
 package io.ottla.broker.partition;
 
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
-import io.ottla.common.process.Turns;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -11,15 +11,14 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Forces leaders' appends in one log directory: everything that is appended during a force, to whichever partition,
- * shares the next. One named platform thread; but while the disk is quick, a turn (see {@link Turns}) forces what it
- * has appended, as leader and as follower, itself. Otherwise followers' appends are forced by their fetchers, which
- * have to wait for the force anyway.
+ * Group commit for one log directory: all appends that arrive during a flush share the next one. While the disk is
+ * fast, the {@link EventLoop} flushes its own appends, as leader and as follower. Otherwise this class's platform
+ * thread flushes the leaders' appends, and the fetchers flush their own.
  */
 public final class ForceLoop implements AutoCloseable {
-  /** A force that takes longer keeps a turn's thread from its sockets for longer than waking other threads takes. */
+  /** A slower flush would keep the event loop from its sockets for longer than a hand-off takes. */
   private static final long QUICK_NANOS = 1_500_000;
-  /** The average is of about so many forces. */
+  /** The moving average covers about this many flushes. */
   private static final int WINDOW = 16;
   private static final long CLOSE_SECONDS = 10;
 
@@ -27,70 +26,70 @@ public final class ForceLoop implements AutoCloseable {
   private final Condition work = lock.newCondition();
   private final Runnable wake = this::wake;
   private Set<LocalReplica> queued = new LinkedHashSet<>();
-  private final Runnable forceForTurn = this::forceForTurn;
-  private Set<LocalReplica> ofTurn = new LinkedHashSet<>();
-  /** Held by a turn while it forces. */
-  private final ReentrantLock turnForcing = new ReentrantLock();
+  private Set<LocalReplica> inline = new LinkedHashSet<>();
+  /** Held by the event loop while it flushes. */
+  private final ReentrantLock inlineFlush = new ReentrantLock();
   private final AtomicLong averageNanos = new AtomicLong();
   private final Thread thread;
   private boolean stopping;
 
-  /**
-   * @param directory its path, for people
-   */
+  /** Instances are equal, so an iteration flushes the directory once. */
+  private record InlineFlush(ForceLoop directory, EventLoop loop) implements Runnable {
+    @Override
+    public void run() {
+      directory.flushInline(loop);
+    }
+  }
+
   ForceLoop(String directory) {
     this.thread = NodeThreads.loop("ottla-force " + directory, this::run);
   }
 
-  /** Starts the thread. */
   public void start() {
     thread.start();
   }
 
-  /**
-   * Asks for a force of everything appended to the partition so far; those of one {@link Cork} share it. Any thread.
-   */
-  public void request(LocalReplica replica) {
-    boolean inTurn;
+  /** Requests a flush of all earlier appends to the replica. Any thread. */
+  public void request(LocalReplica replica, EventLoop loop) {
+    boolean inLoop;
     lock.lock();
     try {
-      inTurn = replica.context().forceBeforeAck() && isQuick() && Cork.endTurnWith(forceForTurn);
-      (inTurn ? ofTurn : queued).add(replica);
+      inLoop = replica.context().forceBeforeAck() && isQuick() && loop.defer(Phase.FLUSH, new InlineFlush(this, loop));
+      (inLoop ? inline : queued).add(replica);
     } finally {
       lock.unlock();
     }
-    if (!inTurn) {
-      Cork.defer(wake);
+    if (!inLoop) {
+      loop.coalesce(wake);
     }
   }
 
-  /** Whether forces here have lately been short enough for a turn. Any thread. */
+  /** Whether recent flushes were fast enough for the event loop. Any thread. */
   public boolean isQuick() {
     return averageNanos.get() < QUICK_NANOS;
   }
 
-  /** A force of the directory has ended. Any thread. */
+  /** Records the duration of a flush. Any thread. */
   void forced(long nanos) {
     averageNanos.updateAndGet(average -> average + (nanos - average) / WINDOW);
   }
 
-  private void forceForTurn() {
-    turnForcing.lock();
+  private void flushInline(EventLoop loop) {
+    inlineFlush.lock();
     try {
-      GroupCommit.force(takeOfTurn());
+      GroupCommit.force(takeInline(loop.inEventLoop()));
     } finally {
-      turnForcing.unlock();
+      inlineFlush.unlock();
     }
   }
 
-  /** Those of a turn that was held up are left to the thread. */
-  private Set<LocalReplica> takeOfTurn() {
-    boolean inTurn = Cork.isTurn();
+  /** After a stall of the event loop, its replicas are left to this class's thread. */
+  private Set<LocalReplica> takeInline(boolean inLoop) {
     lock.lock();
     try {
-      Set<LocalReplica> next = ofTurn;
-      ofTurn = new LinkedHashSet<>();
-      if (inTurn && !stopping) {
+      Set<LocalReplica> next = inline;
+      inline = new LinkedHashSet<>();
+      if (inLoop && !stopping) {
         return next;
       }
       queued.addAll(next);
@@ -123,14 +122,14 @@ public final class ForceLoop implements AutoCloseable {
         work.awaitUninterruptibly();
       }
       Set<LocalReplica> next = queued;
-      queued = new LinkedHashSet<>(); // from here on a new append needs a new force
+      queued = new LinkedHashSet<>(); // from here on a new append needs a new flush
       return next;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Finishes what was asked for, then ends. */
+  /** Completes the requested flushes and stops the thread. */
   @Override
   public void close() {
     lock.lock();
@@ -141,14 +140,14 @@ public final class ForceLoop implements AutoCloseable {
       lock.unlock();
     }
     NodeThreads.join(thread);
-    awaitTurn();
+    awaitInlineFlush();
   }
 
-  /** So that no force is under way when the logs are closed, unless the disk hangs. */
-  private void awaitTurn() {
+  /** No flush may be in progress when the logs are closed, unless the disk hangs. */
+  private void awaitInlineFlush() {
     try {
-      if (turnForcing.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        turnForcing.unlock();
+      if (inlineFlush.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        inlineFlush.unlock();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes the appends to several replicas durable with one force for each log directory, and answers what waited for it.
- * Any thread that may block.
+ * Makes the appends to several replicas durable with one flush for each log directory, and completes the requests that
+ * waited for it. Any thread that may block.
  */
 public final class GroupCommit {
   private GroupCommit() {
   }
 
   /**
-   * Called by the force loop, a turn and, for its own appends, a fetcher. Where no ack waits for a force, forces are
-   * too rare to share one.
+   * Called by the flush loop, the event loop and the fetchers. If acknowledgements do not wait for flushes, flushes are
+   * too rare to be shared.
    */
   public static void force(Collection<LocalReplica> replicas) {
     Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();

@@ -489,8 +489,8 @@ public final class LocalReplica {
   }
 
   /**
-   * Like {@link ReplicaLock#call}, but a log that fails takes this replica offline, and a broken invariant ends the process:
-   * then this is returned.
+   * Like {@link ReplicaLock#call}, but a log that fails takes this replica offline, and a broken invariant ends the
+   * process: then this is returned.
    */
   <T extends @Nullable Object> T guarded(T otherwise, Supplier<T> action) {
     return lock.call(() -> {

@@ -1,7 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
 import java.util.HashMap;
@@ -15,21 +15,23 @@ import org.jspecify.annotations.Nullable;
 final class FetchHandler {
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
+  private final EventLoop loop;
   private final AtomicLong served = new AtomicLong();
   private final Map<Integer, Session> sessions = new HashMap<>();
 
   private record Session(long id, FetchSession waits) {}
 
-  FetchHandler(HostedPartitions partitions, MonotonicClock clock) {
+  FetchHandler(HostedPartitions partitions, MonotonicClock clock, EventLoop loop) {
+    this.loop = loop;
     this.partitions = partitions;
     this.clock = clock;
   }
 
   CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
     FetchRequest.Session asked = request.session();
-    if (Cork.isShared() && (asked == null || asked.round() == 0)) {
-      // ends a session of all its partitions, and begins one
-      return FetchSession.onOwnThread(() -> handle(request, memory));
+    if (loop.inEventLoop() && (asked == null || asked.round() == 0)) {
+      // Closing the previous session visits all of its partitions.
+      return FetchSession.outside(loop, () -> handle(request, memory));
     }
     if (asked == null) {
       FetchSession once = create();
@@ -52,7 +54,7 @@ final class FetchHandler {
   }
 
   private FetchSession create() {
-    return new FetchSession(partitions, clock, served);
+    return new FetchSession(partitions, clock, served, loop);
   }
 
   /** The session of a request; null when it goes on with one that is not here, or missed a request. */

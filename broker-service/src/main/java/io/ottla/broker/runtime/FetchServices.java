@@ -3,7 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,11 +16,11 @@ import java.util.function.IntFunction;
  * @param endpoints INTERNAL address of a broker by id
  * @param requestSeq numbers every fetch of this process, so that a leader recognises old ones
  * @param memory what the answers are taken from
- * @param turns for small answers
+ * @param loop appends small responses
  */
 record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings settings, LeaderFetchCalls calls,
     IntFunction<Optional<Endpoint>> endpoints, AtomicLong requestSeq, Consumer<Throwable> fatal,
-    MemoryBudget memory, Turns turns) {
+    MemoryBudget memory, EventLoop loop) {
   long nextRequestSeq() {
     return requestSeq.incrementAndGet();
   }

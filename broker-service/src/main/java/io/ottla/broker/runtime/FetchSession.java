@@ -8,9 +8,7 @@ import io.ottla.broker.partition.Partition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.process.Cork;
-import io.ottla.common.process.NodeThreads;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.FetchRequest;
 import java.util.ArrayList;
@@ -36,7 +34,8 @@ final class FetchSession {
   private final MonotonicClock clock;
   private final AtomicLong served;
   private final Map<TopicIdPartition, DelayedFetch> waiting = new HashMap<>();
-  private final FollowerNews news = new FollowerNews();
+  private final FollowerNews news;
+  private final EventLoop loop;
   private long refreshedMs;
   private long brokerEpoch;
   private int nextRound = 1;
@@ -47,7 +46,9 @@ final class FetchSession {
   private record Ranked(Answer answer, FetchRotation.Rank rank) {}
 
   /** @param served numbers the partitions that are served with records, across all sessions */
-  FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served) {
+  FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served, EventLoop loop) {
+    this.loop = loop;
+    this.news = new FollowerNews(loop);
     this.served = served;
     this.partitions = partitions;
     this.clock = clock;
@@ -66,24 +67,23 @@ final class FetchSession {
 
   /** Notes the follower's progress, and answers at once or when there is something to say. No thread waits for that. */
   CompletableFuture<FetchReply> answer(FetchRequest request, boolean goesOn, HeldMemory memory) {
-    if (Cork.isShared() && isLong(request)) {
-      return onOwnThread(() -> answer(request, goesOn, memory));
+    if (loop.inEventLoop() && isLong(request)) {
+      return outside(loop, () -> answer(request, goesOn, memory));
     }
     long nowNanos = System.nanoTime();
     List<Answer> answers = new ArrayList<>();
-    Cork.around(() -> begin(request, answers)); // the acks that this request completes leave together
+    begin(request, answers);
     return news.dueBy(nowNanos + (answers.isEmpty() ? request.maxWaitMs() * 1_000_000L : 0))
         .thenCompose(_ -> addNews(answers) ? reply(request, answers, goesOn, memory) : over());
   }
 
-  /** For work that others should not wait for. */
-  static CompletableFuture<FetchReply> onOwnThread(Supplier<CompletableFuture<FetchReply>> work) {
-    return CompletableFuture.supplyAsync(work, task -> NodeThreads.startVirtual("internal-stream", task))
-        .thenCompose(reply -> reply);
+  /** Runs work that is too long for the event loop. */
+  static CompletableFuture<FetchReply> outside(EventLoop loop, Supplier<CompletableFuture<FetchReply>> work) {
+    return CompletableFuture.supplyAsync(work, loop.workers()).thenCompose(reply -> reply);
   }
 
   private synchronized boolean isLong(FetchRequest request) {
-    return request.partitions().size() > Turns.MAX_STEPS || isRefreshDue(request, clock.millis());
+    return request.partitions().size() > EventLoop.MAX_TASKS || isRefreshDue(request, clock.millis());
   }
 
   private boolean isRefreshDue(FetchRequest request, long nowMs) {
@@ -160,7 +160,7 @@ final class FetchSession {
   }
 
   /**
-   * Reads the records and builds the response. A virtual thread reads nothing itself, and a thread that others wait for
+   * Reads the records and builds the response. A virtual thread reads nothing itself, and the event loop
    * reads only a few records. In both cases all partitions share one hand-off.
    */
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
@@ -171,7 +171,7 @@ final class FetchSession {
     }
     List<FetchedPartition> parts = Thread.currentThread().isVirtual()
         ? null
-        : read(request, answers, memory, Cork.isShared() ? Turns.MAX_BYTES : Integer.MAX_VALUE);
+        : read(request, answers, memory, loop.inEventLoop() ? EventLoop.MAX_BYTES : Integer.MAX_VALUE);
     return parts == null
         ? first.replica().dir().io().start(() -> reply(request, answers, goesOn, memory)).thenCompose(reply -> reply)
         : CompletableFuture.completedFuture(new FetchReply(parts, goesOn));

@@ -5,9 +5,9 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
-import io.ottla.common.process.Turns;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
 import java.time.Duration;
@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies all partitions that one broker leads, in {@link FetchRounds}, with one request at a time. One named platform
- * thread per leader. While the answers are small and the disk is quick, the rounds go on in {@link Turns}, and the
- * thread sleeps until one leaves the rest to it.
+ * The replica fetcher for one leader. It runs {@link FetchRounds} with one request at a time on a platform thread.
+ * While responses are small and the disk is fast, the rounds continue in the {@link EventLoop}, and the thread sleeps
+ * until a round needs it.
  */
 final class FetcherLoop implements AutoCloseable {
 
@@ -44,7 +44,7 @@ final class FetcherLoop implements AutoCloseable {
 
   private @Nullable Call call;
 
-  /** What is left of a round for the loop's thread. */
+  /** The part of a round that is left to the fetcher's thread. */
   @FunctionalInterface
   private interface Rest {
 
@@ -155,7 +155,7 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /** Begins a round. Until the rest is complete the loop's thread leaves the rounds alone. */
+  /** Begins a round. The fetcher's thread does not touch the rounds until {@code rest} completes. */
   private void ask(CompletableFuture<Rest> rest) {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);
@@ -178,7 +178,7 @@ final class FetcherLoop implements AutoCloseable {
       }
       leaderBackoff.reset();
       if (services.settings().severalDirectories() || !isShort(reply)
-          || !services.turns().offer(() -> step(rest, () -> appendInTurn(reply, rest)))) {
+          || !services.loop().offer(() -> step(rest, () -> appendInLoop(reply, rest)))) {
         rest.complete(() -> apply(reply));
       }
     }));
@@ -196,7 +196,7 @@ final class FetcherLoop implements AutoCloseable {
     return current;
   }
 
-  /** What fails on another thread must reach the loop's, or that would wait for ever. */
+  /** Passes a failure on another thread to the fetcher's thread, which would otherwise wait forever. */
   private static void step(CompletableFuture<Rest> rest, Runnable step) {
     try {
       step.run();
@@ -213,10 +213,10 @@ final class FetcherLoop implements AutoCloseable {
     return isChanged() ? 0 : leaderBackoff.next(Backoff.FIRST_MS);
   }
 
-  /** Not one after which all partitions are asked for again, or a log is cut. */
+  /** A response that ends the session or truncates a log is too long for the event loop. */
   private static boolean isShort(LeaderFetchCalls.Reply reply) {
     List<FetchResponse.Partition> parts = reply.header().partitions();
-    return reply.batches().remaining() <= Turns.MAX_BYTES && parts.size() <= Turns.MAX_STEPS
+    return reply.batches().remaining() <= EventLoop.MAX_BYTES && parts.size() <= EventLoop.MAX_TASKS
         && reply.header().sessionGoesOn()
         && parts.stream().allMatch(part -> part.error() == null && part.diverging() == null);
   }
@@ -237,13 +237,13 @@ final class FetcherLoop implements AutoCloseable {
     return 0;
   }
 
-  private void appendInTurn(LeaderFetchCalls.Reply reply, CompletableFuture<Rest> rest) {
+  private void appendInLoop(LeaderFetchCalls.Reply reply, CompletableFuture<Rest> rest) {
     List<LocalReplica> appended = rounds.append(reply);
     boolean quick = !services.settings().forceBeforeAck()
         || appended.stream().allMatch(replica -> replica.dir().forces().isQuick());
-    if (quick && Cork.isTurn()) {
-      appended.forEach(LocalReplica::forceIfDue); // one force for all that the turn appends
-      if (Cork.endTurnWith(() -> step(rest, () -> askAgain(appended, rest)))) {
+    if (quick && services.loop().inEventLoop()) {
+      appended.forEach(LocalReplica::forceIfDue); // all appends of this iteration share one flush
+      if (services.loop().defer(Phase.FLUSH, () -> step(rest, () -> askAgain(appended, rest)))) {
         return;
       }
     }
@@ -251,7 +251,7 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   private void askAgain(List<LocalReplica> appended, CompletableFuture<Rest> rest) {
-    if (Cork.isTurn() && !isChanged()) {
+    if (services.loop().inEventLoop() && !isChanged()) {
       rounds.force(appended);
       ask(rest);
     } else {

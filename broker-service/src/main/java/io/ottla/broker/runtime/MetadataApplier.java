@@ -208,8 +208,9 @@ public final class MetadataApplier implements MetadataListener {
    * that is unknown.
    */
   private boolean startsToLead(LocalReplica hosted, PartitionState state) {
-    return state.leader() == session.brokerId() && hosted.serves() && hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS,
-        () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
+    return state.leader() == session.brokerId() && hosted.serves()
+        && hosted.lock().unlessStalled(DirectoryIo.LONG_STALL_MS,
+            () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
   }
 
   private void beginToLead(LocalReplica hosted, PartitionView view) {

@@ -39,7 +39,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.ReplicaStatusResponse;
@@ -86,12 +86,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
    * @param fatal told of failures after which the process must end: the last log directory, or a broken invariant
    * @param memory what clients and other nodes can make this broker hold
    * @param observer counts what happens to the partitions
-   * @param turns for small answers of leaders
+   * @param loop runs small appends, fetches and flushes
    */
   public record Parts(List<LogDir> dirs, LogConfig logDefaults, BrokerSettings settings, BrokerSession session,
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
-      PartitionObserver observer, Turns turns) {}
+      PartitionObserver observer, EventLoop loop) {}
 
   /** Starts no thread yet. */
   public ReplicaManager(Parts parts) {
@@ -120,7 +120,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         parts.random(), problems, tasks);
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         tasks);
-    this.fetchHandler = new FetchHandler(partitions, parts.clock());
+    this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop());
     this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
         metadata::retryUndone,
         parts.fatal());
@@ -133,8 +133,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     FetchSettings fetching = new FetchSettings(settings.fetchWaitMs(), settings.fetchMaxBytes(),
         settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1);
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
-        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.turns()), FetcherLoop::start);
-    return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica), isrLoop::send,
+        this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop()), FetcherLoop::start);
+    return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica, parts.loop()), isrLoop::send,
         threads,
         action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), DirectoryTasks::onThreads,
         PartitionReplica::new);

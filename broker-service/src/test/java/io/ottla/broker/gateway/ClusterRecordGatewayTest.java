@@ -23,7 +23,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.settings.TopicConfigs;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Compression;
 import io.ottla.common.record.Murmur2;
 import io.ottla.common.record.Record;
@@ -70,7 +70,7 @@ class ClusterRecordGatewayTest {
     assertThat(endpoint.port()).isEqualTo(PEER);
     forwardedFor.add(Set.copyOf(callers));
     return peer;
-  }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
+  }, MonotonicClock.system(), new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, EventLoop.NONE);
   private final AtomicLong producerIds = new AtomicLong(1_000);
   private volatile boolean idsGone;
   private ClusterRecordGateway stopping = gateway;
@@ -719,7 +719,7 @@ class ClusterRecordGatewayTest {
       }
     };
     stopping = new ClusterRecordGateway(view, () -> parking, (_, _) -> parking, MonotonicClock.system(),
-        new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, Turns.NONE);
+        new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, EventLoop.NONE);
     assertThat(stopping.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 600_000, null)).records())
         .isEmpty();
   }

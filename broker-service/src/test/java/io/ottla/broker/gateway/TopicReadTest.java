@@ -15,7 +15,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
 import io.ottla.common.time.MonotonicClock;
 import java.nio.charset.StandardCharsets;
@@ -40,7 +40,7 @@ class TopicReadTest {
   private final FakePartitions peer = new FakePartitions();
   private final ClusterRecordGateway gateway = new ClusterRecordGateway(new FixedView(SELF, 1, metadata()), () -> local,
       (_, _) -> peer,
-      MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {}, Turns.NONE);
+      MonotonicClock.system(), new GatewayLimits(2, 100_000, 100), OptionalLong::empty, _ -> {}, EventLoop.NONE);
 
   private static MetadataImage metadata() {
     MetadataImage image = MetadataImage.EMPTY;

@@ -8,11 +8,11 @@ import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;
-import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class WaitingReadTest {
       return false;
     }
   }, () -> leaderless ? null : leader, (_, _) -> leader, () -> clockMs, new GatewayLimits(2, 100_000, 100),
-      OptionalLong::empty, _ -> {}, Turns.NONE);
+      OptionalLong::empty, _ -> {}, EventLoop.NONE);
   private final AccessCheck check = () -> {
     if (clockMs >= revokedMs) {
       throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "revoked");

@@ -16,24 +16,31 @@ import io.ottla.broker.replica.PartitionView;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.process.LoopTurns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who forces what a turn has appended. The loop's own thread is started by the test that needs it. */
+/** Which thread flushes the appends of the event loop. Each test that needs the flush thread starts it. */
 @Timeout(30)
 class ForceLoopTest {
 
   private final Purgatory purgatory = new Purgatory();
-  private final LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+  private final AtomicLong nowMs = new AtomicLong();
+  private Runnable watchdog = () -> {};
+  private final EventLoop loop = new EventLoop(nowMs::get, new EventLoop.Driver() {
+    @Override
+    public void schedule(Runnable check, long delayMs) {
+      watchdog = check;
+    }
+  });
   private final Partition partition;
   private final ForceLoop forces;
 
@@ -48,7 +55,8 @@ class ForceLoopTest {
     BrokerClock clock = new BrokerClock(() -> 0, () -> 0, List.of());
     PartitionContext context = new PartitionContext(clock,
         new BrokerSession(1, 600_000, clock, () -> 0, new MetadataCatalog()),
-        IdleFollowerTest.BROKERS, true, purgatory, forces::request, (_, _) -> {}, (_, _) -> {}, _ -> {},
+        IdleFollowerTest.BROKERS, true, purgatory, replica -> forces.request(replica, loop), (_, _) -> {}, (_, _) -> {},
+        _ -> {},
         new LongAdder(), PartitionObserver.NONE);
     LocalReplica replica = new LocalReplica(id, "orders", dir, log,
         new PartitionReplica(1, log, 0, new ReplicationSettings(true, 10_000), (_, _) -> {}), context);
@@ -69,33 +77,36 @@ class ForceLoopTest {
     return batch.build();
   }
 
-  private CompletableFuture<AppendOutcome> appendInTurn() {
+  private CompletableFuture<AppendOutcome> appendInLoop() {
     CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-    assertThat(turns.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete))).isTrue();
-    turns.take();
+    assertThat(loop.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete))).isTrue();
+    loop.runIteration();
     return outcome;
   }
 
-  /** The time limit may strike in any one round, and the first force runs cold code. */
   @Test
-  void aTurnForcesAQuickDiskItself() {
-    assertThat(IntStream.range(0, 100).anyMatch(_ -> appendInTurn().isDone())).isTrue();
+  void theEventLoopFlushesAFastDiskItself() {
+    assertThat(appendInLoop()).isDone();
   }
 
   @Test
-  void aTurnThatIsHeldUpLeavesItsForceToTheThread() {
+  void aStalledIterationLeavesItsFlushToTheThread() {
     CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-    turns.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete));
-    turns.offer(outcome::join);
+    loop.offer(() -> partition.append(batch(), -1, 60_000).thenAccept(outcome::complete));
+    loop.offer(() -> {
+      nowMs.set(20);
+      watchdog.run();
+      outcome.join();
+    });
     forces.start();
-    turns.take();
+    loop.runIteration();
     assertThat(outcome.join()).isInstanceOf(AppendOutcome.Ok.class);
   }
 
   @Test
   void aSlowDiskIsLeftToTheThread() {
     forces.forced(700_000_000);
-    CompletableFuture<AppendOutcome> outcome = appendInTurn();
+    CompletableFuture<AppendOutcome> outcome = appendInLoop();
     assertThat(outcome).isNotDone();
     forces.start();
     assertThat(outcome.join()).isInstanceOf(AppendOutcome.Ok.class);
@@ -106,7 +117,7 @@ class ForceLoopTest {
     forces.forced(700_000_000);
     forces.start();
     for (int i = 0; i < 10_000 && !forces.isQuick(); i++) {
-      appendInTurn().join();
+      appendInLoop().join();
     }
     assertThat(forces.isQuick()).isTrue();
   }

@@ -18,6 +18,7 @@ import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.FetchRequest;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class IdleFollowerTest {
   private final AtomicLong nowMs = new AtomicLong();
   private final List<IsrProposal> proposals = new ArrayList<>();
   private final Purgatory purgatory = new Purgatory();
-  private final FollowerNews news = new FollowerNews();
+  private final FollowerNews news = new FollowerNews(EventLoop.NONE);
   private final Partition partition;
   private final DelayedFetch fetch;
 

@@ -22,7 +22,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.time.MonotonicClock;
@@ -200,7 +200,7 @@ class FailoverTest {
       Unreliable own = new Unreliable(1);
       ClusterRecordGateway gateway = new ClusterRecordGateway(new View(), () -> own, (_, _) -> new Unreliable(2),
           MonotonicClock.system(), new GatewayLimits(2, 100_000, 5_000),
-          () -> OptionalLong.of(ids.getAndIncrement()), _ -> {}, Turns.NONE);
+          () -> OptionalLong.of(ids.getAndIncrement()), _ -> {}, EventLoop.NONE);
       List<Future<List<Long>>> clients = new ArrayList<>();
       try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
         for (int c = 0; c < CLIENTS; c++) {

@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.LocalReplica;
+import io.ottla.broker.storage.NioLogDirectory;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -16,9 +17,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.TopicConfigs;
-import io.ottla.common.process.Cork;
-import io.ottla.common.process.LoopTurns;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
 import io.ottla.common.wire.FetchRequest;
@@ -50,6 +49,7 @@ class FetchSessionTest {
   private final long[] offsets = new long[PARTITIONS];
   private long knownHighWatermark;
   private HeldMemory memory = HeldMemory.unlimited();
+  private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {});
   private TestHost leader;
   private final AtomicLong seq = new AtomicLong();
 
@@ -58,7 +58,8 @@ class FetchSessionTest {
     for (int partition = 0; partition < PARTITIONS; partition++) {
       log.change(topic, partition, List.of(1, 2), 1);
     }
-    leader = new TestHost(root, 1);
+    leader = new TestHost(root, TestHost.NOBODY, loop,
+        NioLogDirectory.open(root, MetadataLog.CLUSTER, 1, new UUID(2, 1)));
     leader.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
   }
 
@@ -232,58 +233,56 @@ class FetchSessionTest {
   }
 
   /**
-   * Many would keep the turn's thread from what other followers confirm. The time limit may strike in any one round.
+   * A long read would delay the fetches of other followers.
    */
   @Test
-  void fewRecordsAreReadInATurnAndManyNever() {
+  void fewRecordsAreReadInTheEventLoopAndManyNever() {
     append(0);
-    append(1, Turns.MAX_BYTES / 2);
+    append(1, EventLoop.MAX_BYTES / 2);
     append(2, MANY_BYTES);
-    assertThat(IntStream.range(0, 100).anyMatch(_ -> isAnsweredInTurn(0, 1))).isTrue();
+    assertThat(isAnsweredInLoop(0, 1)).isTrue();
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    isAnsweredInTurn(2); // loads classes
+    isAnsweredInLoop(2); // loads classes
     long before = threads.getCurrentThreadAllocatedBytes();
-    isAnsweredInTurn(2);
+    isAnsweredInLoop(2);
     assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MANY_BYTES);
   }
 
   @Test
-  void anAnswerThatIsTooLongForItsTurnHoldsItsRecordsOnce() {
-    append(1, Turns.MAX_BYTES / 2);
-    append(2, Turns.MAX_BYTES);
+  void anAnswerThatIsTooLongForTheEventLoopHoldsItsRecordsOnce() {
+    append(1, EventLoop.MAX_BYTES / 2);
+    append(2, EventLoop.MAX_BYTES);
     memory = MemoryBudget.unlimited().open(MemoryUse.REPLICATION);
-    isAnsweredInTurn(1, 2);
-    assertThat(memory.bytes()).isBetween(Turns.MAX_BYTES * 3L / 2, Turns.MAX_BYTES * 7L / 4);
+    isAnsweredInLoop(1, 2);
+    assertThat(memory.bytes()).isBetween(EventLoop.MAX_BYTES * 3L / 2, EventLoop.MAX_BYTES * 7L / 4);
   }
 
   /** It ends one that may have thousands of partitions. */
   @Test
-  void noSessionBeginsInATurn() {
+  void noSessionBeginsInTheEventLoop() {
     fetch(0, round(0), 0);
-    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
     for (int i = 0; i < 20; i++) {
       CompletableFuture<Thread> ender = new CompletableFuture<>();
       ask(LONG_MS, round(1)).thenRun(() -> ender.complete(Thread.currentThread()));
       CompletableFuture<FetchReply> begun = new CompletableFuture<>();
-      turns.offer(() -> ask(0, round(0), 0).thenAccept(begun::complete));
-      turns.take();
+      loop.offer(() -> ask(0, round(0), 0).thenAccept(begun::complete));
+      loop.runIteration();
       begun.join();
       assertThat(ender.join()).isNotSameAs(Thread.currentThread());
     }
   }
 
-  private boolean isAnsweredInTurn(int... partitions) {
-    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
-    CompletableFuture<Boolean> inTurn = new CompletableFuture<>();
+  private boolean isAnsweredInLoop(int... partitions) {
+    CompletableFuture<Boolean> inLoop = new CompletableFuture<>();
     CompletableFuture<FetchReply> answer = new CompletableFuture<>();
     fetch(0, round(0));
-    turns.offer(() -> ask(LONG_MS, round(1), partitions).thenAccept(reply -> {
-      inTurn.complete(Cork.isTurn());
+    loop.offer(() -> ask(LONG_MS, round(1), partitions).thenAccept(reply -> {
+      inLoop.complete(loop.inEventLoop());
       answer.complete(reply);
     }));
-    turns.take();
+    loop.runIteration();
     assertThat(answer.join().records()).hasSameSizeAs(partitions);
-    return inTurn.join();
+    return inLoop.join();
   }
 
   @Test

@@ -6,9 +6,7 @@ import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
-import io.ottla.common.process.Cork;
-import io.ottla.common.process.LoopTurns;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.wire.FetchRequest;
 import io.ottla.common.wire.FetchResponse;
@@ -36,8 +34,21 @@ class FetcherSessionTest {
   private Path root;
   private final MetadataLog log = MetadataLog.withBrokers(2);
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
+  private final AtomicInteger offered = new AtomicInteger();
+  /** Runs each task immediately, on the thread that offers it. */
+  private final EventLoop loop = new EventLoop(() -> 0, new EventLoop.Driver() {
+    @Override
+    public void wakeUp() {
+      offered.incrementAndGet();
+      synchronized (this) {
+        while (!loop.inEventLoop() && !loop.maySleep()) {
+          loop.runIteration();
+        }
+      }
+    }
+  });
 
-  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer, boolean inTurn) {
+  private record Call(FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> answer, boolean inLoop) {
 
     int round() {
       return Objects.requireNonNull(request.session()).round();
@@ -66,7 +77,7 @@ class FetcherSessionTest {
   private LeaderFetchCalls calls() {
     return (leader, request, timeout) -> {
       CompletableFuture<LeaderFetchCalls.Reply> answer = new CompletableFuture<>();
-      calls.add(new Call(request, answer, Cork.isTurn()));
+      calls.add(new Call(request, answer, loop.inEventLoop()));
       return answer;
     };
   }
@@ -93,49 +104,43 @@ class FetcherSessionTest {
     }
   }
 
-  /** The time limit may strike in any one round; the loop's thread then goes on. */
+  /** A slow flush on a busy machine can move any round to the fetcher's thread. */
   @Test
   @Timeout(60)
-  void smallAnswersAreForcedAndConfirmedInTurnsAndLargeOnesNever() throws Exception {
+  void smallAnswersAreForcedAndConfirmedInTheEventLoopAndLargeOnesNever() throws Exception {
     UUID topic = log.create("t", 1, 1, 2);
     log.change(topic, 0, List.of(1, 2), 2);
     int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
-    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
-    Turns atOnce = step -> {
-      boolean taken = turns.offer(step);
-      turns.take();
-      return taken;
-    };
-    try (TestHost follower = new TestHost(root, calls(), atOnce, new MemoryDisk())) {
+    assertThat(loop.maySleep()).isTrue();
+    try (TestHost follower = new TestHost(root, calls(), loop, new MemoryDisk())) {
       follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
       Call call = settled();
-      boolean someInTurn = false;
-      for (int offset = 0; offset < 20 || (!someInTurn && offset < 500); offset++) {
+      boolean someInLoop = false;
+      for (int offset = 0; offset < 20 || (!someInLoop && offset < 500); offset++) {
         boolean large = offset % 10 == 9;
         BatchBuilder batch = new BatchBuilder(64);
-        batch.add(1, null, new byte[large ? Turns.MAX_BYTES : 1], List.of());
+        batch.add(1, null, new byte[large ? EventLoop.MAX_BYTES : 1], List.of());
         ByteBuffer bytes = batch.build().putLong(0, offset).putInt(LEADER_EPOCH_AT, epoch);
         call.answer().complete(new LeaderFetchCalls.Reply(new FetchResponse(
             List.of(new FetchResponse.Partition(topic, 0, null, epoch, 0, 0, null, bytes.remaining())), true), bytes));
         call = next();
         assertThat(call.request().partitions().getFirst().durableOffset()).isEqualTo(offset + 1);
-        assertThat(large && call.inTurn()).isFalse();
-        someInTurn |= call.inTurn();
+        assertThat(large && call.inLoop()).isFalse();
+        someInLoop |= call.inLoop();
       }
-      assertThat(someInTurn).isTrue();
+      assertThat(someInLoop).isTrue();
       assertThat(follower.failures).isEmpty();
     }
   }
 
   /** Cutting a log forces several files. */
   @Test
-  void anAnswerThatCutsALogIsNoStepOfATurn() throws Exception {
+  void anAnswerThatCutsALogIsNotAppliedInTheEventLoop() throws Exception {
     UUID topic = log.create("t", 1, 1, 2);
     log.change(topic, 0, List.of(1, 2), 2);
     int epoch = log.image().partition(topic, 0).orElseThrow().leaderEpoch();
-    AtomicInteger offered = new AtomicInteger();
-    Turns none = _ -> offered.incrementAndGet() < 0;
-    try (TestHost follower = new TestHost(root, calls(), none, new MemoryDisk())) {
+    assertThat(loop.maySleep()).isTrue();
+    try (TestHost follower = new TestHost(root, calls(), loop, new MemoryDisk())) {
       follower.manager.metadata().onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
       Call call = settled();
       assertThat(offered.getAndSet(0)).as("other answers").isPositive();

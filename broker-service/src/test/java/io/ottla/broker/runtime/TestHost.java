@@ -23,7 +23,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.security.Caller;
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestHost implements AutoCloseable {
   static final int ID = 1;
-  private static final LeaderFetchCalls NOBODY = (leader, request, timeout) -> CompletableFuture
+  static final LeaderFetchCalls NOBODY = (leader, request, timeout) -> CompletableFuture
       .failedFuture(new IOException("nobody there"));
   private static final LogConfig LOGS = new LogConfig(1 << 20, 4096, AppendLimits.DEFAULT);
 
@@ -80,33 +80,33 @@ final class TestHost implements AutoCloseable {
   }
 
   TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders) throws IOException, InterruptedException {
-    this(config(root, id, "sync"), brokerEpoch, leaders, Turns.NONE,
+    this(config(root, id, "sync"), brokerEpoch, leaders, EventLoop.NONE,
         List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, id, new UUID(2, id))));
   }
 
-  /** Broker 1, whose fetchers have turns. */
-  TestHost(Path root, LeaderFetchCalls leaders, Turns turns, LogDirectory directory) throws InterruptedException {
-    this(config(root, ID, "sync"), 1, leaders, turns, List.of(directory));
+  /** Broker 1, with an event loop. */
+  TestHost(Path root, LeaderFetchCalls leaders, EventLoop loop, LogDirectory directory) throws InterruptedException {
+    this(config(root, ID, "sync"), 1, leaders, loop, List.of(directory));
   }
 
   /** Broker 1, alone, in another durability mode than {@code sync}. */
   TestHost(Path root, long brokerEpoch, String durability) throws IOException, InterruptedException {
-    this(config(root, ID, durability), brokerEpoch, NOBODY, Turns.NONE,
+    this(config(root, ID, durability), brokerEpoch, NOBODY, EventLoop.NONE,
         List.of(NioLogDirectory.open(root, MetadataLog.CLUSTER, ID, new UUID(2, ID))));
   }
 
   /** Broker 1, alone, with these log directories. */
   TestHost(Path root, long brokerEpoch, List<? extends LogDirectory> directories) throws InterruptedException {
-    this(config(root, ID, "sync"), brokerEpoch, NOBODY, Turns.NONE, directories);
+    this(config(root, ID, "sync"), brokerEpoch, NOBODY, EventLoop.NONE, directories);
   }
 
   /** A broker with these log directories that can fetch from other brokers. */
   TestHost(Path root, int id, long brokerEpoch, LeaderFetchCalls leaders, List<? extends LogDirectory> directories)
       throws InterruptedException {
-    this(config(root, id, "sync"), brokerEpoch, leaders, Turns.NONE, directories);
+    this(config(root, id, "sync"), brokerEpoch, leaders, EventLoop.NONE, directories);
   }
 
-  private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, Turns turns,
+  private TestHost(NodeConfig config, long brokerEpoch, LeaderFetchCalls leaders, EventLoop loop,
       List<? extends LogDirectory> directories) throws InterruptedException {
     List<StartedDirectory> evidence = new ArrayList<>();
     for (LogDirectory files : directories) {
@@ -131,7 +131,7 @@ final class TestHost implements AutoCloseable {
     ControllerCalls controllers = new AbsentControllers(brokerEpoch);
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
-        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, turns));
+        clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop));
     manager.onStorageNews(news::release);
     manager.start();
   }

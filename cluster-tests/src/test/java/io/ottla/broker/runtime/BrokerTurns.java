@@ -20,18 +20,21 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.AlterPartitionsRequest;
 import io.ottla.common.wire.AlterPartitionsResponse;
 import io.ottla.common.wire.FetchRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,6 +53,15 @@ public final class BrokerTurns {
   private final LinkedHashSet<LocalReplica> forces = new LinkedHashSet<>();
   private final WaitingProposals<IsrLoop.Sent> proposals = new WaitingProposals<>();
   private final Fetchers fetchers;
+  private final Queue<Runnable> handedOff = new ArrayDeque<>();
+  private final EventLoop eventLoop = new EventLoop(() -> 0, new EventLoop.Driver() {
+    @Override
+    public void handOff(Runnable task) {
+      handedOff.add(task);
+    }
+  });
+  private final Runnable flush = this::force;
+  private int appends;
 
   /** Something to be done later, unless it is cancelled before. */
   @FunctionalInterface
@@ -82,7 +94,8 @@ public final class BrokerTurns {
         parts.followersForce(), false);
     this.fetchers = new Fetchers(new FetchServices(clock, session, fetching, (leader, request, timeout) -> {
       throw new IllegalStateException("fetches are carried by whoever takes the turns");
-    }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), Turns.NONE), loop -> {});
+    }, leader -> Optional.empty(), new AtomicLong(), parts.fatal(), MemoryBudget.unlimited(), EventLoop.NONE),
+        loop -> {});
     Purgatory purgatory = new Purgatory() {
       @Override
       public Future<?> after(long delayMs, Runnable expire) {
@@ -92,8 +105,8 @@ public final class BrokerTurns {
     this.manager = new ReplicaManager(
         new ReplicaManager.Parts(List.of(parts.dir()), parts.logs(), settings, session, SessionTurns.NOBODY,
             (leader, request, timeout) -> new CompletableFuture<>(), clock, parts.random(),
-            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, Turns.NONE),
-        new Workers(purgatory, forces::add,
+            parts.fatal(), MemoryBudget.unlimited(), PartitionObserver.NONE, eventLoop),
+        new Workers(purgatory, this::requestFlush,
             (replica, proposal) -> proposals.add(replica.id(), new IsrLoop.Sent(replica, proposal)), fetchers,
             new Aside(parts.timer()), (_, actions) -> {
               actions.forEach(Runnable::run);
@@ -131,6 +144,31 @@ public final class BrokerTurns {
   /** The replicas, for everything but threads. */
   public ReplicaManager manager() {
     return manager;
+  }
+
+  // ---- the event loop
+
+  /** Every fourth append runs in the event loop, which flushes it. The others wait for the flush thread. */
+  public void runAppend(Runnable append) {
+    if (++appends % 4 == 0) {
+      runInEventLoop(append);
+    } else {
+      append.run();
+    }
+  }
+
+  private void runInEventLoop(Runnable task) {
+    if (!eventLoop.offer(task) || !eventLoop.runIteration()) {
+      throw new IllegalStateException("the simulated event loop neither fills up nor stalls");
+    }
+    while (!handedOff.isEmpty()) {
+      handedOff.remove().run();
+    }
+  }
+
+  private void requestFlush(LocalReplica replica) {
+    forces.add(replica);
+    eventLoop.defer(EventLoop.Phase.FLUSH, flush);
   }
 
   // ---- following
@@ -171,7 +209,9 @@ public final class BrokerTurns {
 
   /** Serves a follower. */
   public LeaderFetchCalls.Reply serve(FetchRequest request) throws InterruptedException {
-    FetchReply reply = manager.fetch(request, HeldMemory.unlimited()).join();
+    List<CompletableFuture<FetchReply>> started = new ArrayList<>();
+    runInEventLoop(() -> started.add(manager.fetch(request, HeldMemory.unlimited())));
+    FetchReply reply = started.getFirst().join();
     ByteArrayOutputStream payload = new ByteArrayOutputStream();
     reply.records().forEach(one -> payload.write(one.array(), one.arrayOffset() + one.position(), one.remaining()));
     return new LeaderFetchCalls.Reply(reply.header(), ByteBuffer.wrap(payload.toByteArray()));

@@ -183,10 +183,12 @@ final class Clients extends SimProcess {
         answer.accept(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "starting"));
         return;
       }
-      var outcome = replicas.manager().append(id, batch, acks, PATIENCE_MS / 2);
-      var _ = outcome.thenAccept(answer);
-      replicas.hosted().stream().filter(one -> one.id().equals(id) && one.replica().leader() != null)
-          .forEach(one -> noteWriter(history, to, one));
+      replicas.runAppend(() -> {
+        var outcome = replicas.manager().append(id, batch, acks, PATIENCE_MS / 2);
+        var _ = outcome.thenAccept(answer);
+        replicas.hosted().stream().filter(one -> one.id().equals(id) && one.replica().leader() != null)
+            .forEach(one -> noteWriter(history, to, one));
+      });
     }, outcome -> heard.accept(outcome), failure -> heard.accept(failure.mayHaveBeenSent()
         ? null
         : new AppendOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "not sent")));

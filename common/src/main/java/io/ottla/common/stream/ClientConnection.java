@@ -75,7 +75,8 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
     CompletableFuture<PeerResponse> answer = calls.call(kind, loop.nowMs(), timeout.toMillis(), memory, body);
     if (answer != null && key != null) {
-      writer.queued(); // before it is open nothing leaves the queue, so that it is certain that nothing was sent
+      // before it is open nothing leaves the queue, so that it is certain that nothing was sent
+      writer.queued(loop.eventLoop());
     }
     return answer;
   }

@@ -1,26 +1,26 @@
 package io.ottla.common.stream;
 
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
 import io.ottla.common.process.NodeThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Writes what waits in a queue: the thread that comes first writes for all that come meanwhile, and none of them waits.
- * Any thread.
+ * A combining writer for a send queue: the first thread also writes the messages that others queue meanwhile, so no
+ * thread waits. Thread-safe.
  */
 final class FrameWriter {
   static final int BUFFER_BYTES = 64 * 1024;
 
-  /** A turn's thread has sockets to read, whatever others queue meanwhile. */
-  private static final int WRITES_OF_A_TURN = 2;
+  /** The event loop must return to its sockets, however much other threads queue meanwhile. */
+  private static final int MAX_WRITES_IN_LOOP = 2;
 
   private final SendQueue queue;
   private final Output output;
-  private final Runnable flush = this::flush;
-  private final Runnable flushForTurn = this::flushForTurn;
-  private final AtomicInteger wishes = new AtomicInteger();
+  private final Runnable flushInLoop = this::flushInLoop;
+  private final AtomicInteger requests = new AtomicInteger();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
 
   /** A socket that never blocks. */
@@ -37,31 +37,33 @@ final class FrameWriter {
     this.output = output;
   }
 
-  /** A message was queued. Those of one {@link Cork} leave in one write. */
-  void queued() {
-    Cork.defer(Cork.isTurn() ? flushForTurn : flush);
+  /** Sends the queued messages. The messages of one iteration of the loop share a write. */
+  void queued(EventLoop loop) {
+    if (!loop.defer(Phase.WRITE, flushInLoop)) {
+      flush();
+    }
   }
 
   void flush() {
     flush(Long.MAX_VALUE);
   }
 
-  private void flushForTurn() {
-    flush(WRITES_OF_A_TURN);
+  private void flushInLoop() {
+    flush(MAX_WRITES_IN_LOOP);
   }
 
   private void flush(long mostWrites) {
-    if (wishes.getAndIncrement() == 0) {
+    if (requests.getAndIncrement() == 0) {
       writeForAll(mostWrites);
     }
   }
 
-  /** After so many writes another thread goes on. */
+  /** Another thread continues after {@code mostWrites} writes. */
   private void writeForAll(long mostWrites) {
     long left = mostWrites;
     int served;
     do {
-      served = wishes.get();
+      served = requests.get();
       try {
         while (fill()) {
           if (left-- == 0) {
@@ -76,7 +78,7 @@ final class FrameWriter {
       } catch (IOException e) {
         output.failed(e);
       }
-    } while (!wishes.compareAndSet(served, 0));
+    } while (!requests.compareAndSet(served, 0));
   }
 
   /** Whether there is something to write. */

@@ -5,17 +5,13 @@ import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.process.Cork;
-import io.ottla.common.process.Turns;
+import io.ottla.common.process.EventLoop;
 import jakarta.servlet.http.WebConnection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadFactory;
 import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.NioChannel;
@@ -28,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A peer's connection at the server. The loop's thread reads, and serves short calls in its turns and hands others to
- * virtual threads; answers are written by the threads that give them, through the container.
+ * The server side of a peer's connection. The {@link StreamLoop} reads it. Short calls run in the {@link EventLoop},
+ * and others on virtual threads. The thread that completes a call writes the response through Tomcat.
  */
 public final class ServerConnection
     implements
@@ -41,17 +37,14 @@ public final class ServerConnection
   /** Answers that may wait for a peer that does not read; each holds memory of the budget besides. */
   private static final long MAX_WAITING_BYTES = 256L * 1024 * 1024;
   private static final long IDLE_MS = 300_000;
-  /** So many buffers, then others have their turn. */
+  /** After this many reads, the loop reads other connections first. */
   private static final int MAX_READS = 64;
   private static final long STUCK_MS = 30_000;
-  private static final ThreadFactory THREADS = Thread.ofVirtual().name("internal-stream").factory();
 
   private final SendQueue queue = new SendQueue(MAX_WAITING_BYTES);
   private final FrameReader reader = new FrameReader(this);
   private final FrameWriter writer = new FrameWriter(queue, this);
   private final Map<Long, HeldMemory> incoming = new ConcurrentHashMap<>();
-  /** Calls of the present read that no turn takes, and that share a thread. Of the loop's thread. */
-  private List<Runnable> together = new ArrayList<>();
   private @Nullable StreamServer server;
   private @Nullable CertifiedNode caller;
   private @Nullable SocketWrapperBase<?> socket;
@@ -125,16 +118,6 @@ public final class ServerConnection
 
   @Override
   public boolean read(ByteBuffer buffer) {
-    boolean more = readCalls(buffer);
-    if (!together.isEmpty()) {
-      List<Runnable> calls = together;
-      together = new ArrayList<>();
-      THREADS.newThread(() -> Cork.each(calls)).start();
-    }
-    return more;
-  }
-
-  private boolean readCalls(ByteBuffer buffer) {
     try {
       int most = socket().getSocketBufferHandler().getReadBuffer().capacity();
       for (int turn = 0; turn < MAX_READS; turn++) {
@@ -193,10 +176,9 @@ public final class ServerConnection
     HeldMemory memory = Objects.requireNonNull(incoming.remove(id));
     ServedCall call = servedCall(id, memory::close);
     Runnable serve = () -> route.serve(call, body, memory);
-    if (route.waits() || body.length > Turns.MAX_BYTES) {
-      THREADS.newThread(serve).start();
-    } else if (!server().loop().turns().offer(serve)) {
-      together.add(serve);
+    EventLoop loop = server().loop().eventLoop();
+    if (route.waits() || body.length > EventLoop.MAX_BYTES || !loop.offer(serve)) {
+      Thread.ofVirtual().name("internal-stream").start(serve);
     }
   }
 
@@ -207,7 +189,7 @@ public final class ServerConnection
 
   private void send(Message answer) {
     if (queue.offer(answer)) {
-      writer.queued();
+      writer.queued(server().loop().eventLoop());
     } else {
       answer.gone();
       close();

@@ -3,9 +3,8 @@ package io.ottla.common.stream;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.LoopTurns;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
-import io.ottla.common.process.Turns;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,13 +16,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that reads from all peers, whoever has connected, watches over deadlines and takes {@link Turns}, and the
- * clients it serves. Any thread.
+ * The selector thread for all streams between this node and its peers. It reads the sockets, enforces deadlines and
+ * drives the {@link EventLoop}. Thread-safe.
  */
 public final class StreamLoop implements AutoCloseable {
+  private static final ScheduledExecutorService WATCHDOG = NodeThreads.timer("ottla-stream-watchdog");
   private static final long TICK_MS = 50;
   /** Shorter than the server's patience, so that no call meets a connection that the server is about to close. */
   private static final long IDLE_MS = 60_000;
@@ -34,7 +36,7 @@ public final class StreamLoop implements AutoCloseable {
   private final Selector selector;
   private final Map<Endpoint, StreamClient> clients = new ConcurrentHashMap<>();
   private final Set<Reading> connections = ConcurrentHashMap.newKeySet();
-  private final LoopTurns turns;
+  private final EventLoop eventLoop = new EventLoop(this::nowMs, new Threads());
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
   /** Connections of which there may be more to read. Of the thread. */
   private Set<Reading> unfinished = new HashSet<>();
@@ -55,7 +57,6 @@ public final class StreamLoop implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    turns = new LoopTurns(this::nowMs, selector::wakeup, this::startThread);
     startThread();
   }
 
@@ -63,9 +64,26 @@ public final class StreamLoop implements AutoCloseable {
     NodeThreads.start("ottla-stream", this::run);
   }
 
-  /** For what follows from small messages, and leads to them. */
-  public Turns turns() {
-    return turns;
+  private final class Threads implements EventLoop.Driver {
+    @Override
+    public void wakeUp() {
+      selector.wakeup();
+    }
+
+    @Override
+    public void replaceThread() {
+      startThread();
+    }
+
+    @Override
+    public void schedule(Runnable watchdog, long delayMs) {
+      WATCHDOG.schedule(watchdog, delayMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Runs short tasks on the thread that reads the streams. */
+  public EventLoop eventLoop() {
+    return eventLoop;
   }
 
   /** For peers without a stream; made when the first of them is met. */
@@ -139,9 +157,9 @@ public final class StreamLoop implements AutoCloseable {
     long tickMs = nowMs();
     while (!closed) {
       try {
-        if (unfinished.isEmpty() && turns.maySleep()) {
+        if (unfinished.isEmpty() && eventLoop.maySleep()) {
           selector.select(this::ready, connections.isEmpty() ? 0 : TICK_MS);
-          turns.awake();
+          eventLoop.awake();
         } else {
           Set<Reading> again = unfinished;
           unfinished = new HashSet<>();
@@ -156,7 +174,7 @@ public final class StreamLoop implements AutoCloseable {
         tickMs = nowMs;
         connections.removeIf(one -> one.expire(nowMs, nowMs - IDLE_MS));
       }
-      if (!turns.take()) {
+      if (!eventLoop.runIteration()) {
         return;
       }
     }
@@ -169,7 +187,7 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   private void ready(SelectionKey key) {
-    turns.awake();
+    eventLoop.awake();
     Reading connection = (Reading) key.attachment();
     try {
       if (key.isWritable()) {
@@ -187,7 +205,7 @@ public final class StreamLoop implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    turns.close();
+    eventLoop.close();
     selector.wakeup();
     connections.forEach(one -> one.close(null));
     synchronized (this) {

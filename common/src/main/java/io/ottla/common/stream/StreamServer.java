@@ -9,7 +9,7 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.wire.ReplicaCalls;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -73,10 +73,9 @@ public final class StreamServer implements InternalHandler {
   }
 
   /**
-   * Serves calls whose handler waits for no other node. Small ones that arrive together share a {@link Cork}, mostly in
-   * a turn of the loop.
+   * Serves calls whose handler waits for no other node. Small calls run in the {@link EventLoop}.
    */
-  public StreamServer routeTogether(int kind, MemoryUse use, int maxBytes, Handler handler) {
+  public StreamServer routeInLoop(int kind, MemoryUse use, int maxBytes, Handler handler) {
     routes.put(kind, new Route(use, maxBytes, false, handler));
     return this;
   }

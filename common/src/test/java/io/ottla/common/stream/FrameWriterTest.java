@@ -2,7 +2,7 @@ package io.ottla.common.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.process.LoopTurns;
+import io.ottla.common.process.EventLoop;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.Semaphore;
@@ -33,14 +33,14 @@ class FrameWriterTest implements FrameWriter.Output {
   }
 
   @Test
-  void aTurnLeavesALongMessageToAnotherThread() throws InterruptedException {
+  void theEventLoopLeavesALongMessageToAnotherThread() throws InterruptedException {
     SendQueue queue = new SendQueue(BYTES);
     FrameWriter writer = new FrameWriter(queue, this);
-    LoopTurns turns = new LoopTurns(() -> 0, () -> {}, () -> {});
+    EventLoop eventLoop = new EventLoop(() -> 0, new EventLoop.Driver() {});
     queue.offer(new Message(1, 1, () -> {}, ByteBuffer.allocate(BYTES)));
-    turns.offer(writer::queued);
-    boolean inTime = turns.take();
+    eventLoop.offer(() -> writer.queued(eventLoop));
+    eventLoop.runIteration();
     written.acquire(BYTES);
-    assertThat(!inTime || writesOfTheLoop.get() <= 2).as("%s writes", writesOfTheLoop).isTrue();
+    assertThat(writesOfTheLoop).hasValue(2);
   }
 }

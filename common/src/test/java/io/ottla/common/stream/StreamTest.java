@@ -15,7 +15,6 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.process.Cork;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -273,9 +273,9 @@ class StreamTest {
   }
 
   @Test
-  void callsOfOneCorkAreAnsweredEachInItsTime() throws Exception {
+  void callsThatShareAWriteAreAnsweredIndependently() throws Exception {
     try (InternalServer other = InternalServer.start("127.0.0.1", 0)) {
-      new StreamServer(memory, loop).routeTogether(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
+      new StreamServer(memory, loop).routeInLoop(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
         if (body.length > 0) {
           call.answer(ByteBuffer.wrap(body));
         }
@@ -283,11 +283,15 @@ class StreamTest {
       StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", other.port()));
       to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(1)).get();
       List<CompletableFuture<PeerResponse>> calls = new ArrayList<>();
-      Cork.around(() -> {
+      FutureTask<Boolean> send = new FutureTask<>(() -> {
         for (int bytes = 0; bytes < 20; bytes++) {
           calls.add(to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(bytes)));
         }
-      });
+      }, true);
+      if (!loop.eventLoop().offer(send)) {
+        send.run(); // the loop backs off after a stall
+      }
+      send.get();
       assertThat(calls.getLast().get().body()).hasSize(19);
       assertThat(calls.getFirst()).isNotDone();
     }
@@ -295,11 +299,11 @@ class StreamTest {
 
   /** The one thread reads the calls and their answers here. */
   @Test
-  void aCallThatHangsInATurnKeepsNoLaterOneWaiting() throws Exception {
+  void aCallThatHangsInTheEventLoopKeepsNoLaterOneWaiting() throws Exception {
     Semaphore begun = new Semaphore(0);
     Semaphore disk = new Semaphore(0);
     try (InternalServer other = InternalServer.start("127.0.0.1", 0)) {
-      new StreamServer(memory, loop).routeTogether(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
+      new StreamServer(memory, loop).routeInLoop(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
         if (body.length == 0) {
           begun.release();
           disk.acquire();

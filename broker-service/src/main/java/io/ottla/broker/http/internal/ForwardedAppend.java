@@ -8,7 +8,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.process.Cork;
+import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.security.AclOperation;
@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Batches that another broker carries to this leader, from the call's body to its answer. One use. */
 final class ForwardedAppend {
   private final ServedCall call;
+  private final EventLoop loop;
   private final boolean binary;
   private final ForwardAppendRequest header;
   private final ByteBuffer batches;
@@ -31,9 +32,10 @@ final class ForwardedAppend {
   private final AtomicInteger unanswered;
 
   /** Reads the header, and checks it against the batches before anything is appended. */
-  ForwardedAppend(ServedCall call, byte[] body) {
+  ForwardedAppend(ServedCall call, byte[] body, EventLoop loop) {
     BinaryHeaders.WithBatches<ForwardAppendRequest> request = read(body);
     this.call = call;
+    this.loop = loop;
     this.binary = BinaryHeaders.isBinary(body);
     this.header = request.header();
     this.batches = request.batches();
@@ -95,15 +97,15 @@ final class ForwardedAppend {
   }
 
   /**
-   * Whoever ends the last wait answers, so that no thread is woken for it; but threads with a duty of their own do not
-   * work for requests.
+   * The thread that completes the last append sends the response, which saves a wake-up. Background threads, such as
+   * the flush loop, hand that work off.
    */
   private void appended(int index, AppendOutcome outcome) {
     answers[index] = wire(outcome);
     if (unanswered.decrementAndGet() > 0) {
       return;
     }
-    if (Thread.currentThread().isVirtual() || Cork.isTurn()) {
+    if (Thread.currentThread().isVirtual() || loop.inEventLoop()) {
       answer();
     } else {
       NodeThreads.startVirtual("internal-stream", this::answer);

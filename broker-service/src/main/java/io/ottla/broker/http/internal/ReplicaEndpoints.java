@@ -84,8 +84,8 @@ public final class ReplicaEndpoints {
   public void addTo(InternalServer server) {
     server.route("GET", "/replica/v1/status", this::status);
     new StreamServer(memory, streams)
-        .routeTogether(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
-        .routeTogether(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
+        .routeInLoop(ReplicaCalls.FETCH, MemoryUse.REPLICATION, MAX_JSON_BYTES, this::fetch)
+        .routeInLoop(ReplicaCalls.APPEND, MemoryUse.FORWARDED_PRODUCE, maxBodyBytes, this::append)
         .route(ReplicaCalls.READ, MemoryUse.FORWARDED_READ, MAX_JSON_BYTES, this::read)
         .route(ReplicaCalls.DELETE_RECORDS, MemoryUse.FORWARDED_PRODUCE, MAX_JSON_BYTES, this::deleteRecords)
         .addTo(server);
@@ -131,7 +131,7 @@ public final class ReplicaEndpoints {
   }
 
   private void append(ServedCall call, byte[] body, HeldMemory held) {
-    ForwardedAppend append = new ForwardedAppend(call, body);
+    ForwardedAppend append = new ForwardedAppend(call, body, streams.eventLoop());
     requireCluster(append.clusterId());
     append.serve(replicas, rights, held);
   }

@@ -2,7 +2,6 @@ package io.ottla.broker.log.port;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.WritableByteChannel;
 
 /**
  * A file that grows at its end. One thread at a time appends or truncates; any number read and flush
