@@ -8,9 +8,8 @@ import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A new file that is made when something is to be in it. For indexes only: those of a small log say nothing, a start
- * makes what is not there, and what a power cut takes is made anew from the batches. Thread rule as for any
- * {@link SegmentFile}.
+ * A lazily created index file, which makes new partitions cheaper. Recovery rebuilds a missing index from the batches.
+ * The threading rules of {@link SegmentFile} apply.
  */
 final class LateFile implements SegmentFile {
   private final PartitionDirectory directory;
@@ -23,64 +22,64 @@ final class LateFile implements SegmentFile {
     this.name = name;
   }
 
-  private synchronized SegmentFile made() throws IOException {
-    SegmentFile made = file;
-    if (made == null) {
+  private synchronized SegmentFile opened() throws IOException {
+    SegmentFile opened = file;
+    if (opened == null) {
       if (closed) {
         throw new ClosedChannelException();
       }
-      made = directory.open(name);
-      file = made;
+      opened = directory.open(name);
+      file = opened;
     }
-    return made;
+    return opened;
   }
 
   @Override
   public synchronized String name() {
-    SegmentFile made = file;
-    return made == null ? name : made.name();
+    SegmentFile opened = file;
+    return opened == null ? name : opened.name();
   }
 
   @Override
   public long size() throws IOException {
-    SegmentFile made = file;
-    return made == null ? 0 : made.size();
+    SegmentFile opened = file;
+    return opened == null ? 0 : opened.size();
   }
 
   @Override
   public void append(ByteBuffer source) throws IOException {
-    made().append(source);
+    opened().append(source);
   }
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
-    SegmentFile made = file;
-    if (made == null && closed) {
+    SegmentFile opened = file;
+    if (opened == null && closed) {
       throw new ClosedChannelException();
     }
-    return made == null ? 0 : made.read(target, position);
+    return opened == null ? 0 : opened.read(target, position);
   }
 
   @Override
   public void truncate(long size) throws IOException {
     if (file != null || size > 0) {
-      made().truncate(size);
+      opened().truncate(size);
     }
   }
 
   @Override
   public void force() throws IOException {
-    SegmentFile made = file;
-    if (made != null) {
-      made.force();
+    SegmentFile opened = file;
+    if (opened != null) {
+      opened.force();
     }
   }
 
   @Override
   public synchronized void renameTo(String newName) throws IOException {
-    SegmentFile made = file;
-    if (made != null) {
-      made.renameTo(newName);
+    SegmentFile opened = file;
+    if (opened != null) {
+      opened.renameTo(newName);
     }
     name = newName;
   }
@@ -88,9 +87,9 @@ final class LateFile implements SegmentFile {
   @Override
   public synchronized void close() throws IOException {
     closed = true;
-    SegmentFile made = file;
-    if (made != null) {
-      made.close();
+    SegmentFile opened = file;
+    if (opened != null) {
+      opened.close();
     }
   }
 }

@@ -20,9 +20,9 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
- * Makes the directories of new replicas, many at once: a disk that is asked for many forces at a time does them
- * together, and takes little longer than for one. Small files that begin alike are one file with many names, which is
- * written and forced once; it stays as it is, since checkpoints are replaced and never changed. One use.
+ * Creates the directories of new replicas in a batch. Concurrent flushes share the file system's journal commits, so a
+ * batch costs far less than its directories one by one. Checkpoints with equal content are hard links to one file, which
+ * is written and flushed once. That is safe because a checkpoint is always replaced, never modified in place.
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;
@@ -32,10 +32,8 @@ final class NewDirectories {
   private final Map<Path, NewPartition> wanted;
   private final Map<Content, Path> originals = new HashMap<>();
 
-  /** A small file and what is in it. */
   private record Content(String name, ByteBuffer bytes) {}
 
-  /** Something done with one directory. */
   @FunctionalInterface
   private interface Step {
     void at(Path path, NewPartition content) throws IOException;
@@ -48,19 +46,19 @@ final class NewDirectories {
   }
 
   /**
-   * Makes them with their content, durable on return but for their own names.
+   * On return the directories' content is durable, but their own names are not.
    *
    * @param wanted by path; the small files named in {@link NewPartition#checkpoints} are all that is written
    */
   static void make(Map<Path, NewPartition> wanted) throws IOException {
     NewDirectories all = new NewDirectories(wanted);
-    // All names first: a force takes along what was done in other directories before it.
-    all.each(all::nameFiles);
+    // Create all files first: one flush then also commits the changes in the other directories.
+    all.each(all::createFiles);
     all.each(all::linkFiles);
     all.each(all::force);
   }
 
-  private void nameFiles(Path path, NewPartition content) throws IOException {
+  private void createFiles(Path path, NewPartition content) throws IOException {
     Files.createDirectory(path);
     for (String name : content.files()) {
       Files.createFile(path.resolve(name));
@@ -86,7 +84,7 @@ final class NewDirectories {
     }
   }
 
-  /** Not every file system gives a file as many names. */
+  /** Writes a copy if the file system has no hard links or limits their number. */
   private static void link(Path file, Path original, byte[] content) throws IOException {
     try {
       Files.createLink(file, original);
@@ -110,7 +108,7 @@ final class NewDirectories {
     }
   }
 
-  /** Does this step with all; on return no thread is at it any more. */
+  /** Runs a step for all directories concurrently, and waits for every thread. */
   private void each(Step step) throws IOException {
     Queue<Map.Entry<Path, NewPartition>> left = new ConcurrentLinkedQueue<>(wanted.entrySet());
     try {
@@ -131,7 +129,7 @@ final class NewDirectories {
         step.at(one.getKey(), one.getValue());
       }
     } catch (IOException e) {
-      left.clear(); // the others need not go on
+      left.clear(); // stops the other threads
       throw new UncheckedIOException(e);
     }
   }
