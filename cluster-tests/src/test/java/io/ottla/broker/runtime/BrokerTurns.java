@@ -148,9 +148,13 @@ public final class BrokerTurns {
 
   // ---- the event loop
 
-  /** Every fourth append runs in the event loop, which flushes it. The others wait for the flush thread. */
-  public void runAppend(Runnable append) {
-    if (++appends % 4 == 0) {
+  /**
+   * Runs an append, which then waits for the flush thread.
+   *
+   * @param fastDisk whether every second append runs in the event loop instead, which flushes it immediately
+   */
+  public void runAppend(boolean fastDisk, Runnable append) {
+    if (fastDisk && ++appends % 2 == 0) {
       runInEventLoop(append);
     } else {
       append.run();

@@ -183,7 +183,7 @@ final class Clients extends SimProcess {
         answer.accept(new AppendOutcome.Failed(ErrorCode.NOT_LEADER, "starting"));
         return;
       }
-      replicas.runAppend(() -> {
+      replicas.runAppend(cluster.seed() % 4 == 0, () -> {
         var outcome = replicas.manager().append(id, batch, acks, PATIENCE_MS / 2);
         var _ = outcome.thenAccept(answer);
         replicas.hosted().stream().filter(one -> one.id().equals(id) && one.replica().leader() != null)

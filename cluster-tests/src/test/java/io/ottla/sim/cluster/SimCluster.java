@@ -135,6 +135,10 @@ final class SimCluster {
 
   // ---- what is where
 
+  long seed() {
+    return seed;
+  }
+
   ClusterPlan plan() {
     return plan;
   }
