@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /**
  * Creates the directories of new replicas in a batch. Concurrent flushes share the file system's journal commits, so a
- * batch costs far less than its directories one by one. Checkpoints with equal content are hard links to one file, which
- * is written and flushed once. That is safe because a checkpoint is always replaced, never modified in place.
+ * batch costs far less than its directories one by one. Checkpoints with equal content are hard links to one file,
+ * which is written and flushed once. That is safe because a checkpoint is always replaced, never modified in place.
  */
 final class NewDirectories {
   private static final int MAX_THREADS = 32;
