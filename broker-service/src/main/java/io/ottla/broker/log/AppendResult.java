@@ -9,7 +9,6 @@ package io.ottla.broker.log;
  * @param sizeInBytes their bytes
  */
 public record AppendResult(long baseOffset, long nextOffset, int batches, int sizeInBytes) {
-  /** Offset of the last record. */
   public long lastOffset() {
     return nextOffset - 1;
   }

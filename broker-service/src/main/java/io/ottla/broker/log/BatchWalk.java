@@ -80,7 +80,6 @@ final class BatchWalk {
     return problem;
   }
 
-  /** Position of the current batch. */
   long position() {
     return position;
   }
@@ -90,7 +89,6 @@ final class BatchWalk {
     return size;
   }
 
-  /** Position after the current batch. */
   long endPosition() {
     return position + size;
   }

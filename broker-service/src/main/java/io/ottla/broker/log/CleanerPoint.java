@@ -33,18 +33,14 @@ final class CleanerPoint {
 
   /** A cleaning has come this far; durable on return. */
   void moveTo(long newOffset) throws IOException {
-    write(newOffset);
+    directory.writeCheckpoint(FILE, ChecksummedText.encode(KIND, List.of(Long.toString(newOffset))));
+    offset = newOffset;
   }
 
   /** What is written from here on is not clean; durable on return. */
   void lower(long newOffset) throws IOException {
     if (newOffset < offset) {
-      write(newOffset);
+      moveTo(newOffset);
     }
-  }
-
-  private void write(long newOffset) throws IOException {
-    directory.writeCheckpoint(FILE, ChecksummedText.encode(KIND, List.of(Long.toString(newOffset))));
-    offset = newOffset;
   }
 }

@@ -1,11 +1,14 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.RecordFilter.LatestOffsets;
 import io.ottla.broker.log.port.StorageFullException;
 import io.ottla.common.record.MalformedBatchException;
 import io.ottla.common.record.RecordBatch;
+import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.RecordCursor;
 import io.ottla.common.time.TimeInterval;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -108,7 +111,6 @@ public final class Cleaning {
     return endOffset;
   }
 
-  /** Whether there is another group to clean. */
   public boolean hasNext() {
     return next < end;
   }
@@ -279,5 +281,57 @@ public final class Cleaning {
       group.add(segment);
     }
     return group;
+  }
+
+  /**
+   * What a cleaning may use.
+   *
+   * @param keyMemoryBytes memory for keys and their newest offsets; with more keys a cleaning covers less of the log,
+   *     and the next one the rest
+   * @param pace told of work done
+   */
+  public record CleaningLimits(long keyMemoryBytes, Pace pace) {
+    /** Slows a cleaning down, or ends it. */
+    @FunctionalInterface
+    public interface Pace {
+      /**
+       * Called after some bytes were read or written; may wait.
+       *
+       * @return false to give the cleaning up
+       */
+      boolean took(long bytes);
+    }
+  }
+
+  /** Reads the batches of a sealed segment one after another, every checksum verified. One thread. */
+  static final class SegmentBatches {
+    private final Segment segment;
+    private final BatchWalk walk;
+    private ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
+
+    SegmentBatches(Segment segment) {
+      this.segment = segment;
+      this.walk = new BatchWalk(segment.file(), 0, segment.size());
+    }
+
+    /** The next batch, valid until the one after it is asked for; null at the end. */
+    @Nullable
+    RecordBatch next() throws IOException {
+      if (!walk.next()) {
+        if (walk.problem() != null) {
+          throw new MalformedBatchException(walk.problem() + " in " + segment.file().name());
+        }
+        return null;
+      }
+      if (buffer.capacity() < walk.size()) {
+        buffer = ByteBuffer.allocate(walk.size());
+      }
+      buffer.clear().limit(walk.size());
+      int read = segment.file().read(buffer, walk.position());
+      if (read < walk.size()) {
+        throw new IOException("read " + read + " of " + walk.size() + " bytes of the batch at " + walk.baseOffset());
+      }
+      return RecordBatches.verified(buffer.flip()).getFirst();
+    }
   }
 }

@@ -14,7 +14,6 @@ public record Compaction(double minDirtyRatio, long tombstoneRetentionMs, long m
     this(minDirtyRatio, tombstoneRetentionMs, minLagMs, Long.MAX_VALUE);
   }
 
-  /** Rejects values that mean nothing. */
   public Compaction {
     if (!(minDirtyRatio >= 0 && minDirtyRatio <= 1) || tombstoneRetentionMs < 0 || minLagMs < 0 || maxLagMs < 0) {
       throw new IllegalArgumentException("compaction with dirty ratio " + minDirtyRatio + ", tombstones for "

@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.LogSegments.LogTail;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;

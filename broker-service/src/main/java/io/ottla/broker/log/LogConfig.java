@@ -44,7 +44,6 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     public static final Flushing NEVER = new Flushing(Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  /** Rejects sizes that are not positive. */
   public LogConfig {
     if (segmentBytes < 1 || indexIntervalBytes < 0 || segmentMs < 1 || segmentIndexBytes < 1 || segmentJitterMs < 0) {
       throw new IllegalArgumentException("sizes must be positive: " + segmentBytes + ", " + indexIntervalBytes + ", "

@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.common.record.MalformedBatchException;
+import java.io.IOException;
 
 /**
  * The log's storage failed, or an invariant of it is broken. The log refuses everything from now on: what is durable is
@@ -31,5 +32,14 @@ public final class LogFailedException extends RuntimeException {
   /** What has to go offline. */
   public Scope scope() {
     return scope;
+  }
+
+  /** A log's files can be read, but are not what was written: its batches do not follow one another as they must. */
+  static final class CorruptLogException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    CorruptLogException(String message) {
+      super(message);
+    }
   }
 }

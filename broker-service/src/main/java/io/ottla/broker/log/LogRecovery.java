@@ -23,7 +23,6 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-  /** What to do about damage. */
   enum OnDamage {
     /** Change nothing. */
     LEAVE,
@@ -89,7 +88,7 @@ final class LogRecovery {
     if (start != null && start.resetting()) {
       LogReset.finish(directory, start.offset()).close();
       LeaderEpochCache.write(directory, List.of());
-      LogReset.done(directory, start.offset());
+      LogReset.startAt(directory, start.offset());
       knownDurable = Math.min(knownDurable, start.offset());
     }
     SegmentSwap.recover(directory, config.indexIntervalBytes());

@@ -52,13 +52,8 @@ final class LogReset {
     return fresh;
   }
 
-  /** The log starts later from now on; durable on return. */
-  static void raise(PartitionDirectory directory, long newStartOffset) throws IOException {
-    write(directory, newStartOffset, REACHED);
-  }
-
-  /** The intention is carried out. */
-  static void done(PartitionDirectory directory, long newStartOffset) throws IOException {
+  /** Records a higher log start, or the end of a reset. Durable on return. */
+  static void startAt(PartitionDirectory directory, long newStartOffset) throws IOException {
     write(directory, newStartOffset, REACHED);
   }
 

@@ -47,12 +47,10 @@ public final class LogSlice {
     return nextOffset;
   }
 
-  /** Bytes of the batches. */
   public int sizeInBytes() {
     return size;
   }
 
-  /** Whether there is nothing to read. */
   public boolean isEmpty() {
     return size == 0;
   }

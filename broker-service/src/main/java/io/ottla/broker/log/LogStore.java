@@ -293,7 +293,6 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Whether any log here is damaged. */
   public boolean hasDamaged() {
     return !damaged.isEmpty();
   }
@@ -310,18 +309,10 @@ public final class LogStore implements AutoCloseable {
     try {
       open(partition, LogRecovery.OnDamage.CUT);
       partition.deleteCheckpoint(DAMAGED_FILE);
-      return opened(id);
+      return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));
     } catch (IOException e) {
       throw new LogFailedException("cannot repair the log of " + id, e);
     }
-  }
-
-  private PartitionLog opened(TopicIdPartition id) {
-    PartitionLog log = logs.get(id);
-    if (log == null) {
-      throw new IllegalStateException(id + " was not opened");
-    }
-    return log;
   }
 
   /** Closes and removes the logs of these replicas, as far as there are any. */

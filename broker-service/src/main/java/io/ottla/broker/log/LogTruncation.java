@@ -1,5 +1,6 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.LogFailedException.CorruptLogException;
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
 import java.io.IOException;
@@ -149,7 +150,7 @@ final class LogTruncation {
         segments.restart(segments.view().logStartOffset());
       }
       epochs.save();
-      LogReset.done(segments.directory(), segments.view().logStartOffset());
+      LogReset.startAt(segments.directory(), segments.view().logStartOffset());
       resetPending = false;
     }
   }

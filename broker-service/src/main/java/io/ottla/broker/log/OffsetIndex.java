@@ -69,7 +69,6 @@ final class OffsetIndex {
     return file;
   }
 
-  /** Number of entries. */
   int count() {
     return count;
   }
@@ -79,7 +78,6 @@ final class OffsetIndex {
     return (int) (entry >> 32);
   }
 
-  /** Position of the entry's batch. */
   static int position(long entry) {
     return (int) entry;
   }
@@ -157,14 +155,6 @@ final class OffsetIndex {
   void seal() throws IOException {
     file.force();
     tail = Tail.EMPTY;
-  }
-
-  void force() throws IOException {
-    file.force();
-  }
-
-  void close() throws IOException {
-    file.close();
   }
 
   /** Number of entries of batches whose last offset is at most {@code relativeOffset}. */

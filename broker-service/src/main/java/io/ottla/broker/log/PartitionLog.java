@@ -90,7 +90,6 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.durableOffset();
   }
 
-  /** Bytes of all batches. */
   public long sizeInBytes() {
     return segments.view().sizeInBytes();
   }
@@ -330,7 +329,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     // A log that ends below its start is damaged, so what makes up the start must be durable before it.
     force();
     try {
-      LogReset.raise(segments.directory(), offset);
+      LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
     } catch (StorageFullException e) {
       throw segments.full(e);

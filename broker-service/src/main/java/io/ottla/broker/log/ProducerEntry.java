@@ -16,12 +16,10 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
   /** As many as a producer may have in flight. */
   public static final int REMEMBERED = 5;
 
-  /** Copies the list. */
   public ProducerEntry {
     batches = List.copyOf(batches);
   }
 
-  /** The newest batch. */
   public ProducerBatch last() {
     return batches.getLast();
   }

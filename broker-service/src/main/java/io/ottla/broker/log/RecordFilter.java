@@ -6,6 +6,7 @@ import io.ottla.common.record.RecordCursor;
 import io.ottla.common.time.TimeInterval;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -68,5 +69,37 @@ final class RecordFilter {
   private boolean isNeededForItsProducer(RecordBatch batch) {
     return producers.entry(batch.producerId()) != null
         && lastBatchOfProducer.getOrDefault(batch.producerId(), -1L) == batch.lastOffset();
+  }
+
+  /**
+   * The newest offset of each key in a stretch of a log, as far as memory allows. Keys are held whole: a hash that two
+   * keys share would make the older one's record disappear. One thread.
+   */
+  static final class LatestOffsets {
+    /** Map entry, boxed offset, buffer and array header. */
+    private static final int BYTES_PER_KEY = 160;
+
+    private final long memoryBytes;
+    private final Map<ByteBuffer, Long> offsets = new HashMap<>();
+    private long usedBytes;
+
+    LatestOffsets(long memoryBytes) {
+      this.memoryBytes = memoryBytes;
+    }
+
+    boolean isFull() {
+      return usedBytes >= memoryBytes;
+    }
+
+    void put(byte[] key, long offset) {
+      if (offsets.put(ByteBuffer.wrap(key), offset) == null) {
+        usedBytes += BYTES_PER_KEY + key.length;
+      }
+    }
+
+    /** The key's newest offset, -1 if it was not seen. */
+    long get(byte[] key) {
+      return offsets.getOrDefault(ByteBuffer.wrap(key), -1L);
+    }
   }
 }

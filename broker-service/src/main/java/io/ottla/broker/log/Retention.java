@@ -11,7 +11,6 @@ public record Retention(long maxAgeMs, long maxBytes, long deleteDelayMs) {
   /** Nothing goes by itself. */
   public static final Retention KEEP_ALL = new Retention(-1, -1, 60_000);
 
-  /** Rejects values that mean nothing. */
   public Retention {
     if (maxAgeMs < -1 || maxBytes < -1 || deleteDelayMs < 0) {
       throw new IllegalArgumentException("retention of " + maxAgeMs + " ms, " + maxBytes + " bytes, delay "

@@ -93,7 +93,7 @@ final class Segment {
     } catch (IOException e) {
       file.close();
       if (index != null) {
-        index.close();
+        index.file().close();
       }
       throw e;
     }
@@ -213,13 +213,13 @@ final class Segment {
   void seal() throws IOException {
     file.force();
     index.seal();
-    times.force();
+    times.file().force();
   }
 
   /** Forces the indexes, which {@link SegmentFile#force} of the data leaves out. */
   void forceIndexes() throws IOException {
-    index.force();
-    times.force();
+    index.file().force();
+    times.file().force();
   }
 
   /** Cuts to {@code newSize} bytes that end at {@code newNextOffset}; durable on return. */
@@ -386,7 +386,7 @@ final class Segment {
     times.clear();
     restoreTimes(size, nextOffset, indexIntervalBytes);
     completeTimes();
-    times.force();
+    times.file().force();
     return largestTimestamp == NO_TIMESTAMP;
   }
 
@@ -408,14 +408,8 @@ final class Segment {
   // ---- end
 
   void close() throws IOException {
-    try {
+    try (var _ = times.file(); var _ = index.file()) {
       file.close();
-    } finally {
-      try {
-        index.close();
-      } finally {
-        times.close();
-      }
     }
   }
 

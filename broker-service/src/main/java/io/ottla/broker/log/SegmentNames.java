@@ -39,7 +39,6 @@ final class SegmentNames {
     return digits(offset) + PRODUCERS_SUFFIX;
   }
 
-  /** Whether the file belongs to a segment. */
   static boolean isOfSegment(String name) {
     return isSegment(name, LOG_SUFFIX) || isSegment(name, INDEX_SUFFIX) || isSegment(name, TIME_INDEX_SUFFIX);
   }

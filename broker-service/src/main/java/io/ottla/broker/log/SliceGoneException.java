@@ -4,7 +4,6 @@ package io.ottla.broker.log;
 public final class SliceGoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the slice. */
   public SliceGoneException(String message, Throwable cause) {
     super(message, cause);
   }

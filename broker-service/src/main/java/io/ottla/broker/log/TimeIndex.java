@@ -19,7 +19,6 @@ final class TimeIndex {
   static final int ENTRY_BYTES = 12;
   private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
 
-  /** One entry. */
   record Entry(long timestamp, int relativeOffset) {}
 
   private final SegmentFile file;
@@ -35,7 +34,6 @@ final class TimeIndex {
     return file;
   }
 
-  /** Number of entries. */
   int count() {
     return count;
   }
@@ -82,7 +80,6 @@ final class TimeIndex {
     return size % ENTRY_BYTES == 0;
   }
 
-  /** Empties the file. */
   void clear() throws IOException {
     keep(0, -1);
   }
@@ -109,14 +106,6 @@ final class TimeIndex {
     }
   }
 
-  void force() throws IOException {
-    file.force();
-  }
-
-  void close() throws IOException {
-    file.close();
-  }
-
   /** Number of entries with a timestamp below this one. */
   int countBefore(long timestamp) throws IOException {
     int low = 0;
@@ -132,7 +121,6 @@ final class TimeIndex {
     return low;
   }
 
-  /** The i-th entry. */
   Entry entry(int i) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES);
     file.read(bytes, (long) i * ENTRY_BYTES);

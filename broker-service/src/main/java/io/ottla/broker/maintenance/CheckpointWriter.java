@@ -64,7 +64,6 @@ public final class CheckpointWriter implements AutoCloseable {
     }
   }
 
-  /** Starts the threads. */
   public void start() {
     threads.values().forEach(LoopThread::start);
     periodic.start();

@@ -1,21 +1,19 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.log.CleanedGroup;
+import io.ottla.broker.log.Cleaning;
+import io.ottla.broker.log.Cleaning.CleaningLimits;
+import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.partition.LocalReplica;
+import io.ottla.common.time.TimeInterval;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.broker.lifecycle.BrokerClock;
-import io.ottla.broker.log.CleanedGroup;
-import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.CleaningLimits;
-import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.partition.LocalReplica;
-import io.ottla.common.time.TimeInterval;
 
 /**
  * Cleans compacted logs, the one with the most to clean first, at a bounded pace so that it takes neither the disk nor
@@ -48,7 +46,6 @@ public final class LogCleaner implements AutoCloseable {
     this.bytesPerSecond = BYTES_PER_SECOND / cleaners;
   }
 
-  /** Starts the thread. */
   public void start() {
     thread.start();
   }

@@ -21,13 +21,11 @@ public final class LogRetention implements AutoCloseable {
   private final BrokerClock clock;
   private final LoopThread thread = new LoopThread(work -> new Thread(work, "ottla-retention"), this::run);
 
-  /** Looks after these replicas once it is started. */
   public LogRetention(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock) {
     this.replicas = replicas;
     this.clock = clock;
   }
 
-  /** Starts the thread. */
   public void start() {
     thread.start();
   }

@@ -32,7 +32,6 @@ public sealed interface AppendOutcome {
    *     single records
    */
   record Failed(ErrorCode code, String message, List<RefusedRecord> records) implements AppendOutcome {
-    /** Copies the list. */
     public Failed {
       records = List.copyOf(records);
     }

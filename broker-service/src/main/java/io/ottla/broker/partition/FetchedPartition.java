@@ -34,7 +34,6 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
     return new FetchedPartition(topicId, partition, null, leaderEpoch, highWatermark, logStartOffset, null, batches);
   }
 
-  /** Bytes of the records. */
   public int sizeInBytes() {
     return records == null ? 0 : records.remaining();
   }

@@ -7,7 +7,6 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -22,8 +21,6 @@ public final class ForceLoop implements AutoCloseable {
   private static final int WINDOW = 16;
   private static final long CLOSE_SECONDS = 10;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition work = lock.newCondition();
   private final Runnable wake = this::wake;
   private Set<LocalReplica> queued = new LinkedHashSet<>();
   private Set<LocalReplica> inline = new LinkedHashSet<>();
@@ -52,12 +49,9 @@ public final class ForceLoop implements AutoCloseable {
   /** Requests a flush of all earlier appends to the replica. Any thread. */
   public void request(LocalReplica replica, EventLoop loop) {
     boolean inLoop;
-    lock.lock();
-    try {
+    synchronized (this) {
       inLoop = replica.context().forceBeforeAck() && isQuick() && loop.defer(Phase.FLUSH, new InlineFlush(this, loop));
       (inLoop ? inline : queued).add(replica);
-    } finally {
-      lock.unlock();
     }
     if (!inLoop) {
       loop.coalesce(wake);
@@ -84,29 +78,19 @@ public final class ForceLoop implements AutoCloseable {
   }
 
   /** After a stall of the event loop, its replicas are left to this class's thread. */
-  private Set<LocalReplica> takeInline(boolean inLoop) {
-    lock.lock();
-    try {
-      Set<LocalReplica> next = inline;
-      inline = new LinkedHashSet<>();
-      if (inLoop && !stopping) {
-        return next;
-      }
-      queued.addAll(next);
-      work.signal();
-      return Set.of();
-    } finally {
-      lock.unlock();
+  private synchronized Set<LocalReplica> takeInline(boolean inLoop) {
+    Set<LocalReplica> next = inline;
+    inline = new LinkedHashSet<>();
+    if (inLoop && !stopping) {
+      return next;
     }
+    queued.addAll(next);
+    notifyAll();
+    return Set.of();
   }
 
-  private void wake() {
-    lock.lock();
-    try {
-      work.signal();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized void wake() {
+    notifyAll();
   }
 
   private void run() {
@@ -115,29 +99,25 @@ public final class ForceLoop implements AutoCloseable {
     }
   }
 
-  private Set<LocalReplica> take() {
-    lock.lock();
-    try {
-      while (queued.isEmpty() && !stopping) {
-        work.awaitUninterruptibly();
+  private synchronized Set<LocalReplica> take() {
+    while (queued.isEmpty() && !stopping) {
+      try {
+        wait();
+      } catch (InterruptedException e) {
+        // Only close() stops this thread, because acknowledgements depend on it.
       }
-      Set<LocalReplica> next = queued;
-      queued = new LinkedHashSet<>(); // from here on a new append needs a new flush
-      return next;
-    } finally {
-      lock.unlock();
     }
+    Set<LocalReplica> next = queued;
+    queued = new LinkedHashSet<>(); // from here on a new append needs a new flush
+    return next;
   }
 
   /** Completes the requested flushes and stops the thread. */
   @Override
   public void close() {
-    lock.lock();
-    try {
+    synchronized (this) {
       stopping = true;
-      work.signal();
-    } finally {
-      lock.unlock();
+      notifyAll();
     }
     NodeThreads.join(thread);
     awaitInlineFlush();

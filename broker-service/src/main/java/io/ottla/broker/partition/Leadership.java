@@ -10,7 +10,6 @@ import java.util.function.Consumer;
  * epoch, and no other begins under its name: what is appended or committed here belongs to this epoch. Any thread.
  */
 public interface Leadership {
-  /** The leader epoch. */
   int epoch();
 
   /** The log end when this was asked for: all that was acknowledged before lies below. */

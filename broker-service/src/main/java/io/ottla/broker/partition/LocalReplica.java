@@ -169,7 +169,6 @@ public final class LocalReplica {
 
   // ---- ISR
 
-  /** Proposes an ISR change if one is due. */
   public void checkIsr() {
     followerLag = 0;
     if (!leads || atRest) {
@@ -214,7 +213,6 @@ public final class LocalReplica {
     });
   }
 
-  /** Records the duration of a flush. */
   void forced(long nanos) {
     dir.forces().forced(nanos);
     context.observer().forced(dir.name(), nanos);

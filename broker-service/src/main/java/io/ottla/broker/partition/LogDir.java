@@ -51,37 +51,30 @@ public final class LogDir {
     this.forces = new ForceLoop(name);
   }
 
-  /** Its path, for people. */
   public String name() {
     return name;
   }
 
-  /** Its directory id. */
   public UUID id() {
     return id;
   }
 
-  /** Its logs. */
   public LogStore store() {
     return store;
   }
 
-  /** What it says about its replicas and the broker's registrations. */
   public DirectoryState manifest() {
     return manifest;
   }
 
-  /** Replicas that lay in it at start, damaged ones included. */
   public List<TopicIdPartition> found() {
     return found;
   }
 
-  /** Forces its logs. */
   public ForceLoop forces() {
     return forces;
   }
 
-  /** The threads that run its file I/O. */
   public DirectoryIo io() {
     return io;
   }
@@ -91,7 +84,6 @@ public final class LogDir {
     return io.isStalled(DirectoryIo.LONG_STALL_MS);
   }
 
-  /** Whether it is in service. */
   public boolean isOnline() {
     return online;
   }
@@ -108,7 +100,6 @@ public final class LogDir {
     return full;
   }
 
-  /** Notes whether there was room. */
   public void full(boolean now) {
     full = now;
   }

@@ -4,7 +4,6 @@ import io.ottla.common.wire.ForwardReadRequest;
 
 /** Where in a partition to begin to read. */
 public sealed interface OffsetSpec {
-  /** At an offset. */
   record At(long offset) implements OffsetSpec {
     @Override
     public String toString() {
@@ -25,7 +24,6 @@ public sealed interface OffsetSpec {
    */
   record AtTime(long timestamp) implements OffsetSpec {}
 
-  /** The first readable offset. */
   static OffsetSpec earliest() {
     return new Earliest();
   }

@@ -44,7 +44,6 @@ public final class Partition {
   private final PartitionContext context;
   private final FetchRotation rotation = new FetchRotation();
 
-  /** Answers from this replica. */
   public Partition(LocalReplica replica, PartitionContext context) {
     this.id = replica.id();
     this.log = replica.log();
@@ -53,7 +52,6 @@ public final class Partition {
     this.context = context;
   }
 
-  /** The replica that answers. */
   public LocalReplica replica() {
     return replica;
   }
@@ -195,17 +193,22 @@ public final class Partition {
       if (!context.purgatory().admit()) {
         throw new OttlaException(ErrorCode.BUSY, "too many reads wait on this broker");
       }
-      DelayedRead read = new DelayedRead(context.purgatory(), offset, maxBytes, minBytes, memory,
-          waiting -> resume(waiting, false));
+      Retry retry = (now, expired) -> find(now, offset, maxBytes, expired ? 0 : Math.max(1, minBytes), memory);
+      DelayedRead read = new DelayedRead(context.purgatory(), waiting -> resume(waiting, retry, false));
       if (park(read, committed.highWatermark())) {
-        read.expireAfter(maxWaitMs, () -> Thread.startVirtualThread(() -> resume(read, true)));
+        read.expireAfter(maxWaitMs, () -> Thread.startVirtualThread(() -> resume(read, retry, true)));
       } else {
-        resume(read, false);
+        resume(read, retry, false);
       }
       return read.answer();
     } catch (OttlaException | LogFailedException | IllegalStateException e) {
       return CompletableFuture.completedFuture(readFailure(e));
     }
+  }
+
+  /** Repeats a delayed read. Returns null if there are still too few records. */
+  private interface Retry {
+    ReadOutcome.@Nullable Ok read(CommittedLog committed, boolean expired);
   }
 
   private ReadOutcome.@Nullable Ok find(CommittedLog committed, long offset, int maxBytes, int minBytes,
@@ -265,12 +268,11 @@ public final class Partition {
   }
 
   /** Looks again for a waiting read. Runs on a thread that may read files. */
-  private void resume(DelayedRead read, boolean expired) {
+  private void resume(DelayedRead read, Retry retry, boolean expired) {
     try {
       while (!read.isAnswered()) {
         CommittedLog committed = committed();
-        ReadOutcome.Ok found = find(committed, read.offset(), read.maxBytes(),
-            expired ? 0 : Math.max(1, read.minBytes()), read.memory());
+        ReadOutcome.Ok found = retry.read(committed, expired);
         if (found != null) {
           replica.lock().runOrDefer(() -> replica.waiters().remove(read));
           read.answer(found);

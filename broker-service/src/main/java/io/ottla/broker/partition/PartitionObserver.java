@@ -8,56 +8,35 @@ import io.ottla.broker.replica.port.ReplicaAlarms;
  */
 public interface PartitionObserver {
   /** Counts nothing. */
-  PartitionObserver NONE = new PartitionObserver() {
-    @Override
-    public void forced(String logDir, long nanos) {
-    }
-
-    @Override
-    public void appended(String topic, long records, int bytes) {
-    }
-
-    @Override
-    public void acknowledged(long appendNanos, long acksNanos) {
-    }
-
-    @Override
-    public void read(String topic, int bytes, long nanos) {
-    }
-
-    @Override
-    public void isrChanged(int before, int after) {
-    }
-
-    @Override
-    public void alarm(ReplicaAlarms.Kind kind) {
-    }
-
-    @Override
-    public void closed(String topic) {
-    }
-  };
+  PartitionObserver NONE = new PartitionObserver() {};
 
   /** Records were forced. */
-  void forced(String logDir, long nanos);
+  default void forced(String logDir, long nanos) {
+  }
 
   /** A client's records were appended here, by the leader. */
-  void appended(String topic, long records, int bytes);
+  default void appended(String topic, long records, int bytes) {
+  }
 
   /**
    * A client's batch took so long to get into the log here, and then to get its acks, or word that they do not come.
    */
-  void acknowledged(long appendNanos, long acksNanos);
+  default void acknowledged(long appendNanos, long acksNanos) {
+  }
 
   /** Records leave for a client from here, the leader, which took so long to read them. */
-  void read(String topic, int bytes, long nanos);
+  default void read(String topic, int bytes, long nanos) {
+  }
 
   /** A partition led here has another number of in-sync replicas. */
-  void isrChanged(int before, int after);
+  default void isrChanged(int before, int after) {
+  }
 
   /** Something that must not happen. */
-  void alarm(ReplicaAlarms.Kind kind);
+  default void alarm(ReplicaAlarms.Kind kind) {
+  }
 
   /** A partition of the topic is here no longer. */
-  void closed(String topic);
+  default void closed(String topic) {
+  }
 }

@@ -59,12 +59,10 @@ public class Purgatory implements AutoCloseable {
     return timer.schedule(expire, delayMs, TimeUnit.MILLISECONDS);
   }
 
-  /** Number of waits. */
   public int waiting() {
     return waits.get();
   }
 
-  /** Number of reads among them. */
   public int waitingReads() {
     return reads.get();
   }

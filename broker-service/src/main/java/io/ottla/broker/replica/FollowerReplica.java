@@ -1,13 +1,13 @@
 package io.ottla.broker.replica;
 
-import java.util.UUID;
-
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.replica.ReplicaContext.HighWatermark;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import java.util.UUID;
 
 /**
  * A replica that copies its leader's log in one leader epoch. It truncates by epoch only, never to its high watermark,

@@ -1,9 +1,10 @@
 package io.ottla.broker.replica;
 
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.replica.ReplicaContext.HighWatermark;
+import io.ottla.broker.replica.ReplicaRole.IdleReplica;
 import io.ottla.broker.replica.port.ReplicaAlarms;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This broker's replica of one partition; the owner of its role. Not thread-safe: used under the partition's lock.
@@ -74,7 +75,6 @@ public final class PartitionReplica {
     return role instanceof FollowerReplica follower ? follower : null;
   }
 
-  /** The log. */
   public ReplicaLog log() {
     return context.log();
   }
@@ -96,7 +96,7 @@ public final class PartitionReplica {
     switch (current) {
       case LeaderReplica leader -> leader.update(view);
       case FollowerReplica follower -> follower.update(view);
-      case IdleReplica idle -> idle.update(view);
+      case IdleReplica _ -> role = new IdleReplica(view);
     }
     return Transition.UPDATED;
   }

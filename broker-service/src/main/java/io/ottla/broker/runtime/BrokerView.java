@@ -6,7 +6,6 @@ import io.ottla.common.metadata.MetadataImage;
 
 /** What this broker knows of itself and the cluster. Any thread. */
 public interface BrokerView {
-  /** This broker's node id. */
   int brokerId();
 
   /** The epoch of this process's registration, -1 before there is one. */

@@ -313,7 +313,6 @@ final class HostedPartitions {
     return false;
   }
 
-  /** Takes a topic's settings over. */
   void configure(LocalReplica replica, TopicImage topic, MetadataImage image) {
     replica.log().updateConfig(configs.configOf(topic, image));
   }

@@ -1,15 +1,5 @@
 package io.ottla.broker.runtime;
 
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.partition.LocalReplica;
@@ -22,6 +12,11 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.AlterPartitionsRequest;
 import io.ottla.common.wire.AlterPartitionsResponse;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Looks for followers that fall behind, carries ISR proposals to the controllers, several in one call, and brings the
@@ -43,8 +38,6 @@ final class IsrLoop implements AutoCloseable {
   private final MonotonicClock clock;
   private final long checkEveryMs;
   private final Supplier<? extends Iterable<LocalReplica>> replicas;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition work = lock.newCondition();
   private final Thread thread = NodeThreads.loop("ottla-isr", this::run);
   private final WaitingProposals<Sent> outbox = new WaitingProposals<>();
   private boolean stopping;
@@ -63,14 +56,9 @@ final class IsrLoop implements AutoCloseable {
   }
 
   /** Takes a proposal to the controllers and brings the answer back; returns at once. */
-  void send(LocalReplica replica, IsrProposal proposal) {
-    lock.lock();
-    try {
-      outbox.add(replica.id(), new Sent(replica, proposal));
-      work.signal();
-    } finally {
-      lock.unlock();
-    }
+  synchronized void send(LocalReplica replica, IsrProposal proposal) {
+    outbox.add(replica.id(), new Sent(replica, proposal));
+    notifyAll();
   }
 
   private void run() {
@@ -97,20 +85,15 @@ final class IsrLoop implements AutoCloseable {
   }
 
   /** Waits for proposals or the time of the next check; null at the end. */
-  private @Nullable List<Sent> takeUntil(long checkAtMs) {
-    lock.lock();
+  private synchronized @Nullable List<Sent> takeUntil(long checkAtMs) {
     try {
-      while (outbox.isEmpty() && !stopping) {
-        long left = checkAtMs - clock.millis();
-        if (left <= 0 || !work.await(left, TimeUnit.MILLISECONDS)) {
-          break;
-        }
+      for (long left = checkAtMs - clock.millis(); left > 0 && outbox.isEmpty() && !stopping;) {
+        wait(left);
+        left = checkAtMs - clock.millis();
       }
       return stopping ? null : outbox.take(MAX_PROPOSALS);
     } catch (InterruptedException e) {
       return null;
-    } finally {
-      lock.unlock();
     }
   }
 
@@ -159,12 +142,9 @@ final class IsrLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    lock.lock();
-    try {
+    synchronized (this) {
       stopping = true;
-      work.signal();
-    } finally {
-      lock.unlock();
+      notifyAll();
     }
     NodeThreads.join(thread);
   }

@@ -30,6 +30,7 @@ import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.BrokerStates;
+import io.ottla.broker.runtime.FetchServices.FetchSettings;
 import io.ottla.common.config.NodeConfig.BrokerSettings;
 import io.ottla.common.disk.DirectoryIo;
 import io.ottla.common.error.ErrorCode;
@@ -140,7 +141,6 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         PartitionReplica::new);
   }
 
-  /** Starts the threads. */
   public void start() {
     dirs.forEach(dir -> dir.forces().start());
     isrLoop.start();
@@ -319,7 +319,6 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return partitions.replicas().stream().mapToLong(LocalReplica::followerLag).max().orElse(0);
   }
 
-  /** Counts the replicas. */
   public Counts counts() {
     int leaders = 0;
     int never = 0;
@@ -332,7 +331,6 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return new Counts(partitions.count(), leaders, never, catchingUp, offline.count());
   }
 
-  /** Counts the idempotent producers. */
   public ProducerCounts producers() {
     long remembered = 0;
     for (LocalReplica hosted : partitions.replicas()) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 public final class ForeignDirectoryException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the directory, and whose it is. */
   public ForeignDirectoryException(String message) {
     super(message);
   }

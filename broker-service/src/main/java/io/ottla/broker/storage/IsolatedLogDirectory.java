@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 public final class IsolatedLogDirectory extends DecoratedLogDirectory {
   private final DirectoryIo io;
 
-  /** Wraps an open directory. */
   public IsolatedLogDirectory(LogDirectory disk, DirectoryIo io) {
     super(disk);
     this.io = io;

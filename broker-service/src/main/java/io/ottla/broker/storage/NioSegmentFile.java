@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * descriptor, a read or truncation waits, an append is rejected, and a flush fails.
  */
 final class NioSegmentFile implements SegmentFile, JournalFile {
-  /** One operation on the channel. */
   private interface Operation {
     long on(FileChannel channel) throws IOException;
   }

@@ -3,7 +3,7 @@ package io.ottla.broker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.CleaningLimits;
+import io.ottla.broker.log.Cleaning.CleaningLimits;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;

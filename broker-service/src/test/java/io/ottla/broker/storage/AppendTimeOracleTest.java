@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.CleaningLimits;
+import io.ottla.broker.log.Cleaning.CleaningLimits;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;

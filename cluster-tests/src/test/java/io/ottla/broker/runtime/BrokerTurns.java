@@ -15,6 +15,7 @@ import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
 import io.ottla.broker.replica.IsrAnswer;
 import io.ottla.broker.replica.PartitionReplica;
+import io.ottla.broker.runtime.FetchServices.FetchSettings;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

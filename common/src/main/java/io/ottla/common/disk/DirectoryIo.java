@@ -43,14 +43,12 @@ public final class DirectoryIo {
   /** One call of the file system. */
   @FunctionalInterface
   public interface Operation<T extends @Nullable Object> {
-    /** Runs the call on the current thread. */
     T run() throws IOException;
   }
 
   /** One call of the file system that has no result. */
   @FunctionalInterface
   public interface Action {
-    /** Runs the call on the current thread. */
     void run() throws IOException;
   }
 
@@ -72,7 +70,6 @@ public final class DirectoryIo {
     this(name, MonotonicClock.system());
   }
 
-  /** Measures stalls with the given clock. */
   public DirectoryIo(String name, MonotonicClock clock) {
     this.clock = clock;
     this.name = name;

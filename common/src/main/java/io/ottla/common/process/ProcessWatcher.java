@@ -40,7 +40,6 @@ public interface ProcessWatcher<K> extends AutoCloseable {
     void gone(K key, long observedMs);
   }
 
-  /** Makes watchers. */
   interface Factory {
     /** A watcher of nothing yet. */
     <K> ProcessWatcher<K> create(Listener<K> listener);

@@ -2,12 +2,9 @@ package io.ottla.common.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * What web servers and libraries unpack, in a directory of the node's own: the start script sets {@code java.io.tmpdir}
@@ -31,24 +28,11 @@ public final class TemporaryFiles {
     }
     try {
       Files.createDirectories(directory);
-      Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-          Files.delete(file);
-          return FileVisitResult.CONTINUE;
+      try (Stream<Path> tree = Files.walk(directory)) {
+        for (Path path : tree.skip(1).toList().reversed()) { // children before their directory
+          Files.delete(path);
         }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path emptied, @Nullable IOException failure) throws IOException {
-          if (failure != null) {
-            throw failure;
-          }
-          if (!emptied.equals(directory)) {
-            Files.delete(emptied);
-          }
-          return FileVisitResult.CONTINUE;
-        }
-      });
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("the temporary directory " + directory + " cannot be used", e);
     }

@@ -22,7 +22,6 @@ public final class FrameReader {
   private @Nullable Incoming current;
   private int left;
 
-  /** Takes the messages. */
   public interface Receiver {
     /**
      * A message begins.

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.WritableByteChannel;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -52,11 +53,7 @@ final class HttpCalls implements AutoCloseable {
   }
 
   private static byte[] joined(ByteBuffer... body) {
-    int length = 0;
-    for (ByteBuffer part : body) {
-      length += part.remaining();
-    }
-    ByteBuffer whole = ByteBuffer.allocate(length);
+    ByteBuffer whole = ByteBuffer.allocate(Arrays.stream(body).mapToInt(ByteBuffer::remaining).sum());
     for (ByteBuffer part : body) {
       whole.put(part.duplicate());
     }
@@ -90,13 +87,9 @@ final class HttpCalls implements AutoCloseable {
 
   private record Answer(int kind, List<ByteBuffer> body) {
     void write(HttpServletResponse response) throws IOException {
-      long length = 0;
-      for (ByteBuffer part : body) {
-        length += part.remaining();
-      }
       response.setStatus(kind == PendingCalls.DONE ? HttpServletResponse.SC_OK
           : HttpServletResponse.SC_SERVICE_UNAVAILABLE);
-      response.setContentLengthLong(length);
+      response.setContentLengthLong(body.stream().mapToLong(ByteBuffer::remaining).sum());
       WritableByteChannel out = Channels.newChannel(response.getOutputStream());
       for (ByteBuffer part : body) {
         out.write(part.duplicate());

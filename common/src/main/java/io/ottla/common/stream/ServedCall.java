@@ -64,7 +64,6 @@ public final class ServedCall {
     send(PendingCalls.DONE, body);
   }
 
-  /** Refuses. */
   public void refuse(ErrorCode code, String message) {
     send(PendingCalls.REFUSED, ByteBuffer.wrap(WireJson.write(new ErrorReply(code, message, null))));
   }

@@ -5,6 +5,7 @@ import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.stream.ClientConnection.NoStreamException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

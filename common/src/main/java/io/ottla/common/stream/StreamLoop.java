@@ -96,7 +96,6 @@ public final class StreamLoop implements AutoCloseable {
     return calls;
   }
 
-  /** The client for a peer. */
   public StreamClient to(Endpoint peer) {
     return clients.computeIfAbsent(peer, at -> new StreamClient(this, faults, at.host(), at.port()));
   }

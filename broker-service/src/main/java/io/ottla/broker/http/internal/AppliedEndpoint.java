@@ -17,12 +17,10 @@ public final class AppliedEndpoint {
 
   private final MetadataCatalog catalog;
 
-  /** Tells of {@code catalog}. */
   public AppliedEndpoint(MetadataCatalog catalog) {
     this.catalog = catalog;
   }
 
-  /** Adds the route. */
   public void addTo(InternalServer server) {
     server.route("GET", AppliedResponse.PATH, this::applied);
   }

@@ -238,14 +238,10 @@ public final class ReplicaEndpoints {
     try {
       return future.get();
     } catch (InterruptedException e) {
-      throw stopping();
+      Thread.currentThread().interrupt();
+      throw new OttlaException(ErrorCode.INDETERMINATE, "this broker is stopping");
     } catch (java.util.concurrent.ExecutionException e) {
       throw new IllegalStateException("outcomes are values, not exceptions", e);
     }
-  }
-
-  private static OttlaException stopping() {
-    Thread.currentThread().interrupt();
-    return new OttlaException(ErrorCode.INDETERMINATE, "this broker is stopping");
   }
 }

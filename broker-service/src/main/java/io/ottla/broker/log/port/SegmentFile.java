@@ -13,7 +13,6 @@ public interface SegmentFile extends AutoCloseable {
   /** The file's name within its directory. */
   String name();
 
-  /** Bytes in the file. */
   long size() throws IOException;
 
   /**

@@ -14,7 +14,6 @@ public final class StorageFullException extends IOException {
     super(message);
   }
 
-  /** Wraps the operating system's error. */
   public StorageFullException(String message, Throwable cause) {
     super(message, cause);
   }

@@ -3,7 +3,6 @@ package io.ottla.broker.replica.port;
 /** Told of what must not happen in correct operation. */
 @FunctionalInterface
 public interface ReplicaAlarms {
-  /** Kinds of alarms. */
   enum Kind {
     /** A follower had to remove records below its high watermark: an unclean election, or a bug. */
     TRUNCATED_BELOW_HIGH_WATERMARK,
@@ -13,6 +12,5 @@ public interface ReplicaAlarms {
     DIVERGENCE_WITHOUT_PROGRESS
   }
 
-  /** One occurrence. */
   void raise(Kind kind, String detail);
 }
