@@ -29,7 +29,6 @@ import io.ottla.broker.group.CommittedOffset;
 import io.ottla.broker.group.Delivery;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
-import io.ottla.broker.group.GroupError;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupRecord;
 import io.ottla.broker.group.GroupSettings;
@@ -426,7 +425,7 @@ final class CoordinatorShard {
           .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata(),
               one.getValue().isStart()))
           .toList());
-      case Refused(GroupError error, String message) -> new Refused<>(error, message);
+      case Refused(ErrorCode error, String message) -> new Refused<>(error, message);
     };
     return new Answer<>(result, answer.offset(), answer.appended());
   }

@@ -3,7 +3,6 @@ package io.ottla.broker.coordinator;
 import io.ottla.broker.group.Answer;
 import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
-import io.ottla.broker.group.GroupError;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -45,33 +44,12 @@ final class PendingCall {
       }
       switch (decided.result()) {
         case Accepted<?>(Object value) -> answer.complete(value);
-        case Refused<?>(GroupError error, String message) -> fail(new OttlaException(codeOf(error), message));
+        case Refused<?>(ErrorCode error, String message) -> fail(new OttlaException(error, message));
       }
     });
   }
 
   void fail(OttlaException failure) {
     answer.completeExceptionally(failure);
-  }
-
-  /** What brokers and clients are told. */
-  private static ErrorCode codeOf(GroupError error) {
-    return switch (error) {
-      case COORDINATOR_LOADING -> ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-      case NOT_COORDINATOR -> ErrorCode.NOT_COORDINATOR;
-      case UNKNOWN_GROUP -> ErrorCode.GROUP_ID_NOT_FOUND;
-      case UNKNOWN_MEMBER -> ErrorCode.UNKNOWN_MEMBER_ID;
-      case MEMBER_EXISTS -> ErrorCode.MEMBER_EXISTS;
-      case CONCURRENT_POLL, POLL_OVER -> ErrorCode.CONCURRENT_POLL;
-      case FENCED_MEMBER, STALE_MEMBER_EPOCH, NOT_ASSIGNED, NOT_SUBSCRIBED, SUBSCRIPTION_CONFLICT, GROUP_NOT_EMPTY,
-          TOO_MANY_MEMBERS, UNREADABLE_GROUP, UNEXPECTED_OFFSET ->
-          ErrorCode.ILLEGAL_GROUP_STATE;
-      case UNKNOWN_TOPIC -> ErrorCode.UNKNOWN_TOPIC;
-      case UNKNOWN_PARTITION -> ErrorCode.UNKNOWN_PARTITION;
-      case INVALID_OFFSET, INVALID_PATTERN -> ErrorCode.INCOMPLETE_REQUEST;
-      case INVALID_NAME -> ErrorCode.INVALID_GROUP_ID;
-      case TOO_LARGE -> ErrorCode.RECORD_TOO_LARGE;
-      case COORDINATOR_FULL -> ErrorCode.BUSY;
-    };
   }
 }

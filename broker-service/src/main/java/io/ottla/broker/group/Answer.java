@@ -1,5 +1,7 @@
 package io.ottla.broker.group;
 
+import io.ottla.common.error.ErrorCode;
+
 /**
  * An answer that must wait: it may rest on records that could still be lost. It is to be given when the high watermark
  * has reached {@code offset} in the leader epoch of the coordinator that made it. If that epoch ends first, the effect
@@ -22,5 +24,5 @@ public record Answer<A>(Result<A> result, long offset, boolean appended) {
    * @param error why, for programs
    * @param message why, for people
    */
-  public record Refused<A>(GroupError error, String message) implements Result<A> {}
+  public record Refused<A>(ErrorCode error, String message) implements Result<A> {}
 }

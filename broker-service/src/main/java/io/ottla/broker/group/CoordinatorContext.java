@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
 import io.ottla.broker.group.Answer.Result;
+import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.Topics.Topic;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -128,7 +129,7 @@ class CoordinatorContext {
   Topics topics() {
     Topics known = topics;
     if (known == null) {
-      throw new RefusedException(GroupError.COORDINATOR_LOADING, "The coordinator does not know the topics yet.");
+      throw new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The coordinator does not know the topics yet.");
     }
     return known;
   }
@@ -142,19 +143,22 @@ class CoordinatorContext {
   /** Carries out a call, unless this is not the time. */
   <A> Answer<A> answer(Supplier<A> call) {
     if (closed) {
-      return new Answer<>(new Refused<>(GroupError.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
+      return new Answer<>(new Refused<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
           false);
     }
     if (!isServing()) {
-      return new Answer<>(new Refused<>(GroupError.COORDINATOR_LOADING, "The group's coordinator is loading."), 0,
+      return new Answer<>(new Refused<>(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is "
+          + "loading."), 0,
           false);
     }
     long before = store.endOffset();
     Result<A> result;
     try {
       result = new Accepted<>(call.get());
-    } catch (RefusedException e) {
-      result = new Refused<>(e.error(), e.reason());
+    } catch (AppendFailure e) {
+      throw e;
+    } catch (OttlaException e) {
+      result = new Refused<>(e.code(), e.getMessage());
     }
     return new Answer<>(result, store.endOffset(), store.endOffset() > before);
   }
@@ -180,9 +184,6 @@ class CoordinatorContext {
     try {
       write.run();
       certain = true;
-    } catch (RefusedException e) {
-      certain = true;
-      throw e;
     } catch (OttlaException e) {
       certain = e.code().outcome() == Outcome.REFUSED && e.code() != ErrorCode.NOT_LEADER;
       throw e;
@@ -201,7 +202,7 @@ class CoordinatorContext {
   Group group(String groupId) {
     Group group = store.group(groupId);
     if (group == null) {
-      throw new RefusedException(GroupError.UNKNOWN_GROUP, "Consumer group not found.");
+      throw new OttlaException(ErrorCode.GROUP_ID_NOT_FOUND, "Consumer group not found.");
     }
     return group;
   }
@@ -209,7 +210,7 @@ class CoordinatorContext {
   Group groupOf(String groupId, String memberId) {
     Group group = store.group(groupId);
     if (group == null || !group.members().containsKey(memberId)) {
-      throw new RefusedException(GroupError.UNKNOWN_MEMBER, "Consumer instance not found.");
+      throw new OttlaException(ErrorCode.UNKNOWN_MEMBER_ID, "Consumer instance not found.");
     }
     return group;
   }
@@ -217,14 +218,14 @@ class CoordinatorContext {
   static void requireName(String name) {
     String stored = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     if (name.isEmpty() || name.length() > MAX_NAME || !stored.equals(name)) {
-      throw new RefusedException(GroupError.INVALID_NAME,
+      throw new OttlaException(ErrorCode.INVALID_GROUP_ID,
           "Names of groups and consumers have 1 to " + MAX_NAME + " characters.");
     }
   }
 
   static Position requireOffset(Position position) {
     if (position.offset() < 0) {
-      throw new RefusedException(GroupError.INVALID_OFFSET, "An offset is not negative.");
+      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST, "An offset is not negative.");
     }
     return position;
   }
@@ -232,9 +233,9 @@ class CoordinatorContext {
   /** The partition that a name stands for now. */
   TopicIdPartition resolve(TopicPartition partition) {
     Topic topic = topics().topic(partition.topic()).orElseThrow(
-        () -> new RefusedException(GroupError.UNKNOWN_TOPIC, "Topic '" + partition.topic() + "' not found."));
+        () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + partition.topic() + "' not found."));
     if (partition.partition() < 0 || partition.partition() >= topic.partitions()) {
-      throw new RefusedException(GroupError.UNKNOWN_PARTITION, "Partition " + partition + " not found.");
+      throw new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + partition + " not found.");
     }
     return new TopicIdPartition(topic.id(), partition.partition());
   }

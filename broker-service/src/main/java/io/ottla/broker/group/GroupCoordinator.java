@@ -6,6 +6,8 @@ import io.ottla.broker.group.GroupDescription.Summary;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.GroupStore.AppendFailure;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Murmur2;
 import java.nio.charset.StandardCharsets;
@@ -174,7 +176,7 @@ public final class GroupCoordinator {
         if (newPartitions.isDue(group)) {
           newPartitions.tryRecord(group, now);
         }
-      } catch (OttlaException e) {
+      } catch (AppendFailure e) {
         throw e; // the log fails for all groups alike
       } catch (RuntimeException e) {
         failures.put(group.id(), e);
@@ -256,7 +258,7 @@ public final class GroupCoordinator {
           : context.store().groups().getOrDefault(groupId, new Group(groupId));
       group.members().forEach((id, member) -> {
         if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
-          throw new RefusedException(GroupError.GROUP_NOT_EMPTY, "The group has members that read.");
+          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The group has members that read.");
         }
         entries.add(new OfMember(groupId, id, null));
       });

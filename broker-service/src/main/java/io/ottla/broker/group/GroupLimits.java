@@ -3,6 +3,8 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -60,7 +62,7 @@ final class GroupLimits {
    *
    * @param records the encoded entries, in the same order
    * @param user the authenticated user that the group's offsets count for if they grow
-   * @throws RefusedException if the change exceeds a limit
+   * @throws OttlaException if the change exceeds a limit
    */
   Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {
     Map<TopicIdPartition, Long> offsets = new HashMap<>(); // a request may name a partition twice; the last entry wins
@@ -87,7 +89,7 @@ final class GroupLimits {
     try {
       reservation.take(Kind.OFFSETS, user, offsetGrowth, group.offsetBytes(), group.user());
       reservation.take(Kind.CONSUMERS, memberUser, memberGrowth, 0, null);
-    } catch (RefusedException e) {
+    } catch (OttlaException e) {
       reservation.release();
       throw e;
     }
@@ -99,14 +101,15 @@ final class GroupLimits {
     boolean subscribes = before == null || !before.subscription().equals(next.subscription());
     int max = subscribes ? MAX_SUBSCRIBED_BYTES : MAX_RECORD_BYTES;
     if (recordBytes > max) {
-      throw new RefusedException(GroupError.TOO_LARGE, "The consumer's subscription and assignment take " + recordBytes
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE, "The consumer's subscription and assignment "
+          + "take " + recordBytes
           + " bytes, and the limit is " + max + ". Subscribe to fewer topics, or use more consumers.");
     }
     String user = next.user();
     int half = (settings.maxMembers() + 1) / 2;
     if (before == null && user != null
         && group.members().values().stream().filter(member -> user.equals(member.state().user())).count() >= half) {
-      throw new RefusedException(GroupError.TOO_MANY_MEMBERS, user + " already has " + half + " consumers in group '"
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, user + " already has " + half + " consumers in group '"
           + group.id() + "', which is the limit for one user. Delete consumers that are not needed.");
     }
   }
@@ -115,7 +118,7 @@ final class GroupLimits {
     long offsets = offsetGrowth > 0 ? group.offsetBytes() + offsetGrowth : 0;
     long members = memberGrowth > 0 ? group.memberBytes() + memberGrowth : 0;
     if (Math.max(offsets, members) > settings.maxBytes()) {
-      throw new RefusedException(GroupError.COORDINATOR_FULL,
+      throw new OttlaException(ErrorCode.BUSY,
           "The " + (offsets > members ? "offsets" : "consumers") + " of group '" + group.id() + "' would take "
               + Math.max(offsets, members) + " bytes of memory, and the limit for one group is " + settings.maxBytes()
               + ". Delete those that are not needed, or use several groups.");

@@ -3,6 +3,8 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,13 +30,13 @@ public final class GroupMembers {
       CoordinatorContext.requireName(memberId);
       Group known = context.store().group(groupId);
       if (known != null && known.members().containsKey(memberId)) {
-        throw new RefusedException(GroupError.MEMBER_EXISTS,
+        throw new OttlaException(ErrorCode.MEMBER_EXISTS,
             "The group has a consumer instance of this name; it was last heard of "
                 + Ownership.member(known, memberId).silentMs(now.monotonicMs()) / 1_000 + " s ago.");
       }
       int maxMembers = context.settings().maxMembers();
       if (known != null && known.members().size() >= maxMembers) {
-        throw new RefusedException(GroupError.TOO_MANY_MEMBERS, "A group has at most " + maxMembers + " members.");
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "A group has at most " + maxMembers + " members.");
       }
       context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);
@@ -72,7 +74,7 @@ public final class GroupMembers {
       MemberState state = member.state();
       if (!ends && !(state.subscription() instanceof Subscription.None)
           && state.subscription().isShared() != subscription.isShared()) {
-        throw new RefusedException(GroupError.SUBSCRIPTION_CONFLICT,
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
             "A consumer either subscribes to topics or is assigned partitions; delete its subscription first.");
       }
       if (subscription instanceof Subscription.Pattern(String pattern)) {
@@ -121,7 +123,7 @@ public final class GroupMembers {
     try {
       TopicPattern.of(pattern);
     } catch (IllegalArgumentException e) {
-      throw new RefusedException(GroupError.INVALID_PATTERN, String.valueOf(e.getMessage()));
+      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST, String.valueOf(e.getMessage()));
     }
   }
 }

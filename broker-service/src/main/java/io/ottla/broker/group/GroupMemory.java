@@ -1,5 +1,7 @@
 package io.ottla.broker.group;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -116,7 +118,7 @@ public final class GroupMemory {
      *
      * @param adopted bytes that become this user's with the change
      * @param from the user that those bytes count for until then
-     * @throws RefusedException if they do not fit
+     * @throws OttlaException if they do not fit
      */
     void reserve(Kind kind, @Nullable String user, long more, long adopted, @Nullable String from) {
       synchronized (GroupMemory.this) {
@@ -126,7 +128,7 @@ public final class GroupMemory {
             : "Delete consumers that are not needed, subscribe to fewer topics, or give the brokers a larger heap.";
         String what = kind == Kind.OFFSETS ? "offsets" : "consumers";
         if (used(kind) + more > limit) {
-          throw new RefusedException(GroupError.COORDINATOR_FULL,
+          throw new OttlaException(ErrorCode.BUSY,
               "The group's coordinator has no memory left for " + what
                   + ": the request needs " + more + " bytes, and " + used(kind) + " of " + limit + " are in use. "
                   + remedy);
@@ -137,7 +139,7 @@ public final class GroupMemory {
           long half = (limit - withoutUser) / 2;
           long own = usedByUser.getOrDefault(new Charge(kind, user), 0L) + (user.equals(from) ? 0 : adopted);
           if (own + more > half) {
-            throw new RefusedException(GroupError.COORDINATOR_FULL,
+            throw new OttlaException(ErrorCode.BUSY,
                 "One user may take at most half of a coordinator's memory for " + what + ": the request needs " + more
                     + " bytes, and " + user + " uses " + own + " of " + half + ". " + remedy);
           }

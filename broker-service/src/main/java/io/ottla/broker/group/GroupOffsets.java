@@ -1,6 +1,8 @@
 package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +97,7 @@ public final class GroupOffsets {
       UUID topicId = context.resolve(new TopicPartition(topic, 0)).topicId();
       group.members().forEach((memberId, member) -> {
         if (reads(member.state(), topic)) {
-          throw new RefusedException(GroupError.GROUP_NOT_EMPTY, "Cannot delete the offsets of group '" + groupId
+          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete the offsets of group '" + groupId
               + "' in topic '" + topic + "': consumer '" + memberId + "' reads that topic. Unsubscribe it first.");
         }
       });
@@ -190,7 +192,7 @@ public final class GroupOffsets {
     sessions.resume(group, memberId, now);
     MemberState state = member.state();
     if (epoch.isPresent() && epoch.getAsLong() != state.epoch()) {
-      throw new RefusedException(GroupError.STALE_MEMBER_EPOCH,
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
           "The group has rebalanced: the consumer's partitions have changed since.");
     }
     if (state.subscription() instanceof Subscription.Partitions) {
@@ -201,25 +203,25 @@ public final class GroupOffsets {
 
   private static void requireNoMembers(Group group) {
     if (group.isActive()) {
-      throw new RefusedException(GroupError.GROUP_NOT_EMPTY,
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
           "The group has members that share its partitions, and only they may commit.");
     }
   }
 
-  private static RefusedException notTheMembers(MemberState state, TopicPartition partition) {
+  private static OttlaException notTheMembers(MemberState state, TopicPartition partition) {
     return state.fenced()
         ? fenced()
-        : new RefusedException(GroupError.NOT_ASSIGNED, "No current assignment for partition " + partition + ".");
+        : new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "No current assignment for partition " + partition + ".");
   }
 
-  private static RefusedException fenced() {
-    return new RefusedException(GroupError.FENCED_MEMBER,
+  private static OttlaException fenced() {
+    return new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
         "The group has rebalanced: the consumer was silent for too long, and its partitions went to others.");
   }
 
   private OfOffset commitOf(Group group, TopicIdPartition partition, OffsetCommit offset, Now now) {
     if (offset.metadata().length() > MAX_METADATA) {
-      throw new RefusedException(GroupError.TOO_LARGE,
+      throw new OttlaException(ErrorCode.RECORD_TOO_LARGE,
           "An offset's metadata has at most " + MAX_METADATA + " characters.");
     }
     offset.requireExpected(context.committed(group, partition));

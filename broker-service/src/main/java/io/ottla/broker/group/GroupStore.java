@@ -2,6 +2,8 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +24,18 @@ final class GroupStore {
   private final SortedMap<String, Set<GroupEntry>> unreadable = new TreeMap<>();
   private long endOffset;
   private long metadataIndex;
+
+  /**
+   * A failure of the log. Any other {@link OttlaException} in this package is a decision based on the groups' state, so
+   * its response must wait until that state is committed.
+   */
+  static final class AppendFailure extends OttlaException {
+    private static final long serialVersionUID = 1L;
+
+    private AppendFailure(OttlaException cause) {
+      super(cause.code(), cause.getMessage());
+    }
+  }
 
   GroupStore(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
     this.endOffset = logEndOffset;
@@ -49,11 +63,11 @@ final class GroupStore {
     return unreadable;
   }
 
-  /** @throws RefusedException if a record of the group cannot be read, because its consumers could then skip records */
+  /** @throws OttlaException if a record of the group cannot be read, because its consumers could then skip records */
   @Nullable
   Group group(String id) {
     if (unreadable.containsKey(id)) {
-      throw new RefusedException(GroupError.UNREADABLE_GROUP, "The coordinator cannot read the stored state of group '"
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The coordinator cannot read the stored state of group '"
           + id + "'. If a newer version wrote it, upgrade the brokers; otherwise delete the group.");
     }
     return groups.get(id);
@@ -120,8 +134,8 @@ final class GroupStore {
    * Appends and applies a change of one group that a client has requested.
    *
    * @param user the authenticated user that the group's offsets count for if they grow
-   * @throws RefusedException if the change exceeds a limit; nothing has been appended
-   * @throws io.ottla.common.error.OttlaException as {@link GroupLog#append}
+   * @throws OttlaException if the change exceeds a limit; nothing has been appended
+   * @throws AppendFailure as {@link GroupLog#append}
    */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
     if (entries.isEmpty()) {
@@ -157,7 +171,12 @@ final class GroupStore {
   }
 
   private void append(List<GroupRecord> records) {
-    long end = log.append(records);
+    long end;
+    try {
+      end = log.append(records);
+    } catch (OttlaException e) {
+      throw new AppendFailure(e);
+    }
     records.forEach(this::apply);
     endOffset = end;
   }

@@ -2,6 +2,8 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,14 +65,14 @@ public final class MemberPolls {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
       if (member.state().subscription() instanceof Subscription.None) {
-        throw new RefusedException(GroupError.NOT_SUBSCRIBED,
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
             "Consumer is not subscribed to any topics or assigned any partitions.");
       }
       if (member.isOpenPoll(id)) {
         return new Poll(id, ownership.assignment(group, memberId));
       }
       if (member.isPolling(now.monotonicMs()) && context.isInService(member.server())) {
-        throw new RefusedException(GroupError.CONCURRENT_POLL, "Another poll of this consumer is under way.");
+        throw new OttlaException(ErrorCode.CONCURRENT_POLL, "Another poll of this consumer is under way.");
       }
       newPartitions.tryRecord(group, now);
       sessions.resume(group, memberId, now);
@@ -139,7 +141,7 @@ public final class MemberPolls {
       positions.forEach((partition, position) -> {
         TopicIdPartition id = context.resolve(partition);
         if (!joined.owned().contains(id)) {
-          throw new RefusedException(GroupError.NOT_ASSIGNED,
+          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
               "No current assignment for partition " + partition + ".");
         }
         seeks.put(id, CoordinatorContext.requireOffset(position));
@@ -203,7 +205,7 @@ public final class MemberPolls {
   private static Member requireOpenPoll(Group group, String memberId, long poll) {
     Member member = Ownership.member(group, memberId);
     if (!member.isOpenPoll(poll)) {
-      throw new RefusedException(GroupError.POLL_OVER, "This poll is over.");
+      throw new OttlaException(ErrorCode.CONCURRENT_POLL, "This poll is over.");
     }
     return member;
   }

@@ -2,7 +2,9 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.Topics.Topic;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,7 +54,9 @@ final class NewPartitions {
   void tryRecord(Group group, Now now) {
     try {
       record(group, now);
-    } catch (RefusedException e) {
+    } catch (AppendFailure e) {
+      throw e;
+    } catch (OttlaException e) {
       rejected.add(group);
     }
   }
@@ -60,7 +64,7 @@ final class NewPartitions {
   /**
    * Writes the start positions that the group lacks. This must succeed before a reset policy chooses a start position.
    *
-   * @throws RefusedException if the positions exceed a memory limit
+   * @throws OttlaException if the positions exceed a memory limit
    */
   void record(Group group, Now now) {
     noticeChanges();
@@ -110,7 +114,9 @@ final class NewPartitions {
       if (!(state.subscription() instanceof Subscription.None) && SubscriptionBaseline.of(state).isEmpty()) {
         try {
           context.write(List.of(new OfMember(group.id(), id, SubscriptionBaseline.taken(state, topics))));
-        } catch (RefusedException e) {
+        } catch (AppendFailure e) {
+          throw e;
+        } catch (OttlaException e) {
           return; // the members keep working as before, and the next change of the topics retries
         }
       }

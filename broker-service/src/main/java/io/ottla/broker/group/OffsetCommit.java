@@ -1,5 +1,7 @@
 package io.ottla.broker.group;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,7 @@ public record OffsetCommit(TopicPartition partition, Position position, String m
   void requireExpected(@Nullable CommittedOffset stored) {
     long current = stored == null || stored.isStart() ? NONE : stored.position().offset();
     if (expected != null && current != expected && current != position.offset()) {
-      throw new RefusedException(GroupError.UNEXPECTED_OFFSET, "The committed offset of partition " + partition + " is "
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The committed offset of partition " + partition + " is "
           + current + ", but the commit expected " + expected + ". Nothing was committed. "
           + "Read the committed offsets before you retry.");
     }

@@ -5,6 +5,8 @@ import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.Topics.Topic;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +102,7 @@ final class Ownership {
   static Member member(Group group, String memberId) {
     Member member = group.members().get(memberId);
     if (member == null) {
-      throw new RefusedException(GroupError.UNKNOWN_MEMBER, "Consumer instance not found.");
+      throw new OttlaException(ErrorCode.UNKNOWN_MEMBER_ID, "Consumer instance not found.");
     }
     return member;
   }

@@ -19,7 +19,7 @@ class GroupCoordinatorTest extends GroupFixture {
     accepted(commitForGroup(orders(0), 2));
     GroupCoordinator next = new GroupCoordinator(2, log, SETTINGS);
     next.updateTopics(topics, metadataIndex - 1);
-    assertThat(refused(next.offsets().committed(GROUP))).isEqualTo(GroupError.COORDINATOR_LOADING);
+    assertThat(refused(next.offsets().committed(GROUP))).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     log.records.forEach(next::replay);
     assertThat(next.isServing()).isFalse();
     next.open();
@@ -70,7 +70,7 @@ class GroupCoordinatorTest extends GroupFixture {
       log.failure = failure;
       assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> commitForGroup(orders(0), 2));
       assertThat(coordinator.isClosed()).isTrue();
-      assertThat(refused(coordinator.groups(now()))).isEqualTo(GroupError.NOT_COORDINATOR);
+      assertThat(refused(coordinator.groups(now()))).isEqualTo(ErrorCode.NOT_COORDINATOR);
       log.failure = null;
       failOver();
     }
@@ -81,19 +81,19 @@ class GroupCoordinatorTest extends GroupFixture {
     for (int i = 0; i < SETTINGS.maxMembers(); i++) {
       create("m" + i, false);
     }
-    assertThat(refused(coordinator.members().create(GROUP, "more", new MemberSettings(false, new TreeMap<>()), now())))
-        .isEqualTo(GroupError.TOO_MANY_MEMBERS);
+    assertThat(reason(coordinator.members().create(GROUP, "more", new MemberSettings(false, new TreeMap<>()), now()),
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("at most");
   }
 
   @Test
   void whatAClientSendsIsBounded() {
     join("a", "orders");
     assertThat(refused(coordinator.offsets().commit(GROUP, "a", OptionalLong.empty(),
-        List.of(new OffsetCommit(orders(1), at(7), "x".repeat(4_097))), now()))).isEqualTo(GroupError.TOO_LARGE);
+        List.of(new OffsetCommit(orders(1), at(7), "x".repeat(4_097))), now()))).isEqualTo(ErrorCode.RECORD_TOO_LARGE);
     assertThat(refused(coordinator.members().subscribe(GROUP, "a", names("x".repeat(500_000)), now())))
-        .isEqualTo(GroupError.TOO_LARGE);
-    assertThat(refused(coordinator.members().subscribe(GROUP, "a", new Subscription.Pattern("(a"), now())))
-        .isEqualTo(GroupError.INVALID_PATTERN);
+        .isEqualTo(ErrorCode.RECORD_TOO_LARGE);
+    assertThat(reason(coordinator.members().subscribe(GROUP, "a", new Subscription.Pattern("(a"), now()),
+        ErrorCode.INCOMPLETE_REQUEST)).contains("topic pattern");
   }
 
   @Test

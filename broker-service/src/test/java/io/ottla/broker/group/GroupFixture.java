@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;
 import java.util.List;
@@ -68,9 +69,15 @@ class GroupFixture {
     return ((Accepted<A>) answer.result()).value();
   }
 
-  static GroupError refused(Answer<?> answer) {
+  static ErrorCode refused(Answer<?> answer) {
     assertThat(answer.result()).isInstanceOf(Refused.class);
     return ((Refused<?>) answer.result()).error();
+  }
+
+  /** Asserts that the request was rejected with this code, and returns the message. */
+  static String reason(Answer<?> answer, ErrorCode code) {
+    assertThat(refused(answer)).isEqualTo(code);
+    return ((Refused<?>) answer.result()).message();
   }
 
   static Subscription names(String... names) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.GroupDescription.Summary;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +49,7 @@ class GroupIsolationTest extends GroupFixture {
   void aNewSubscriptionLeavesHeadroomForAnOlderCoordinator() {
     create("a", true);
     assertThat(refused(coordinator.members().subscribe(GROUP, "a", subscriptionOf(499_900), now())))
-        .isEqualTo(GroupError.TOO_LARGE);
+        .isEqualTo(ErrorCode.RECORD_TOO_LARGE);
     subscribe("a", subscriptionOf(498_900));
   }
 
@@ -60,8 +61,10 @@ class GroupIsolationTest extends GroupFixture {
     log.records.add(unreadableOffset());
     failOver();
     assertThat(coordinator.unreadableGroups()).containsExactly(GROUP);
-    assertThat(refused(coordinator.offsets().committed(GROUP))).isEqualTo(GroupError.UNREADABLE_GROUP);
-    assertThat(refused(coordinator.members().create(GROUP, "a", PLAIN, now()))).isEqualTo(GroupError.UNREADABLE_GROUP);
+    assertThat(reason(coordinator.offsets().committed(GROUP), ErrorCode.ILLEGAL_GROUP_STATE))
+        .contains("cannot read the stored state");
+    assertThat(reason(coordinator.members().create(GROUP, "a", PLAIN, now()), ErrorCode.ILLEGAL_GROUP_STATE))
+        .contains("cannot read the stored state");
     accepted(commitFor("other"));
     assertThat(accepted(coordinator.groups(now()))).extracting(Summary::group).containsExactly(GROUP, "other");
     accepted(coordinator.deleteGroup(GROUP));

@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.group.GroupDescription.State;
+import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,7 +56,7 @@ class GroupMembersTest extends GroupFixture {
     join("c", "orders");
     accepted(coordinator.members().delete(GROUP, "b", now()));
     assertThat(owned(poll("c"))).hasSize(4);
-    assertThat(refused(coordinator.members().delete(GROUP, "b", now()))).isEqualTo(GroupError.UNKNOWN_MEMBER);
+    assertThat(refused(coordinator.members().delete(GROUP, "b", now()))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test
@@ -84,7 +85,7 @@ class GroupMembersTest extends GroupFixture {
     join("a", "orders");
     pass(4_000);
     pass(7_000);
-    assertThat(refused(beginPoll("a", 0))).isEqualTo(GroupError.UNKNOWN_MEMBER);
+    assertThat(refused(beginPoll("a", 0))).isEqualTo(ErrorCode.UNKNOWN_MEMBER_ID);
   }
 
   @Test
@@ -114,8 +115,8 @@ class GroupMembersTest extends GroupFixture {
   @Test
   void aMemberSubscribesOrChooses() {
     join("a", "orders");
-    assertThat(refused(coordinator.members().subscribe(GROUP, "a", partitions(orders(1)), now())))
-        .isEqualTo(GroupError.SUBSCRIPTION_CONFLICT);
+    assertThat(reason(coordinator.members().subscribe(GROUP, "a", partitions(orders(1)), now()),
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("either subscribes");
     subscribe("a", new Subscription.None());
     assertThat(owned(subscribe("a", partitions(orders(1))))).containsExactly(id(1, 1));
   }
@@ -123,10 +124,10 @@ class GroupMembersTest extends GroupFixture {
   @Test
   void namesAreTakenOnce() {
     create("a", true);
-    assertThat(refused(coordinator.members().create(GROUP, "a", PLAIN, now()))).isEqualTo(GroupError.MEMBER_EXISTS);
-    assertThat(refused(coordinator.members().create(GROUP, "", PLAIN, now()))).isEqualTo(GroupError.INVALID_NAME);
+    assertThat(refused(coordinator.members().create(GROUP, "a", PLAIN, now()))).isEqualTo(ErrorCode.MEMBER_EXISTS);
+    assertThat(refused(coordinator.members().create(GROUP, "", PLAIN, now()))).isEqualTo(ErrorCode.INVALID_GROUP_ID);
     assertThat(refused(coordinator.members().create("g".repeat(256), "a", PLAIN, now())))
-        .isEqualTo(GroupError.INVALID_NAME);
+        .isEqualTo(ErrorCode.INVALID_GROUP_ID);
     accepted(coordinator.members().create("other", "a", PLAIN, now()));
   }
 

@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.common.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,8 +42,8 @@ class GroupMemoryTest extends GroupFixture {
   /** Repeats a request until it is rejected, and returns the message. */
   private static String fill(IntFunction<Answer<?>> request) {
     for (int i = 0; i < 10_000; i++) {
-      if (request.apply(i).result() instanceof Answer.Refused<?>(GroupError error, String message)) {
-        assertThat(error).isEqualTo(GroupError.COORDINATOR_FULL);
+      if (request.apply(i).result() instanceof Answer.Refused<?>(ErrorCode error, String message)) {
+        assertThat(error).isEqualTo(ErrorCode.BUSY);
         return message;
       }
     }
@@ -71,7 +72,7 @@ class GroupMemoryTest extends GroupFixture {
     poll("a");
     fill(i -> commitAs(null, "g" + i, LONG));
     restartWith(LIMIT / 2);
-    assertThat(refused(commitAs(null, "new", ""))).isEqualTo(GroupError.COORDINATOR_FULL);
+    assertThat(refused(commitAs(null, "new", ""))).isEqualTo(ErrorCode.BUSY);
     accepted(commitAs(null, "g0", LONG));
     accepted(commitAs(null, "g1", ""));
     accepted(coordinator.members().delete(GROUP, "a", now()));
@@ -92,7 +93,7 @@ class GroupMemoryTest extends GroupFixture {
     List<OffsetCommit> offsets = new ArrayList<>(Collections.nCopies(10, new OffsetCommit(orders(0), at(1), "")));
     List.of(1, 2, 3).forEach(partition -> offsets.add(new OffsetCommit(orders(partition), at(1), LONG)));
     assertThat(refused(coordinator.offsets().commitForGroup("g0", offsets, now())))
-        .isEqualTo(GroupError.COORDINATOR_FULL);
+        .isEqualTo(ErrorCode.BUSY);
   }
 
   @Test
@@ -156,14 +157,14 @@ class GroupMemoryTest extends GroupFixture {
     assertThat(fill(i -> createAs("User:eve", "e" + i, "m"))).contains("User:eve", "half");
     assertThat(memory.used(Kind.CONSUMERS)).isBetween(LIMIT * 4 / 10, LIMIT / 2);
     failOver();
-    assertThat(refused(createAs("User:eve", "more", "m"))).isEqualTo(GroupError.COORDINATOR_FULL);
+    assertThat(refused(createAs("User:eve", "more", "m"))).isEqualTo(ErrorCode.BUSY);
     accepted(createAs("User:bob", "b", "m"));
   }
 
   @Test
   void oneUserGetsHalfOfTheMembersOfAGroup() {
     List.of("a", "b", "c").forEach(member -> accepted(createAs("User:eve", GROUP, member)));
-    assertThat(refused(createAs("User:eve", GROUP, "d"))).isEqualTo(GroupError.TOO_MANY_MEMBERS);
+    assertThat(reason(createAs("User:eve", GROUP, "d"), ErrorCode.ILLEGAL_GROUP_STATE)).contains("limit for one user");
     accepted(createAs("User:bob", GROUP, "d"));
   }
 

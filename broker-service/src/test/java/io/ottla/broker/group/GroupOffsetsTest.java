@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -16,10 +17,10 @@ class GroupOffsetsTest extends GroupFixture {
     accepted(commit("a", orders(3), 7));
     accepted(commit("a", orders(3), 5));
     assertThat(committed()).as("its member may go back").isEqualTo(Map.of(orders(3), 5L));
-    assertThat(refused(commit("b", orders(3), 9))).isEqualTo(GroupError.NOT_ASSIGNED);
-    assertThat(refused(commit("a", orders(9), 9))).isEqualTo(GroupError.UNKNOWN_PARTITION);
-    assertThat(refused(commit("a", new TopicPartition("none", 0), 9))).isEqualTo(GroupError.UNKNOWN_TOPIC);
-    assertThat(refused(commit("a", orders(3), -1))).isEqualTo(GroupError.INVALID_OFFSET);
+    assertThat(reason(commit("b", orders(3), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("No current assignment");
+    assertThat(refused(commit("a", orders(9), 9))).isEqualTo(ErrorCode.UNKNOWN_PARTITION);
+    assertThat(refused(commit("a", new TopicPartition("none", 0), 9))).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
+    assertThat(reason(commit("a", orders(3), -1), ErrorCode.INCOMPLETE_REQUEST)).contains("negative");
   }
 
   @Test
@@ -41,9 +42,9 @@ class GroupOffsetsTest extends GroupFixture {
     poll("b");
     pass(1_500);
     poll("b");
-    assertThat(refused(commit("a", orders(0), 5))).isEqualTo(GroupError.FENCED_MEMBER);
-    assertThat(refused(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.empty(), now())))
-        .isEqualTo(GroupError.FENCED_MEMBER);
+    assertThat(reason(commit("a", orders(0), 5), ErrorCode.ILLEGAL_GROUP_STATE)).contains("silent for too long");
+    assertThat(reason(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.empty(), now()),
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("silent for too long");
     poll("a");
     assertThat(committed()).as("what it got before counts no longer").isEmpty();
   }
@@ -53,8 +54,8 @@ class GroupOffsetsTest extends GroupFixture {
     long epoch = join("a", "orders").epoch();
     join("b", "orders");
     poll("a");
-    assertThat(refused(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.of(epoch), now())))
-        .isEqualTo(GroupError.STALE_MEMBER_EPOCH);
+    assertThat(reason(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.of(epoch), now()),
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("partitions have changed");
     accepted(coordinator.members().delete(GROUP, "a", now()));
     assertThat(join("a", "orders").epoch()).isGreaterThan(epoch);
   }
@@ -63,10 +64,10 @@ class GroupOffsetsTest extends GroupFixture {
   void withoutAMemberOnlyAnEmptyGroupIsCommittedTo() {
     accepted(commitForGroup(orders(0), 3));
     join("a", "orders");
-    assertThat(refused(commitForGroup(orders(0), 9))).isEqualTo(GroupError.GROUP_NOT_EMPTY);
+    assertThat(reason(commitForGroup(orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
     create("alone", true);
     subscribe("alone", partitions(orders(0)));
-    assertThat(refused(commit("alone", orders(0), 9))).isEqualTo(GroupError.GROUP_NOT_EMPTY);
+    assertThat(reason(commit("alone", orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
     pass(3_500);
     accepted(commitForGroup(orders(0), 1));
     accepted(commit("alone", orders(0), 2));
@@ -117,7 +118,8 @@ class GroupOffsetsTest extends GroupFixture {
     join("a", "orders");
     accepted(commit("a", orders(0), 700));
     topicsAre(topics.without("orders").with("orders", 2, 4));
-    assertThat(refused(commit("a", orders(0), 700))).as("it speaks of the old one").isEqualTo(GroupError.NOT_ASSIGNED);
+    assertThat(reason(commit("a", orders(0), 700), ErrorCode.ILLEGAL_GROUP_STATE)).as("it speaks of the old "
+        + "one").contains("No current assignment");
     assertThat(committed()).isEmpty();
     assertThat(position(poll("a"), id(2, 0))).as("where its reset policy says").isEqualTo(at(0));
     pass(1);
@@ -148,11 +150,11 @@ class GroupOffsetsTest extends GroupFixture {
   void onlyAGroupThatNobodyReadsInIsDeleted() {
     join("a", "orders");
     accepted(commit("a", orders(0), 7));
-    assertThat(refused(coordinator.deleteGroup(GROUP))).isEqualTo(GroupError.GROUP_NOT_EMPTY);
+    assertThat(reason(coordinator.deleteGroup(GROUP), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
     subscribe("a", new Subscription.None());
     accepted(coordinator.deleteGroup(GROUP));
-    assertThat(refused(coordinator.deleteGroup(GROUP))).isEqualTo(GroupError.UNKNOWN_GROUP);
-    assertThat(refused(coordinator.describe(GROUP, now()))).isEqualTo(GroupError.UNKNOWN_GROUP);
+    assertThat(refused(coordinator.deleteGroup(GROUP))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
+    assertThat(refused(coordinator.describe(GROUP, now()))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     failOver();
     assertThat(accepted(coordinator.groups(now()))).isEmpty();
   }

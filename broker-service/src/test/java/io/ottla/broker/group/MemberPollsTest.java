@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.common.error.ErrorCode;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -82,14 +83,14 @@ class MemberPollsTest extends GroupFixture {
   void onePollAtATime() {
     join("a", "orders");
     Poll first = begin("a");
-    assertThat(refused(beginPoll("a", 100))).isEqualTo(GroupError.CONCURRENT_POLL);
+    assertThat(reason(beginPoll("a", 100), ErrorCode.CONCURRENT_POLL)).contains("Another poll");
     nowMs += 101;
     Poll second = begin("a");
-    assertThat(refused(deliver("a", first, 0, 1))).isEqualTo(GroupError.POLL_OVER);
+    assertThat(reason(deliver("a", first, 0, 1), ErrorCode.CONCURRENT_POLL)).contains("This poll is over");
     accepted(deliver("a", second, 0, 1));
-    assertThat(refused(deliver("a", second, 0, 1))).isEqualTo(GroupError.POLL_OVER);
+    assertThat(reason(deliver("a", second, 0, 1), ErrorCode.CONCURRENT_POLL)).contains("This poll is over");
     create("b", true);
-    assertThat(refused(beginPoll("b", 0))).isEqualTo(GroupError.NOT_SUBSCRIBED);
+    assertThat(reason(beginPoll("b", 0), ErrorCode.ILLEGAL_GROUP_STATE)).contains("not subscribed");
   }
 
   @Test
@@ -143,8 +144,8 @@ class MemberPollsTest extends GroupFixture {
     Poll lost = begin("a");
     coordinator.updateBrokers(epoch -> epoch != BROKER);
     Poll next = accepted(coordinator.polls().poll(GROUP, "a", 99, BROKER + 1, 100, now()));
-    assertThat(refused(deliver("a", lost, 0, 1))).isEqualTo(GroupError.POLL_OVER);
-    assertThat(refused(beginPoll("a", 100))).isEqualTo(GroupError.CONCURRENT_POLL);
+    assertThat(reason(deliver("a", lost, 0, 1), ErrorCode.CONCURRENT_POLL)).contains("This poll is over");
+    assertThat(reason(beginPoll("a", 100), ErrorCode.CONCURRENT_POLL)).contains("Another poll");
     accepted(deliver("a", next, 0, 1));
   }
 
@@ -163,10 +164,11 @@ class MemberPollsTest extends GroupFixture {
   void oneWrongPartitionFailsTheWholeSeek() {
     create("a", true);
     subscribe("a", partitions(orders(0)));
-    assertThat(refused(coordinator.polls().seek(GROUP, "a", Map.of(orders(0), at(10), orders(1), at(10)), now())))
-        .isEqualTo(GroupError.NOT_ASSIGNED);
-    assertThat(refused(coordinator.polls().seek(GROUP, "a", Map.of(orders(0), at(-1)), now())))
-        .isEqualTo(GroupError.INVALID_OFFSET);
+    assertThat(reason(coordinator.polls().seek(GROUP, "a", Map.of(orders(0), at(10), orders(1), at(10)), now()),
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("No current assignment");
+    assertThat(
+        reason(coordinator.polls().seek(GROUP, "a", Map.of(orders(0), at(-1)), now()), ErrorCode.INCOMPLETE_REQUEST))
+        .contains("negative");
     failOver();
     assertThat(accepted(coordinator.members().assignment(GROUP, "a", now())).parts().getFirst().position()).isNull();
   }

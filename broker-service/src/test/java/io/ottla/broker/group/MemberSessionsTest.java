@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.error.ErrorCode;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class MemberSessionsTest extends GroupFixture {
     readTen(true);
     expire();
     join("b", "orders");
-    assertThat(refused(commit("a", orders(0), 10))).isEqualTo(GroupError.FENCED_MEMBER);
+    assertThat(reason(commit("a", orders(0), 10), ErrorCode.ILLEGAL_GROUP_STATE)).contains("silent for too long");
     assertThat(owned(poll("a"))).isEmpty();
     assertThat(committed()).isEmpty();
   }
@@ -54,7 +55,7 @@ class MemberSessionsTest extends GroupFixture {
     readTen(true);
     expire();
     accepted(commitForGroup(orders(0), 3));
-    assertThat(refused(commit("a", orders(0), 10))).isEqualTo(GroupError.FENCED_MEMBER);
+    assertThat(reason(commit("a", orders(0), 10), ErrorCode.ILLEGAL_GROUP_STATE)).contains("silent for too long");
     assertThat(position(poll("a"), id(1, 0))).isEqualTo(at(3));
   }
 

@@ -4,6 +4,7 @@ import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
 import io.ottla.broker.group.Answer.Result;
 import io.ottla.broker.group.GroupSim.Leadership;
+import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;
 import java.util.List;
@@ -38,7 +39,7 @@ final class SimConsumer {
   void create() {
     sim.call(sim.route(), coordinator -> coordinator.members().create(GroupSim.GROUP, name,
         new MemberSettings(autoCommit, new TreeMap<>()), sim.now()), result -> {
-          if (result instanceof Accepted<Assignment> || is(result, GroupError.MEMBER_EXISTS)) {
+          if (result instanceof Accepted<Assignment> || is(result, ErrorCode.MEMBER_EXISTS)) {
             sim.after(random.nextInt(5), this::subscribe);
           } else {
             sim.after(20, this::create);
@@ -55,7 +56,7 @@ final class SimConsumer {
           if (result instanceof Accepted<Assignment>) {
             sim.after(random.nextInt(5), this::poll);
           } else {
-            sim.after(20, is(result, GroupError.UNKNOWN_MEMBER) ? this::create : this::subscribe);
+            sim.after(20, is(result, ErrorCode.UNKNOWN_MEMBER_ID) ? this::create : this::subscribe);
           }
         });
   }
@@ -76,9 +77,9 @@ final class SimConsumer {
                 position.offset(), result == null ? null : true)));
         read(at, poll, sim.nowMs() + POLL_MS);
       }
-      case Refused<Poll>(GroupError error, String _) -> sim.after(20,
-          error == GroupError.UNKNOWN_MEMBER ? this::create
-              : error == GroupError.NOT_SUBSCRIBED ? this::subscribe : this::poll);
+      case Refused<Poll>(ErrorCode error, String _) -> sim.after(20,
+          error == ErrorCode.UNKNOWN_MEMBER_ID ? this::create
+              : error == ErrorCode.ILLEGAL_GROUP_STATE ? this::subscribe : this::poll);
     }
   }
 
@@ -180,7 +181,7 @@ final class SimConsumer {
                 result == null ? null : result instanceof Accepted<Boolean>)));
   }
 
-  private static boolean is(@Nullable Result<?> result, GroupError error) {
+  private static boolean is(@Nullable Result<?> result, ErrorCode error) {
     return result instanceof Refused<?> refused && refused.error() == error;
   }
 }

@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -41,7 +42,8 @@ class StoredOffsetsTest extends GroupFixture {
     join("a", "orders", "refunds");
     poll("a", Map.of(id(1, 0), 5L, id(2, 0), 3L));
     poll("a");
-    assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "refunds"))).isEqualTo(GroupError.GROUP_NOT_EMPTY);
+    assertThat(reason(coordinator.offsets().deleteInTopic(GROUP, "refunds"), ErrorCode.ILLEGAL_GROUP_STATE))
+        .contains("reads that topic");
     subscribe("a", names("orders"));
     accepted(coordinator.offsets().deleteInTopic(GROUP, "refunds"));
     poll("a");
@@ -55,7 +57,8 @@ class StoredOffsetsTest extends GroupFixture {
     create("a", false);
     for (Subscription reading : List.of(new Subscription.Pattern("ord.*"), partitions(orders(3)))) {
       subscribe("a", reading);
-      assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "orders"))).isEqualTo(GroupError.GROUP_NOT_EMPTY);
+      assertThat(reason(coordinator.offsets().deleteInTopic(GROUP, "orders"), ErrorCode.ILLEGAL_GROUP_STATE))
+          .contains("reads that topic");
       subscribe("a", new Subscription.None());
     }
     assertThat(committed()).hasSize(1);
@@ -63,8 +66,8 @@ class StoredOffsetsTest extends GroupFixture {
 
   @Test
   void deletingOffsetsNeedsAnExistingGroupAndTopic() {
-    assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "orders"))).isEqualTo(GroupError.UNKNOWN_GROUP);
+    assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "orders"))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);
     accepted(commitForGroup(orders(0), 1));
-    assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "none"))).isEqualTo(GroupError.UNKNOWN_TOPIC);
+    assertThat(refused(coordinator.offsets().deleteInTopic(GROUP, "none"))).isEqualTo(ErrorCode.UNKNOWN_TOPIC);
   }
 }
