@@ -30,7 +30,8 @@ final class ArchitectureTest {
   static final ArchRule CORES_DEPEND_ON_THE_LANGUAGE_AND_COMMON_ONLY = classes().that().resideInAnyPackage(CORES)
       .should().onlyDependOnClassesThat().resideInAnyPackage("java.lang..", "java.util", "java.util.concurrent..",
           "java.util.function", "java.util.stream", "java.util.zip", "java.io", "java.nio", "java.nio.channels",
-          "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "io.ottla.common..",
+          "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
+          "io.ottla.common..",
           "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.group..", "io.ottla.broker.security..")
       .allowEmptyShould(true);
 

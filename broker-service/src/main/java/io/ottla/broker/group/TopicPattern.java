@@ -1,53 +1,58 @@
 package io.ottla.broker.group;
 
-import java.util.ArrayList;
-import java.util.BitSet;
-import java.util.List;
-import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
+import com.google.re2j.Pattern;
 
 /**
- * A regular expression for whole topic names, in the part of the usual syntax that names need: characters, {@code .},
- * classes as {@code [a-z]} and {@code \d}, groups, {@code |}, and {@code * + ? {2,5}}. Matching takes time in
- * proportion to the name, whatever a client sends; Java's own expressions can take years, and a coordinator matches
+ * A regular expression for whole topic names. RE2/J matches in linear time, which matters because a coordinator matches
  * under its lock.
+ *
+ * <p>Patterns are stored in the offsets topic, and brokers of every version must accept them and read them alike. This
+ * class therefore accepts a fixed subset of Java's syntax and translates it. It also bounds the size of the compiled
+ * program, because RE2/J expands nested counted repetitions without a limit.
  */
 public final class TopicPattern {
   private static final int MAX_LENGTH = 1_000;
   private static final int MAX_STATES = 400;
+  private static final int MAX_COPIES = 4_000;
   private static final int MAX_DEPTH = 50;
-  private static final int ACCEPTED = 0;
+  private static final int UNBOUNDED = -1;
 
-  /** Adds the states that match something and then go on to another state; returns the first of them. */
-  private interface Part {
-    int addBefore(int next);
+  /** A translated expression, the states of its automaton, and the copies that its repetitions expand to. */
+  private record Part(String regex, long states, long copies) {
+    static final Part EMPTY = new Part("", 0, 0);
+
+    Part {
+      regex = states == 0 ? "" : regex; // empty groups would add instructions that the limit does not count
+      states = Math.min(states, MAX_STATES); // prevents overflow
+      copies = Math.min(copies, MAX_COPIES + 1);
+    }
+
+    Part then(Part next) {
+      return new Part(regex + next.regex, states + next.states, copies + next.copies);
+    }
+
+    Part repeat(int least, int most) {
+      int times = Math.max(least, most);
+      String count = "{" + least + "," + (most == UNBOUNDED ? "" : most) + "}";
+      long total = most == UNBOUNDED ? states * (least + 1) + 1 : states * most + most - least;
+      return new Part("(?:" + regex + ")" + count, total,
+          (copies + 1) * times + (most == UNBOUNDED ? copies : 0));
+    }
   }
 
-  /** A state goes on to {@code next} with a character that fits; without one, where there is no test, to both. */
-  private record State(@Nullable IntPredicate test, int next, int other) {}
-
   private final String text;
-  private final List<State> states = new ArrayList<>();
-  private final int first;
+  private final Pattern compiled;
   private int at;
-  private int depth;
-  private int copies;
 
   private TopicPattern(String text) {
     this.text = text;
-    states.add(new State(null, ACCEPTED, ACCEPTED));
-    Part whole = alternatives();
-    if (at < text.length()) {
-      throw refused("unexpected '" + text.charAt(at) + "'");
-    }
-    this.first = whole.addBefore(ACCEPTED);
+    Part whole = alternatives(1);
+    require(at == text.length(), "unexpected ')'");
+    require(whole.states < MAX_STATES && whole.copies <= MAX_COPIES, "it is too complex");
+    this.compiled = Pattern.compile(whole.regex, Pattern.DOTALL);
   }
 
-  /**
-   * Reads a pattern.
-   *
-   * @throws IllegalArgumentException with the reason, for people, when it is not understood
-   */
+  /** @throws IllegalArgumentException with a message for the client if the pattern is not supported */
   public static TopicPattern of(String text) {
     if (text.isEmpty() || text.length() > MAX_LENGTH) {
       throw new IllegalArgumentException("A topic pattern has 1 to " + MAX_LENGTH + " characters.");
@@ -55,232 +60,119 @@ public final class TopicPattern {
     return new TopicPattern(text);
   }
 
-  /** Whether the whole name matches. */
+  /** Returns whether the whole name matches. */
   public boolean matches(String name) {
-    BitSet current = new BitSet();
-    enter(first, current);
-    for (int i = 0; i < name.length() && !current.isEmpty(); i++) {
-      BitSet next = new BitSet();
-      for (int state = current.nextSetBit(0); state >= 0; state = current.nextSetBit(state + 1)) {
-        IntPredicate test = states.get(state).test();
-        if (test != null && test.test(name.charAt(i))) {
-          enter(states.get(state).next(), next);
-        }
-      }
-      current = next;
-    }
-    return current.get(ACCEPTED);
+    return compiled.matches(name);
   }
 
-  /** Adds a state and all that are reached from it without a character. */
-  private void enter(int state, BitSet reached) {
-    if (!reached.get(state)) {
-      reached.set(state);
-      State entered = states.get(state);
-      if (entered.test() == null) {
-        enter(entered.next(), reached);
-        enter(entered.other(), reached);
-      }
+  private Part alternatives(int depth) {
+    require(depth <= MAX_DEPTH, "it is too complex");
+    Part all = Part.EMPTY;
+    boolean branches = false;
+    while (at < text.length() && !isAt(")")) {
+      branches |= isAt("|");
+      all = all.then(take("|") ? new Part(")|(", 1, 0) : repeated(single(depth)));
     }
-  }
-
-  private int add(@Nullable IntPredicate test, int next, int other) {
-    if (states.size() == MAX_STATES) {
-      throw refused("it is too complex");
-    }
-    states.add(new State(test, next, other));
-    return states.size() - 1;
-  }
-
-  private Part alternatives() {
-    if (++depth > MAX_DEPTH) {
-      throw refused("it is too complex");
-    }
-    Part left = sequence();
-    while (take('|')) {
-      Part one = left;
-      Part other = sequence();
-      left = next -> add(null, one.addBefore(next), other.addBefore(next));
-    }
-    depth--;
-    return left;
-  }
-
-  private Part sequence() {
-    List<Part> parts = new ArrayList<>();
-    while (at < text.length() && text.charAt(at) != '|' && text.charAt(at) != ')') {
-      parts.add(repeated(single()));
-    }
-    return next -> {
-      int start = next;
-      for (Part part : parts.reversed()) {
-        start = part.addBefore(start);
-      }
-      return start;
-    };
+    // Each branch is a capturing group, which RE2/J does not merge with others. It would confuse A with [Aa] there.
+    return new Part(branches ? "(?:(" + all.regex + "))" : all.regex, all.states, all.copies);
   }
 
   private Part repeated(Part part) {
-    int least;
-    int most;
-    if (take('*')) {
-      least = 0;
-      most = -1;
-    } else if (take('+')) {
-      least = 1;
-      most = -1;
-    } else if (take('?')) {
-      least = 0;
-      most = 1;
-    } else if (take('{')) {
-      least = count();
-      most = take(',') ? (at < text.length() && text.charAt(at) == '}' ? -1 : count()) : least;
-      if (!take('}') || (most >= 0 && most < least)) {
-        throw refused("a repetition is written {2}, {2,} or {2,5}");
-      }
+    Part repeated;
+    if (take("*")) {
+      repeated = part.repeat(0, UNBOUNDED);
+    } else if (take("+")) {
+      repeated = part.repeat(1, UNBOUNDED);
+    } else if (take("?")) {
+      repeated = part.repeat(0, 1);
+    } else if (take("{")) {
+      int least = count();
+      int most = take(",") ? (isAt("}") ? UNBOUNDED : count()) : least;
+      require(take("}") && (most == UNBOUNDED || most >= least), "a repetition is written {2}, {2,} or {2,5}");
+      repeated = part.repeat(least, most);
     } else {
       return part;
     }
-    take('?'); // as few as possible: no difference for a whole name
-    if (at < text.length() && "*+?{".indexOf(text.charAt(at)) >= 0) {
-      throw refused("two repetitions follow each other");
-    }
-    return next -> repeat(part, least, most, next);
-  }
-
-  private int repeat(Part part, int least, int most, int next) {
-    int start = next;
-    if (most < 0) {
-      int loop = add(null, next, next);
-      states.set(loop, new State(null, part.addBefore(loop), next));
-      start = loop;
-    }
-    for (int i = 0; i < Math.max(least, most); i++) {
-      if (++copies > 10 * MAX_STATES) {
-        throw refused("it is too complex");
-      }
-      start = i < most - least ? add(null, part.addBefore(start), next) : part.addBefore(start);
-    }
-    return start;
+    take("?"); // a reluctant repetition matches the same whole names
+    require(!isAt("*+?{"), "two repetitions follow each other");
+    return repeated;
   }
 
   private int count() {
     int start = at;
-    while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
+    while (isAt("0123456789")) {
       at++;
     }
-    if (at == start || at - start > 3) {
-      throw refused("a repetition has a number of up to 3 digits");
-    }
+    require(at > start && at - start <= 3, "a repetition has a number of up to 3 digits");
     return Integer.parseInt(text.substring(start, at));
   }
 
-  private Part single() {
+  private Part single(int depth) {
     char c = text.charAt(at++);
+    require("*+?{".indexOf(c) < 0, "there is nothing to repeat before '" + c + "'");
+    require(c != '^' || at == 1, "'^' stands at the beginning");
+    require(c != '$' || at == text.length(), "'$' stands at the end");
     return switch (c) {
-      case '(' -> group();
-      case '[' -> test(characterClass());
-      case '\\' -> test(escaped());
-      case '.' -> test(_ -> true);
-      case '^' -> {
-        if (at > 1) {
-          throw refused("'^' stands at the beginning");
-        }
-        yield next -> next;
-      }
-      case '$' -> {
-        if (at < text.length()) {
-          throw refused("'$' stands at the end");
-        }
-        yield next -> next;
-      }
-      case '*', '+', '?', '{' -> throw refused("there is nothing to repeat before '" + c + "'");
-      default -> test(other -> other == c);
+      case '(' -> group(depth);
+      case '^', '$' -> Part.EMPTY;
+      case '[' -> new Part(characterClass(), 1, 0);
+      case '\\' -> new Part(escaped(), 1, 0);
+      case '.' -> new Part(".", 1, 0);
+      default -> new Part(literal(c), 1, 0);
     };
   }
 
-  private Part test(IntPredicate test) {
-    return next -> add(test, next, next);
-  }
-
-  private Part group() {
-    if (take('?') && !take(':')) {
-      throw refused("of the groups that begin with '(?' only '(?:' is known");
-    }
-    Part inner = alternatives();
-    if (!take(')')) {
-      throw refused("a ')' is missing");
-    }
+  private Part group(int depth) {
+    require(!take("?") || take(":"), "of the groups that begin with '(?' only '(?:' is known");
+    Part inner = alternatives(depth + 1);
+    require(take(")"), "a ')' is missing");
     return inner;
   }
 
-  private IntPredicate characterClass() {
-    boolean negated = take('^');
-    IntPredicate any = _ -> false;
-    int start = at;
-    while (at < text.length() && (text.charAt(at) != ']' || at == start)) {
+  private String characterClass() {
+    StringBuilder regex = new StringBuilder(take("^") ? "[^" : "[");
+    for (int start = at; at < text.length() && (!isAt("]") || at == start);) {
+      require(!isAt("[") && !text.startsWith("&&", at), "'[' and '&&' have no meaning within '[…]'");
       char from = text.charAt(at++);
-      if (from == '[' || text.startsWith("&&", at - 1)) {
-        throw refused("'[' and '&&' have no meaning within '[…]'");
-      }
-      if (from == '\\') {
-        any = any.or(escaped());
-      } else if (at + 1 < text.length() && text.charAt(at) == '-' && text.charAt(at + 1) != ']') {
-        char to = text.charAt(at + 1);
-        if (to < from || to == '\\') {
-          throw refused("'" + from + "-" + to + "' is no range");
-        }
-        any = any.or(c -> c >= from && c <= to);
-        at += 2;
-      } else {
-        any = any.or(c -> c == from);
+      regex.append(from == '\\' ? escaped() : literal(from));
+      if (from != '\\' && at + 1 < text.length() && text.charAt(at + 1) != ']' && take("-")) {
+        char to = text.charAt(at++);
+        require(to >= from && to != '\\', "'" + from + "-" + to + "' is no range");
+        regex.append('-').append(literal(to));
       }
     }
-    if (!take(']')) {
-      throw refused("a ']' is missing");
-    }
-    return negated ? any.negate() : any;
+    require(take("]"), "a ']' is missing");
+    return regex + "]";
   }
 
-  private IntPredicate escaped() {
-    if (at == text.length()) {
-      throw refused("'\\' stands at the end");
-    }
+  private String escaped() {
+    require(at < text.length(), "'\\' stands at the end");
     char c = text.charAt(at++);
-    return switch (c) {
-      case 'd' -> TopicPattern::isDigit;
-      case 'D' -> other -> !isDigit(other);
-      case 'w' -> TopicPattern::isWord;
-      case 'W' -> other -> !isWord(other);
-      default -> {
-        if (isWord(c) && c != '_') {
-          throw refused("'\\" + c + "' is not known");
-        }
-        yield other -> other == c;
-      }
-    };
+    boolean isClass = "dDwW".indexOf(c) >= 0;
+    require(isClass || c > 'z' || !Character.isLetterOrDigit(c), "'\\" + c + "' is not known");
+    return isClass ? "\\" + c : literal(c);
   }
 
-  private static boolean isDigit(int c) {
-    return c >= '0' && c <= '9';
+  private static String literal(char c) {
+    return "\\x{" + Integer.toHexString(c) + "}";
   }
 
-  private static boolean isWord(int c) {
-    return isDigit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
+  private boolean isAt(String anyOf) {
+    return at < text.length() && anyOf.indexOf(text.charAt(at)) >= 0;
   }
 
-  private boolean take(char c) {
-    boolean there = at < text.length() && text.charAt(at) == c;
-    if (there) {
-      at++;
+  private boolean take(String character) {
+    boolean found = isAt(character);
+    at += found ? 1 : 0;
+    return found;
+  }
+
+  private static void require(boolean condition, String reason) {
+    if (!condition) {
+      throw new IllegalArgumentException("The topic pattern is not understood: " + reason
+          + ". A pattern may contain literal characters, '.', classes such as [a-z], [^_], \\d and \\w, groups, '|', "
+          + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not "
+          + "supported.");
     }
-    return there;
-  }
-
-  private IllegalArgumentException refused(String reason) {
-    return new IllegalArgumentException("The topic pattern is not understood: " + reason
-        + ". A pattern may contain literal characters, '.', classes such as [a-z], [^_], \\d and \\w, groups, '|', "
-        + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not "
-        + "supported.");
   }
 }

@@ -7,6 +7,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TopicPatternTest {
@@ -61,6 +62,36 @@ class TopicPatternTest {
       "a^", "$a", "[a&&b]", "[[a]]", "(((a{100}){100}){100})", "((){999}){999}"})
   void refusesWhatItDoesNotUnderstand(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> TopicPattern.of(text));
+  }
+
+  /** Stored subscriptions may use this syntax, which RE2 rejects or reads differently. */
+  @ParameterizedTest
+  @CsvSource(delimiter = ' ', textBlock = """
+      a{02} aa a{02}
+      [\\d-a] - .
+      []a] a b
+      a\\_b\\é? a_b ab
+      ^*a a b
+      A|[Aa]b ab a
+      (a){0}b b ab
+      ((a{999}){999}){0}b b ab
+      """)
+  void acceptsSyntaxThatRe2DoesNotShare(String text, String matching, String other) {
+    assertThat(TopicPattern.of(text).matches(matching)).isTrue();
+    assertThat(TopicPattern.of(text).matches(other)).isFalse();
+  }
+
+  @Test
+  void theSizeLimitDoesNotChangeBetweenVersions() {
+    assertThat(TopicPattern.of("(a{19}){21}").matches("a".repeat(399))).isTrue();
+    assertThatIllegalArgumentException().isThrownBy(() -> TopicPattern.of("(a{20}){20}"));
+  }
+
+  @Test
+  void theLargestPatternsCompileAndMatch() {
+    assertThat(TopicPattern.of("a{0,199}").matches("a".repeat(199))).isTrue();
+    assertThat(TopicPattern.of("(a" + "()".repeat(490) + "){249}").matches("a".repeat(249))).isTrue();
+    assertThat(TopicPattern.of("|".repeat(398) + "a").matches("a")).isTrue();
   }
 
   /** Java's own expressions try 2^60 ways here. */
