@@ -2,6 +2,10 @@ package io.ottla.broker.access;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.access.Credentials.Bearer;
+import io.ottla.broker.access.Credentials.Certificate;
+import io.ottla.broker.access.Credentials.Malformed;
+import io.ottla.broker.access.Credentials.Password;
 import io.ottla.common.access.Audit;
 import io.ottla.common.config.CertificateNames;
 import io.ottla.common.config.ClientSecurity;
@@ -17,7 +21,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -36,9 +39,6 @@ public final class Logins implements AutoCloseable {
   private static final String BASIC = name(Mechanism.BASIC);
   private static final String BEARER = name(Mechanism.BEARER);
   private static final String MTLS = name(Mechanism.MTLS);
-  private static final String OTHER = "other";
-  private static final byte FROM_HEADER = 0;
-  private static final byte FROM_CERTIFICATE = 1;
 
   private final ClientSecurity settings;
   private final Supplier<SecurityImage> image;
@@ -49,6 +49,19 @@ public final class Logins implements AutoCloseable {
   private final CertificateNames certificateNames;
   private final Mac hmac = newHmac();
   private final LoginCache cache = new LoginCache(CACHE_BYTES);
+
+  /** The parts that identify credentials. Only the mechanism and the name may be logged. */
+  private record Claim(String mechanism, String name, String secret) {
+    static Claim of(Credentials credentials) {
+      return switch (credentials) {
+        case Password(String name, String secret) -> new Claim(BASIC, name, secret);
+        case Bearer(String token) -> new Claim(BEARER, "", token);
+        case Certificate(X509Certificate certificate) ->
+            new Claim(MTLS, certificate.getSubjectX500Principal().getName(), certificate.getSerialNumber().toString());
+        case Malformed malformed -> new Claim(malformed.mechanism(), "", "");
+      };
+    }
+  }
 
   /**
    * @param image the current users and API keys
@@ -84,26 +97,21 @@ public final class Logins implements AutoCloseable {
    * Authenticates a new request. A long-lived request checks its credentials again with
    * {@link Authentication#revalidate}.
    *
-   * @param credentials the value of the {@code Authorization} header, or null
+   * @param credentials null if the client has presented none
    * @param host the client's address
-   * @param certificate the client's verified certificate, or null; it is used only if there are no other credentials
    * @param connection an object that is the same for all requests of one connection, and unreachable after the
    *     connection is closed
    * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures; BUSY if the credentials cannot be
    *     verified at the moment
    */
-  public Authentication authenticate(@Nullable String credentials, String host, @Nullable X509Certificate certificate,
-      Object connection) {
-    Login login;
-    if (credentials == null && certificate != null) {
-      login = byCertificate(certificate, host);
-    } else if (credentials != null && !settings.mechanisms().isEmpty()) {
-      login = byHeader(credentials, host, connection);
-    } else if (settings.anonymousAllowed()) {
+  public Authentication authenticate(@Nullable Credentials credentials, String host, Object connection) {
+    if (credentials == null || settings.mechanisms().isEmpty()) {
+      if (!settings.anonymousAllowed()) {
+        throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
+      }
       return new Authentication(Caller.anonymous(host), false, () -> true);
-    } else {
-      throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
     }
+    Login login = login(credentials, host, connection);
     return new Authentication(caller(login, host), login.isByPassword(), () -> isValid(login));
   }
 
@@ -115,55 +123,30 @@ public final class Logins implements AutoCloseable {
     return login.isValid(image.get(), wallClock.getAsLong());
   }
 
-  private Login byCertificate(X509Certificate certificate, String host) {
-    String subject = certificate.getSubjectX500Principal().getName();
-    ByteBuffer fingerprint = fingerprint(FROM_CERTIFICATE, certificate.getSerialNumber() + " " + subject);
-    Login cached = cache.get(fingerprint);
-    if (cached != null && isValid(cached)) {
-      return cached;
+  /** Returns the cached result, or verifies the credentials and updates the cache, the metrics and the audit log. */
+  private Login login(Credentials credentials, String host, Object connection) {
+    Claim claim = Claim.of(credentials);
+    ByteBuffer fingerprint = fingerprint(claim);
+    Login login = cache.get(fingerprint);
+    if (login != null && isValid(login)
+        && (!login.isByPassword() || passwords.admits(login.name(), fingerprint, host, connection))) {
+      return login;
     }
-    return verify(MTLS, subject, host, fingerprint,
-        () -> enabled(Login.external(certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
-            "No rule in ssl.principal.mapping.rules matches the subject of this certificate.")), Set.of(),
-            Long.MAX_VALUE)));
-  }
-
-  private Login byHeader(String credentials, String host, Object connection) {
-    ByteBuffer fingerprint = fingerprint(FROM_HEADER, credentials);
-    Login cached = cache.get(fingerprint);
-    if (cached != null && isValid(cached)
-        && (!cached.isByPassword() || passwords.admits(cached.name(), fingerprint, host, connection))) {
-      return cached;
-    }
-    int space = credentials.indexOf(' ');
-    String scheme = credentials.substring(0, Math.max(0, space));
-    String value = credentials.substring(space + 1).strip();
-    if (scheme.equalsIgnoreCase(BASIC)) {
-      String[] pair = decodeBasic(value);
-      return verify(BASIC, pair.length == 0 ? "" : pair[0], host, fingerprint,
-          () -> basic(pair, fingerprint, host, connection));
-    }
-    if (scheme.equalsIgnoreCase(BEARER)) {
-      return verify(BEARER, "", host, fingerprint, () -> bearer(value));
-    }
-    return verify(OTHER, "", host, fingerprint, () -> {
-      throw new RejectedCredentials("The scheme of the Authorization header must be Basic or Bearer.");
-    });
-  }
-
-  /** Runs a verification, and records its outcome in the cache, the metrics and the audit log. */
-  private Login verify(String mechanism, String claimedName, String host, ByteBuffer fingerprint,
-      Supplier<Login> verification) {
-    Login login;
+    String mechanism = claim.mechanism();
     try {
-      login = verification.get();
+      login = switch (credentials) {
+        case Password password -> password(password, fingerprint, host, connection);
+        case Bearer bearer -> bearer(bearer.token());
+        case Certificate _ -> certificate(claim.name());
+        case Malformed malformed -> throw new RejectedCredentials(malformed.reason());
+      };
     } catch (OttlaException e) {
       counter(mechanism, false).increment();
       if (e instanceof RejectedCredentials rejected) {
-        Audit.notLoggedIn(rejected.user().isEmpty() ? claimedName : rejected.user(), host, mechanism,
+        Audit.notLoggedIn(rejected.user().isEmpty() ? claim.name() : rejected.user(), host, mechanism,
             rejected.reason());
       } else {
-        Audit.notLoggedIn(claimedName, host, mechanism, e.getMessage());
+        Audit.notLoggedIn(claim.name(), host, mechanism, e.getMessage());
       }
       throw e;
     }
@@ -173,46 +156,37 @@ public final class Logins implements AutoCloseable {
     return login;
   }
 
-  /** @param source keeps the text of a header from matching the cache entry of a certificate */
-  private ByteBuffer fingerprint(byte source, String text) {
+  private ByteBuffer fingerprint(Claim claim) {
     try {
       Mac mac = (Mac) hmac.clone();
-      mac.update(source);
+      // The length keeps different pairs of name and secret from having the same text.
+      String text = claim.mechanism() + " " + claim.name().length() + " " + claim.name() + claim.secret();
       return ByteBuffer.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (CloneNotSupportedException e) {
       throw new IllegalStateException("the JDK's own HMAC can be cloned", e);
     }
   }
 
-  /** Returns the name and the password, or an empty array if the value is malformed. */
-  private static String[] decodeBasic(String value) {
-    String text;
-    try {
-      text = new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException e) {
-      return new String[0];
-    }
-    int colon = text.indexOf(':');
-    return colon < 0 || colon > MAX_NAME || text.chars().anyMatch(Character::isISOControl)
-        ? new String[0]
-        : new String[] {text.substring(0, colon), text.substring(colon + 1)};
+  private Login certificate(String subject) {
+    String user = certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
+        "No rule in ssl.principal.mapping.rules matches the subject of this certificate."));
+    return enabled(Login.external(user, Set.of(), Long.MAX_VALUE));
   }
 
-  private Login basic(String[] pair, ByteBuffer fingerprint, String host, Object connection) {
-    if (pair.length == 0) {
-      throw new RejectedCredentials("Basic credentials must be the Base64 encoding of user:password,"
-          + " without a line break or other control character.");
+  private Login password(Password given, ByteBuffer fingerprint, String host, Object connection) {
+    String name = given.name();
+    if (name.length() > MAX_NAME) {
+      throw new RejectedCredentials("The user name is longer than " + MAX_NAME + " characters.");
     }
-    String name = pair[0];
     ApiKey key = image.get().keys().get(name);
     if (key != null) {
-      return apiKey(key, pair[1]);
+      return apiKey(key, given.secret());
     }
     if (!settings.mechanisms().contains(Mechanism.BASIC)) {
       throw new RejectedCredentials("Password authentication is not enabled on this broker.");
     }
     User user = image.get().user(name).filter(User::enabled).orElse(null);
-    return passwords.verify(name, user, pair[1], fingerprint, host, connection);
+    return passwords.verify(name, user, given.secret(), fingerprint, host, connection);
   }
 
   private Login bearer(String value) {

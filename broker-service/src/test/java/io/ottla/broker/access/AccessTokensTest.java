@@ -122,7 +122,7 @@ class AccessTokensTest {
   }
 
   private static Caller caller(Logins logins, String token) {
-    return logins.authenticate("Bearer " + token, HOST, null, new Object()).caller();
+    return logins.authenticate(new Credentials.Bearer(token), HOST, new Object()).caller();
   }
 
   private static void assertFails(Logins logins, String token, ErrorCode code) {

@@ -12,7 +12,6 @@ import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
@@ -65,13 +64,13 @@ class LoginsTest {
         image.quotas());
   }
 
-  private static String basic(String name, String password) {
-    return "Basic " + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(StandardCharsets.UTF_8));
+  private static Credentials basic(String name, String password) {
+    return new Credentials.Password(name, password);
   }
 
   private String attempt(String password, String host, Object connection) {
     try {
-      return logins.authenticate(basic("alice", password), host, null, connection).caller().principal();
+      return logins.authenticate(basic("alice", password), host, connection).caller().principal();
     } catch (OttlaException e) {
       return e.code() + " " + e.getMessage();
     }
@@ -98,7 +97,7 @@ class LoginsTest {
   void authenticatedConnectionsAndRequestsContinueDuringBackOff() {
     Object first = new Object();
     Object second = new Object();
-    Authentication request = logins.authenticate(basic("alice", PASSWORD), HOST, null, first);
+    Authentication request = logins.authenticate(basic("alice", PASSWORD), HOST, first);
     assertThat(attempt(PASSWORD, HOST, second)).isEqualTo("User:alice");
     guessUntilBackOff();
     request.revalidate();
@@ -142,7 +141,7 @@ class LoginsTest {
 
   @Test
   void aRequestWithAnApiKeySurvivesAPasswordChangeButNotADisabledUser() throws Exception {
-    Authentication byKey = logins.authenticate("Bearer k1.secret", HOST, null, new Object());
+    Authentication byKey = logins.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
     put(alice("another password", true));
     byKey.revalidate();
     put(alice("another password", false));
@@ -151,8 +150,8 @@ class LoginsTest {
 
   @Test
   void revalidationFailsAfterAPasswordChangesOrAKeyExpires() throws Exception {
-    Authentication byPassword = logins.authenticate(basic("alice", PASSWORD), HOST, null, new Object());
-    Authentication byKey = logins.authenticate("Bearer k1.secret", HOST, null, new Object());
+    Authentication byPassword = logins.authenticate(basic("alice", PASSWORD), HOST, new Object());
+    Authentication byKey = logins.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
     assertThat(byPassword.byPassword()).isTrue();
     assertThat(byKey.byPassword()).isFalse();
     nowMs = 1_000_000;
@@ -166,31 +165,46 @@ class LoginsTest {
   void aCertificateIsAuditedOnceAndRejectedWhileItsUserIsDisabled() throws Exception {
     X509Certificate certificate = TestCertificate.of("alice").certificate();
     try (AuditLines audit = new AuditLines()) {
-      Authentication request = logins.authenticate(null, HOST, certificate, new Object());
+      Authentication request = logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object());
       nowMs += 5_000;
-      logins.authenticate(null, "127.0.0.3", certificate, new Object());
+      logins.authenticate(new Credentials.Certificate(certificate), "127.0.0.3", new Object());
       assertThat(audit.of("login")).containsExactly(
           "event=login principal=\"User:alice\" source=127.0.0.2 mechanism=mtls");
-      assertThatThrownBy(() -> logins.authenticate(certificate.getSerialNumber() + " CN=alice", HOST, null, this))
-          .hasMessageContaining("Basic or Bearer");
+      assertThatThrownBy(
+          () -> logins.authenticate(basic("CN=alice", certificate.getSerialNumber().toString()), HOST, this))
+          .as("a password does not match the cached certificate").hasMessageContaining("not valid");
 
       put(alice(PASSWORD, false));
       assertThatThrownBy(request::revalidate).isInstanceOf(OttlaException.class);
-      assertThatThrownBy(() -> logins.authenticate(null, HOST, certificate, new Object()))
+      assertThatThrownBy(() -> logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object()))
           .hasMessage("User alice is disabled.");
       put(alice(PASSWORD, true));
-      assertThat(logins.authenticate(null, HOST, certificate, new Object()).byPassword()).isFalse();
+      assertThat(logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object()).byPassword())
+          .isFalse();
     }
   }
 
   @Test
-  void anUnknownSchemeDoesNotReachTheLog() {
+  void malformedCredentialsAreAudited() {
     try (AuditLines audit = new AuditLines()) {
-      assertThatThrownBy(() -> logins.authenticate("x".repeat(4_000) + " y", "127.0.0.4", null, new Object()))
+      assertThatThrownBy(
+          () -> logins.authenticate(new Credentials.Malformed("other", "unknown scheme"), "127.0.0.4", new Object()))
           .isInstanceOf(OttlaException.class);
-      assertThat(audit.of("login_refused")).singleElement().asString().contains("mechanism=other")
-          .doesNotContain("xx");
+      assertThat(audit.of("login_refused")).singleElement().asString().contains("mechanism=other");
     }
+  }
+
+  @Test
+  void theCacheDistinguishesWhereTheNameEndsAndThePasswordStarts() {
+    logins.authenticate(basic("alice", PASSWORD), HOST, new Object());
+    assertThatThrownBy(() -> logins.authenticate(basic("alic", "e" + PASSWORD), HOST, new Object()))
+        .hasMessageContaining("not valid");
+  }
+
+  @Test
+  void aVeryLongUserNameIsRejected() {
+    assertThatThrownBy(() -> logins.authenticate(basic("x".repeat(257), PASSWORD), HOST, new Object()))
+        .hasMessageContaining("longer than 256");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.Authentication;
+import io.ottla.broker.access.Credentials;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.RequestUsage;
@@ -13,7 +14,9 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Set;
@@ -53,7 +56,6 @@ public final class ClientEntrance implements Entrance {
     RequestContext context;
     try {
       Authentication authentication = logins.authenticate(credentials(request), request.getRemoteAddr(),
-          certificate(request),
           request.getServletConnection());
       context = admission.admit(authentication, listeners.apply(request.getLocalPort()), HttpTransport.of(request));
     } catch (OttlaException e) {
@@ -77,20 +79,44 @@ public final class ClientEntrance implements Entrance {
     throw new IllegalStateException("the request for " + request.getRequestURI() + " was not authenticated");
   }
 
-  private @Nullable String credentials(HttpServletRequest request) {
-    String credentials = request.getHeader("Authorization");
-    if (credentials != null && !mechanisms.isEmpty()
-        && Collections.list(request.getHeaders("Authorization")).size() > 1) {
+  /** The {@code Authorization} header takes precedence over a client certificate. */
+  private @Nullable Credentials credentials(HttpServletRequest request) {
+    String header = request.getHeader("Authorization");
+    if (header == null || mechanisms.isEmpty()) {
+      return mechanisms.contains(Mechanism.MTLS)
+          && request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
+              ? new Credentials.Certificate(chain[0])
+              : null;
+    }
+    if (Collections.list(request.getHeaders("Authorization")).size() > 1) {
       throw ErrorCode.INVALID_REQUEST.exception("There is more than one header Authorization.");
     }
-    return credentials;
+    return parse(header);
   }
 
-  private @Nullable X509Certificate certificate(HttpServletRequest request) {
-    return mechanisms.contains(Mechanism.MTLS)
-        && request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
-            ? chain[0]
-            : null;
+  static Credentials parse(String authorization) {
+    int space = authorization.indexOf(' ');
+    String value = authorization.substring(space + 1).strip();
+    return switch (authorization.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
+      case "basic" -> parseBasic(value);
+      case "bearer" -> new Credentials.Bearer(value);
+      default -> new Credentials.Malformed("other", "The scheme of the Authorization header must be Basic or Bearer.");
+    };
+  }
+
+  private static Credentials parseBasic(String value) {
+    String text;
+    try {
+      text = new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      text = "";
+    }
+    int colon = text.indexOf(':');
+    if (colon < 0 || text.chars().anyMatch(Character::isISOControl)) {
+      return new Credentials.Malformed("basic", "Basic credentials must be the Base64 encoding of user:password,"
+          + " without a line break or other control character.");
+    }
+    return new Credentials.Password(text.substring(0, colon), text.substring(colon + 1));
   }
 
   /** Writes an error response, with the headers that a failed authentication or an exceeded limit needs. */

@@ -1,5 +1,6 @@
 package io.ottla.broker.http.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
@@ -8,6 +9,7 @@ import static org.mockito.Mockito.when;
 
 import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.Authentication;
+import io.ottla.broker.access.Credentials;
 import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.RequestUsage;
@@ -34,5 +36,18 @@ class ClientEntranceTest {
     })).hasMessage("Broken pipe");
 
     verify(usage).close();
+  }
+
+  @Test
+  void theAuthorizationHeaderIsParsedIntoCredentials() {
+    assertThat(ClientEntrance.parse("basic YWxpY2U6YTpi")).isEqualTo(new Credentials.Password("alice", "a:b"));
+    assertThat(ClientEntrance.parse("Bearer  k1.secret ")).isEqualTo(new Credentials.Bearer("k1.secret"));
+    assertThat(ClientEntrance.parse("Basic !")).isInstanceOf(Credentials.Malformed.class);
+  }
+
+  @Test
+  void anUnknownSchemeDoesNotReachTheLog() {
+    assertThat(ClientEntrance.parse("x".repeat(4_000) + " y")).isEqualTo(
+        new Credentials.Malformed("other", "The scheme of the Authorization header must be Basic or Bearer."));
   }
 }
