@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets clients use the groups that they may. A consumer belongs to the principal that made it, which its settings say;
- * for others it does not exist. One that nobody had to log in for belongs to all.
+ * Applies ACLs and quotas to the group operations of one request. A consumer belongs to the principal that created it,
+ * and does not exist for others. A consumer that was created without authentication belongs to all.
  */
 final class AuthorizedGroups implements GroupGateway {
   private final GroupGateway groups;
@@ -64,7 +64,7 @@ final class AuthorizedGroups implements GroupGateway {
     if (!byAnybody && call instanceof GroupCall.OfMember<?> ofMember && access.knowsCallers()) {
       call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member())); // for others it does not exist
     }
-    require(call, (operation, type, name) -> access.require(context, operation, type, name));
+    actions(call).forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
     if (call instanceof GroupCall.BeginPoll) {
       context.usage().admit(Quotas.CONSUME);
       context.usage().markLongLived();
@@ -79,14 +79,10 @@ final class AuthorizedGroups implements GroupGateway {
     };
   }
 
-  /** Goes on only if a client has a right. */
-  interface Requirement {
-    /** The right to do this to a resource. */
-    void require(AclOperation operation, ResourceType type, String name);
-  }
+  record Action(AclOperation operation, ResourceType type, String name) {}
 
-  /** Asks for the rights that a call needs, whoever the member belongs to. */
-  static void require(GroupCall<?> call, Requirement rights) {
+  /** Returns the actions that the ACLs must allow for a request, regardless of who owns the consumer. */
+  static List<Action> actions(GroupCall<?> call) {
     AclOperation operation = switch (call) {
       case GroupCall.OfMember<?> _,GroupCall.CommitForGroup _ -> READ;
       case GroupCall.Committed _,GroupCall.DescribeGroup _ -> DESCRIBE;
@@ -94,13 +90,11 @@ final class AuthorizedGroups implements GroupGateway {
       case GroupCall.ListGroups _,GroupCall.AwaitChange _,GroupCall.Deliver _,GroupCall.Confirm _,GroupCall.StartAt _ ->
           null; // pollCheck covers the steps of a poll, and a revoked poll must still clean up
     };
-    if (operation != null) {
-      rights.require(operation, ResourceType.GROUP, call.group());
-      topics(call).distinct().forEach(topic -> rights.require(READ, ResourceType.TOPIC, topic));
-    }
+    return operation == null ? List.of()
+        : Stream.concat(Stream.of(new Action(operation, ResourceType.GROUP, call.group())),
+            topics(call).distinct().map(topic -> new Action(READ, ResourceType.TOPIC, topic))).toList();
   }
 
-  /** The topics that a call names. */
   private static Stream<String> topics(GroupCall<?> call) {
     return switch (call) {
       case GroupCall.Subscribe(var _, var _, Subscription.Names(var names)) -> names.stream();

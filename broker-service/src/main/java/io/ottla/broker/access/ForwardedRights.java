@@ -1,6 +1,6 @@
 package io.ottla.broker.access;
 
-import io.ottla.broker.access.AuthorizedGroups.Requirement;
+import io.ottla.broker.access.AuthorizedGroups.Action;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.access.Rights;
@@ -13,14 +13,13 @@ import io.ottla.common.security.SecurityImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides again what clients of other brokers may do here. A call without clients is of a broker itself, or of one that
- * does not say for whom it is. The other broker may know of a right that this one does not know yet, so nothing is
- * denied before this one has caught up. Blocks then. Any thread.
+ * Authorizes the clients that a forwarded request names. A request without clients comes from a broker itself, or from
+ * an older broker. The sender may know an ACL that this broker has not applied yet, so this class blocks to catch up
+ * with the metadata before it denies anything. Thread-safe.
  */
 public final class ForwardedRights {
   private static final Duration PATIENCE = Duration.ofMillis(200);
@@ -28,64 +27,56 @@ public final class ForwardedRights {
   private final Rights rights;
   private final BrokerView view;
 
-  /** By these rights, and the lists in the metadata as they are now. */
   public ForwardedRights(Rights rights, BrokerView view) {
     this.rights = rights;
     this.view = view;
   }
 
   /**
-   * Goes on only if all of these clients may do this to a topic.
+   * Returns only if all of these clients may perform the operation on the topic.
    *
-   * @throws OttlaException NOT_AUTHORIZED; or while that is uncertain NOT_LEADER, for writes BUSY: others wait for them
+   * @throws OttlaException NOT_AUTHORIZED; while this broker's ACLs may be out of date, NOT_LEADER, or BUSY for a
+   *     write, because other writes wait for it
    */
   public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
-    ErrorCode uncertain = operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER;
-    require(clients, uncertain, onTopic(operation, topicId));
+    require(clients, operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER,
+        () -> onTopic(operation, topicId));
   }
 
-  /**
-   * As the other form, for a call to a group's coordinator.
-   *
-   * @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while that is uncertain
-   */
+  /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
   public void require(@Nullable List<Caller> clients, GroupCall<?> call) {
-    require(clients, ErrorCode.NOT_COORDINATOR, needed -> AuthorizedGroups.require(call, needed));
+    require(clients, ErrorCode.NOT_COORDINATOR, () -> AuthorizedGroups.actions(call));
   }
 
-  private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Consumer<Requirement> needs) {
-    if (clients == null || allow(clients, needs)) {
+  /** @param actions is evaluated again after catching up, which may reveal the topic */
+  private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Supplier<List<Action>> actions) {
+    if (clients == null || allow(clients, actions.get())) {
       return;
     }
     if (!catchUp()) {
-      // Of several clients each is asked for alone then, so that none waits for another's rights.
+      // A shared batch is then split, so that no client waits for the ACLs of another.
       throw new OttlaException(clients.size() > 1 ? ErrorCode.NOT_AUTHORIZED : uncertain,
-          "This broker does not know for certain at the moment who may do what.");
+          "Cannot authorize the request: this broker's ACLs may be out of date. Retry the request.");
     }
-    SecurityImage lists = view.image().security();
-    clients.forEach(client -> needs
-        .accept((operation, type, name) -> rights.require(lists, client, operation, type, name)));
+    SecurityImage acls = view.image().security();
+    clients.forEach(
+        client -> actions.get().forEach(one -> rights.require(acls, client, one.operation(), one.type(), one.name())));
   }
 
-  /** Whether all of these clients may do this to a topic by what this broker knows now. Never blocks. */
+  /** Returns whether this broker's current ACLs allow the operation for all of these clients. Never blocks. */
   public boolean allowNow(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
     return clients == null || allow(clients, onTopic(operation, topicId));
   }
 
-  private Consumer<Requirement> onTopic(AclOperation operation, UUID topicId) {
-    return needed -> view.image().topic(topicId)
-        .ifPresent(topic -> needed.require(operation, ResourceType.TOPIC, topic.name()));
+  private List<Action> onTopic(AclOperation operation, UUID topicId) {
+    return view.image().topic(topicId).map(topic -> List.of(new Action(operation, ResourceType.TOPIC, topic.name())))
+        .orElse(List.of());
   }
 
-  private boolean allow(List<Caller> clients, Consumer<Requirement> needs) {
-    SecurityImage lists = view.image().security();
-    AtomicBoolean denied = new AtomicBoolean();
-    clients.forEach(client -> needs.accept((operation, type, name) -> {
-      if (!rights.allow(lists, client, operation, type, name)) {
-        denied.set(true);
-      }
-    }));
-    return !denied.get();
+  private boolean allow(List<Caller> clients, List<Action> actions) {
+    SecurityImage acls = view.image().security();
+    return clients.stream().allMatch(client -> actions.stream()
+        .allMatch(one -> rights.allow(acls, client, one.operation(), one.type(), one.name())));
   }
 
   private boolean catchUp() {

@@ -1,7 +1,11 @@
 package io.ottla.broker.access;
 
+import io.ottla.broker.coordinator.ReadRights;
 import io.ottla.broker.group.MemberSettings;
+import io.ottla.common.access.Rights;
+import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.WireJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the owner of a consumer in the member's properties, where every broker and the group's coordinator can read
  * it.
  */
-final class MemberOwner {
+public final class MemberOwner {
   private static final String PRINCIPAL = "principal";
   /** The owner's groups as a JSON array. */
   private static final String GROUPS = "principal.groups.json";
@@ -25,6 +29,14 @@ final class MemberOwner {
   private static final String LEGACY_GROUPS = "principal.groups";
 
   private MemberOwner() {
+  }
+
+  /** Returns a filter for the topics that a consumer's owner may read from any address. */
+  public static ReadRights readRights(Rights rights) {
+    return (image, consumer, topic) -> {
+      Caller owner = rights.areLimited() ? of(consumer) : null;
+      return owner == null || rights.allow(image, owner, AclOperation.READ, ResourceType.TOPIC, topic);
+    };
   }
 
   /** Returns the settings with this owner. */

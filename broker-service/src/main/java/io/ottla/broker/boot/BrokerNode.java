@@ -1,7 +1,7 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.access.ConsumerRights;
 import io.ottla.broker.access.ForwardedRights;
+import io.ottla.broker.access.MemberOwner;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
@@ -183,7 +183,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
           () -> new Now(time.millis(), time.forRecords(), time.now().earliestMs()),
-          new ConsumerRights(rights), groupMemory);
+          MemberOwner.readRights(rights), groupMemory);
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
