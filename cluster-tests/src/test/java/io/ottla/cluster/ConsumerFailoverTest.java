@@ -49,7 +49,8 @@ class ConsumerFailoverTest {
     for (int i = from; i < to; i++) {
       byte[] value = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
       assertThat(front.records().produce(new ProduceCommand("orders",
-          List.of(new ProducerRecord(i % 4, null, null, value, List.of())), Acks.ALL, TIMEOUT_MS)).getFirst())
+          List.of(new ProducerRecord(i % 4, null, null, value, List.of())), Acks.ALL, TIMEOUT_MS),
+          HeldMemory.unlimited()).getFirst())
           .isInstanceOf(RecordResult.Written.class);
     }
   }

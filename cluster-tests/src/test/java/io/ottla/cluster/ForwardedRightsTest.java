@@ -19,6 +19,7 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;
@@ -90,7 +91,8 @@ class ForwardedRightsTest {
 
   private static RecordResult produce(BrokerFront front, int partition, Caller client) {
     return front.as(client).records().produce(new ProduceCommand("orders",
-        List.of(new ProducerRecord(partition, null, null, new byte[1], List.of())), Acks.ALL, 60_000)).getFirst();
+        List.of(new ProducerRecord(partition, null, null, new byte[1], List.of())), Acks.ALL, 60_000),
+        HeldMemory.unlimited()).getFirst();
   }
 
   private static void refuses(ThrowingCallable call) {
@@ -123,7 +125,7 @@ class ForwardedRightsTest {
       assertThat(front.as(ALICE).records().offsets("orders", 0).end()).as("she may see it, and nothing of his is "
           + "there").isOne();
       refuses(() -> front.as(ALICE).records()
-          .read(new ReadCommand("orders", 0, OffsetSpec.earliest(), 1_000, 1, 10, 0, null)));
+          .read(new ReadCommand("orders", 0, OffsetSpec.earliest(), 1_000, 1, 10, 0, null), HeldMemory.unlimited()));
       refuses(() -> front.as(ALICE).records().deleteRecords("orders", 0, 1));
       noted("User:alice", "DELETE", "TOPIC:orders");
 

@@ -16,6 +16,7 @@ import io.ottla.broker.http.outbound.PeerPartitionService;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.record.Record;
 import io.ottla.common.stream.StreamLoop;
@@ -116,7 +117,7 @@ class InvisibleFailoverTest {
       String value = client + ":" + count;
       RecordResult result = gateway.produce(new ProduceCommand("t",
           List.of(new ProducerRecord(0, null, null, value.getBytes(StandardCharsets.UTF_8), List.of())), Acks.ALL,
-          PRODUCE_TIMEOUT_MS)).getFirst();
+          PRODUCE_TIMEOUT_MS), HeldMemory.unlimited()).getFirst();
       assertThat(result).isInstanceOf(RecordResult.Written.class);
       assertThat(acknowledged.put(((RecordResult.Written) result).offset(), value)).isNull();
       count++;
@@ -128,7 +129,8 @@ class InvisibleFailoverTest {
     Map<Long, String> found = new TreeMap<>();
     long offset = 0;
     while (true) {
-      ReadResult result = gateway.read(new ReadCommand("t", 0, new OffsetSpec.At(offset), 1 << 20, 1, 10_000, 0, null));
+      ReadResult result = gateway.read(new ReadCommand("t", 0, new OffsetSpec.At(offset), 1 << 20, 1, 10_000, 0, null),
+          HeldMemory.unlimited());
       if (result.records().isEmpty()) {
         return found;
       }

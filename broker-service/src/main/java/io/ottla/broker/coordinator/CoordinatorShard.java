@@ -96,12 +96,8 @@ final class CoordinatorShard {
    * It refuses calls until {@link #load} is done.
    *
    * @param rebalances counts how often a member came, went, or got other partitions
+   * @param memory is charged with the state of the groups; the caller closes it
    */
-  CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances) {
-    this(leadership, settings, time, rebalances, GroupMemory.unlimited().open());
-  }
-
-  /** @param memory is charged with the state of the groups; the caller closes it */
   CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances,
       GroupMemory.Account memory) {
     this.rebalances = rebalances;
@@ -117,13 +113,8 @@ final class CoordinatorShard {
     return leadership.epoch();
   }
 
-  /** Reads what its predecessors wrote. To be called once; takes as long as it takes. */
-  void load() {
-    load(() -> true);
-  }
-
   /**
-   * As the other form, but gives up as soon as the state does not fit into memory.
+   * Replays the partition, and gives up as soon as the state does not fit into memory. Call it once; it blocks.
    *
    * @return false if it gave up for that reason
    */

@@ -98,12 +98,7 @@ public sealed interface GroupCall<A> {
    */
   record BeginPoll(String group, String member, long poll, long server, long withinMs, @Nullable Long received)
       implements
-        OfMember<Poll> {
-    /** A poll of a client that is assumed to have received every response. */
-    public BeginPoll(String group, String member, long poll, long server, long withinMs) {
-      this(group, member, poll, server, withinMs, null);
-    }
-  }
+        OfMember<Poll> {}
 
   /**
    * A poll waits for another assignment than it has.

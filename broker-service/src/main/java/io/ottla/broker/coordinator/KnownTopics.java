@@ -18,8 +18,6 @@ import java.util.UUID;
  * @param rights which topics consumers may read
  */
 record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
-  /** Nothing yet, and nobody is kept from anything. */
-  static final KnownTopics NONE = none((_, _, _) -> true);
 
   static KnownTopics none(ReadRights rights) {
     return new KnownTopics(MetadataImage.EMPTY, new ImageTopics(MetadataImage.EMPTY, rights), rights);

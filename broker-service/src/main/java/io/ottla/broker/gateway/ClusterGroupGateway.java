@@ -22,23 +22,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds coordinators by the leaders of the offsets topic, which the first call makes. Every call may be repeated after
- * an unknown outcome: carried out twice, it leaves the same behind.
+ * Routes group requests to their coordinators, which are the leaders of the offsets topic. The first request creates
+ * that topic. Every request is idempotent, so it is retried after an unknown outcome.
  */
 public final class ClusterGroupGateway implements GroupGateway {
   /** Longer than another broker takes to lead the partition and to load its groups. */
   private static final long PATIENCE_MS = 10_000;
   private static final long ATTEMPT_MS = 5_000;
-  /** How often a thread that waits for an answer looks whether there is another coordinator meanwhile. */
+  /** The time between two checks for a new coordinator while a response is outstanding. */
   private static final long LOOK_MS = 50;
 
   private final BrokerView view;
@@ -51,8 +48,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   /**
    * @param local the coordinators on this broker, null while it starts
    * @param peers a peer's coordinators by its INTERNAL endpoint
-   * @param clientWaits whether the client is still connected. One that has gone may have asked
-   *     for something else meanwhile, and what it asked for before must not come after that
+   * @param clientWaits whether the client is still connected. A client that has disconnected may have sent a newer
+   *     request, which an older one must not overwrite
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
       Function<Endpoint, GroupCalls> peers,
@@ -69,7 +66,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   @SuppressWarnings("unchecked") // what the call declares
   public <A> A call(GroupCall<A> call) {
     if (call instanceof GroupCall.Committed && view.image().offsetsTopic().isEmpty()) {
-      return (A) List.of(); // a question makes no topic
+      return (A) List.of(); // a query does not create the topic
     }
     if ((isCommit(call) || call instanceof GroupCall.Seek) && !clientWaits.getAsBoolean()) {
       // The request may have waited in a stalled broker while its client sent a newer one through another broker.
@@ -107,7 +104,7 @@ public final class ClusterGroupGateway implements GroupGateway {
         boolean again = refused ? LeaderRouter.mayTryAgain(e.code()) : e.code() != ErrorCode.INTERNAL;
         if (!again || !clientWaits.getAsBoolean()
             || !backoff.await(image, deadlineMs - clock.millis())) {
-          // What was refused at last may have been done before.
+          // An earlier attempt may have been applied although the last one was rejected.
           throw unknown != null && isCommit(call) ? unknown : e;
         }
       }
@@ -171,25 +168,15 @@ public final class ClusterGroupGateway implements GroupGateway {
     return byLeader;
   }
 
-  /** @param isVain whether the answer would be of no use any more */
-  private <A> A await(CompletableFuture<A> answer, long timeoutMs, BooleanSupplier isVain) {
-    for (long deadlineMs = clock.millis() + timeoutMs;;) {
-      try {
-        return answer.get(LOOK_MS, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        if (clock.millis() >= deadlineMs || isVain.getAsBoolean()) {
-          throw new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator does not answer.");
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is stopping.");
-      } catch (ExecutionException e) {
-        if (e.getCause() instanceof OttlaException refusal) {
-          throw refusal;
-        }
-        throw new IllegalStateException("a coordinator failed in a way that it must not", e.getCause());
+  /** @param isObsolete whether the coordinator has changed, so that its response is no longer needed */
+  private <A> A await(CompletableFuture<A> response, long timeoutMs, BooleanSupplier isObsolete) {
+    long deadlineMs = clock.millis() + timeoutMs;
+    while (!Futures.await(response, LOOK_MS)) {
+      if (clock.millis() >= deadlineMs || isObsolete.getAsBoolean()) {
+        throw new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator does not answer.");
       }
     }
+    return Futures.result(response);
   }
 
   /** The partition of the offsets topic that the group belongs to. */

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
+  /** A read beyond the end waits for records that do not exist yet, so infrequent checks are enough. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
 
@@ -92,7 +93,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     return new ClusterRecordGateway(this, callers);
   }
 
-  /** This broker is about to stop: clients that wait for records get an empty answer now, and can wait elsewhere. */
+  /** Ends all waiting reads with an empty response, so that clients move to another broker before this one stops. */
   public void endPolls() {
     router.endPolls();
   }
@@ -100,8 +101,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   @Override
   public List<RecordResult> produce(ProduceCommand command, HeldMemory memory) {
     MetadataImage image = view.image();
-    TopicImage topic = image.topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
-    requireOwn(image, topic);
+    TopicImage topic = topic(image, command.topic());
+    requireNotInternal(image, topic);
     return new ProduceRequest(command, router.callers(), topic, rules(image, topic), clock, this::batcher, sender)
         .run(memory);
   }
@@ -109,7 +110,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private ProduceRules rules(MetadataImage image, TopicImage topic) {
     ProduceRules known = rules.get(topic.id());
     if (known == null) {
-      // A new topic is rare, and the moment to let go of those that are gone.
+      // A new topic is rare, so this is a cheap moment to evict deleted ones.
       forgetDeleted(view.image());
     }
     if (known == null || known.imageIndex() != image.index()) {
@@ -119,8 +120,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     return known;
   }
 
-  /** What clients write to, or delete from, is their own. */
-  private static void requireOwn(MetadataImage image, TopicImage topic) {
+  private static void requireNotInternal(MetadataImage image, TopicImage topic) {
     if (image.isInternal(topic)) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
           "Topic " + topic.name() + " is internal: only the cluster writes to it.");
@@ -140,7 +140,7 @@ public final class ClusterRecordGateway implements RecordGateway {
       if (!result.records().isEmpty() || !found.batches().hasRemaining()) {
         return result;
       }
-      // Compaction left nothing of these batches: what was asked for begins behind them.
+      // Compaction has emptied these batches, so the read continues after them.
       from = new OffsetSpec.At(RecordBatches.verified(found.batches()).getLast().nextOffset());
       memory.hold(before);
     }
@@ -192,11 +192,12 @@ public final class ClusterRecordGateway implements RecordGateway {
           if (!mayStillCome) {
             throw new OttlaException(failed.code(), failed.message());
           }
-          if (!pause(Math.min(leftMs, BEYOND_END_POLL_MS))) {
+          if (leftMs == 0) {
             PartitionOffsets range = offsets(command.topic(), command.partition());
             long next = from instanceof OffsetSpec.At(long offset) ? offset : range.end();
             return new ReadOutcome.Ok(next, ByteBuffer.allocate(0), range.end(), range.beginning(), NO_LEADER_EPOCH);
           }
+          Futures.sleep(Math.min(leftMs, BEYOND_END_POLL_MS));
         }
       }
     }
@@ -213,15 +214,12 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory) {
-    TopicImage topic = view.image().topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
-    requireId(command.topic(), command.topicId(), topic.id());
-    return new TopicRead(command, topic.id(), topic.partitions().size(), router, news,
-        partition -> offsets(command.topic(), partition), memory).run(command.timeoutMs(), limits.leaderWaitMs());
+    return topicRead(command, true, memory).run(command.timeoutMs(), limits.leaderWaitMs());
   }
 
   @Override
   public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
-    return partitions(command, memory).run(0, 0);
+    return topicRead(command, false, memory).run(0, 0);
   }
 
   /** Sends one request to each leader. */
@@ -229,7 +227,8 @@ public final class ClusterRecordGateway implements RecordGateway {
   public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> numbers, HeldMemory memory) {
     List<ReadPosition> latest = numbers.stream().map(one -> new ReadPosition(one, OffsetSpec.latest())).toList();
     try {
-      return partitions(new TopicReadCommand(topic, latest, OffsetSpec.latest(), 1, 1, 1, 0, null), memory).ranges();
+      return topicRead(new TopicReadCommand(topic, latest, OffsetSpec.latest(), 1, 1, 1, 0, null), false, memory)
+          .ranges();
     } catch (OttlaException e) {
       return Map.of(); // no leader responds, or the topic is gone
     }
@@ -237,7 +236,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return partitions(command, HeldMemory.unlimited()).news(maxWaitMs);
+    return topicRead(command, false, HeldMemory.unlimited()).news(maxWaitMs);
   }
 
   @Override
@@ -245,53 +244,34 @@ public final class ClusterRecordGateway implements RecordGateway {
     return router.pollsEnded();
   }
 
-  /** Of the partitions that the command names. */
-  private TopicRead partitions(TopicReadCommand command, HeldMemory memory) {
-    TopicImage topic = view.image().topic(command.topic()).orElseThrow(() -> unknownTopic(command.topic()));
+  /** @param all whether to read also the partitions that the command does not name */
+  private TopicRead topicRead(TopicReadCommand command, boolean all, HeldMemory memory) {
+    TopicImage topic = topic(view.image(), command.topic());
     requireId(command.topic(), command.topicId(), topic.id());
-    return new TopicRead(command, topic.id(), 0, router, news, partition -> offsets(command.topic(), partition),
-        memory);
-  }
-
-  /**
-   * False when the time is over. A read beyond the end waits for records that do not exist yet, so coarse looks are
-   * enough.
-   */
-  private static boolean pause(long ms) {
-    if (ms == 0) {
-      return false;
-    }
-    try {
-      Thread.sleep(ms);
-      return true;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return new TopicRead(command, topic.id(), all ? topic.partitions().size() : 0, router, news,
+        partition -> offsets(command.topic(), partition), memory);
   }
 
   @Override
   public PartitionOffsets offsets(String topic, int partition) {
-    ReadOutcome outcome = router.read(partition(topic, partition), OffsetSpec.latest(), 1, 0, 0,
-        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited(), AccessCheck.NONE);
-    return switch (outcome) {
-      case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
-      case ReadOutcome.Ok found -> new PartitionOffsets(found.logStartOffset(), found.highWatermark());
-    };
+    ReadOutcome.Ok found = firstBatch(topic, partition, OffsetSpec.latest());
+    return new PartitionOffsets(found.logStartOffset(), found.highWatermark());
   }
 
   @Override
   public OffsetLookup offsetAt(String topic, int partition, long timestamp) {
-    ReadOutcome outcome = router.read(partition(topic, partition), new OffsetSpec.AtTime(timestamp), 1, 0, 0,
-        clock.millis() + limits.leaderWaitMs(), HeldMemory.unlimited(), AccessCheck.NONE);
-    return switch (outcome) {
+    ReadOutcome.Ok found = firstBatch(topic, partition, new OffsetSpec.AtTime(timestamp));
+    List<Record> records = new ArrayList<>(1);
+    visit(found, one -> !records.add(one.record()));
+    return new OffsetLookup(new PartitionOffsets(found.logStartOffset(), found.highWatermark()), found.startOffset(),
+        records.isEmpty() ? null : records.getFirst().timestamp());
+  }
+
+  private ReadOutcome.Ok firstBatch(String topic, int partition, OffsetSpec from) {
+    return switch (router.read(partition(topic, partition), from, 1, 0, 0, clock.millis() + limits.leaderWaitMs(),
+        HeldMemory.unlimited(), AccessCheck.NONE)) {
       case ReadOutcome.Failed failed -> throw new OttlaException(failed.code(), failed.message());
-      case ReadOutcome.Ok found -> {
-        List<Record> records = new ArrayList<>(1);
-        visit(found, one -> !records.add(one.record()));
-        yield new OffsetLookup(new PartitionOffsets(found.logStartOffset(), found.highWatermark()), found.startOffset(),
-            records.isEmpty() ? null : records.getFirst().timestamp());
-      }
+      case ReadOutcome.Ok found -> found;
     };
   }
 
@@ -299,25 +279,26 @@ public final class ClusterRecordGateway implements RecordGateway {
   public long deleteRecords(String topic, int partition, long offset) {
     TopicIdPartition id = partition(topic, partition);
     MetadataImage image = view.image();
-    image.topic(id.topicId()).ifPresent(known -> requireOwn(image, known));
-    // so that another attempt deletes no more than the first
+    image.topic(id.topicId()).ifPresent(known -> requireNotInternal(image, known));
+    // The offset is resolved once, so that a retry deletes no more than the first attempt.
     long keepFrom = offset < 0 ? offsets(topic, partition).end() : offset;
     return router.deleteRecords(id, keepFrom, clock.millis() + limits.leaderWaitMs());
   }
 
   private TopicIdPartition partition(String topicName, int partition) {
-    TopicImage topic = view.image().topic(topicName).orElseThrow(() -> unknownTopic(topicName));
+    TopicImage topic = topic(view.image(), topicName);
     if (topic.partition(partition).isEmpty()) {
       throw new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + partition + " not found.");
     }
     return new TopicIdPartition(topic.id(), partition);
   }
 
-  private static OttlaException unknownTopic(String topic) {
-    return new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + topic + " not found.");
+  private static TopicImage topic(MetadataImage image, String name) {
+    return image.topic(name)
+        .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + name + " not found."));
   }
 
-  /** @param before what the memory held before these batches, which are let go of */
+  /** @param before the bytes that the memory held before these batches, which are released */
   private static ReadResult page(ReadCommand command, UUID topicId, ReadOutcome.Ok found, long before,
       HeldMemory memory) {
     RecordPage page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
@@ -336,7 +317,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
   }
 
-  /** A leader checks what it reads. */
+  /** A leader verifies checksums when it reads, so the corruption happened in transit. */
   private static OttlaException damagedOnTheWay(ReadOutcome.Ok found) {
     return new OttlaException(ErrorCode.STORAGE_ERROR,
         "The records from offset " + found.startOffset() + " on arrived damaged from their leader; read them again.");

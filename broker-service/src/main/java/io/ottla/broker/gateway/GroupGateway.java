@@ -23,9 +23,7 @@ public interface GroupGateway {
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 
   /** The epoch of this broker, with which its polls end. */
-  default long brokerEpoch() {
-    return GroupCall.NO_BROKER;
-  }
+  long brokerEpoch();
 
   /**
    * All groups by name, from every coordinator.

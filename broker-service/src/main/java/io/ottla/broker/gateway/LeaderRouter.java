@@ -18,17 +18,14 @@ import io.ottla.common.time.MonotonicClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the partition's leader and tries again, within the caller's time, what certainly had no effect: during a
- * failover a client then sees latency, not an error. Appends are repeated by {@link InFlightBatch}. Blocks the calling
- * virtual thread.
+ * Routes requests to a partition's leader, and retries those that certainly had no effect until the caller's deadline.
+ * During a failover a client therefore sees latency, not an error. {@link InFlightBatch} retries appends. Methods
+ * block.
  */
 final class LeaderRouter {
   static final long ANSWER_GRACE_MS = 1_000;
@@ -60,7 +57,7 @@ final class LeaderRouter {
     return callers;
   }
 
-  /** Reads wait for records no longer, from now on and those that do so now. */
+  /** Ends all current and future waits for records. */
   void endPolls() {
     polls.end();
   }
@@ -81,30 +78,15 @@ final class LeaderRouter {
     return clock.millis();
   }
 
-  /** Completes with the first of them, or when polls end. Whoever waits no longer completes it. */
+  /** Completes with the first of these futures, or when polls end. A caller that stops waiting must complete it. */
   CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> answers) {
     return polls.any(answers);
   }
 
-  /** Until one of them is there or polls end, but not longer. */
   void awaitAnyOrPollsEnd(List<CompletableFuture<?>> answers, long maxWaitMs) {
     CompletableFuture<Object> any = anyOrPollsEnd(answers);
-    await(any, maxWaitMs);
+    Futures.await(any, maxWaitMs);
     any.complete(true);
-  }
-
-  /** Until it is there, but not longer. */
-  void await(CompletableFuture<?> answer, long maxWaitMs) {
-    try {
-      answer.get(maxWaitMs, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      // The caller goes on without it.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is stopping.");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a partition access completed exceptionally, against its contract", e.getCause());
-    }
   }
 
   ReadOutcome read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
@@ -122,16 +104,17 @@ final class LeaderRouter {
           if (wait > 0 && !comesBeforePollsEnd(answer, deadlineMs)) {
             answer = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
           }
-          yield outcome(answer, deadlineMs);
+          yield Futures.await(answer, remaining(deadlineMs) + ANSWER_GRACE_MS) ? answer.join()
+              : new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not answer in time.");
         }
       };
-      // Reading changes nothing, so an unknown outcome may be asked again as well.
+      // A read changes nothing, so it is also retried after an unknown outcome.
       boolean again = outcome instanceof ReadOutcome.Failed failed && failed.code().retriable()
           && failed.code() != ErrorCode.BUSY;
       if (!again || !backoff.await(image, remaining(deadlineMs))) {
         return outcome;
       }
-      memory.hold(before); // an answer that broke off is let go of
+      memory.hold(before); // releases a partial response
       check.run();
     }
   }
@@ -141,7 +124,7 @@ final class LeaderRouter {
     return answer.isDone() || !pollsEnded();
   }
 
-  /** Done twice it is done once, so an unknown outcome may be tried again as well. */
+  /** The deletion is idempotent, so it is also retried after an unknown outcome. */
   long deleteRecords(TopicIdPartition partition, long offset, long deadlineMs) {
     OttlaException unknown = null;
     RetryBackoff backoff = backoff();
@@ -163,8 +146,8 @@ final class LeaderRouter {
   }
 
   /**
-   * Refusals that a change of leadership may cure. Room on a disk does not come back while a client waits, nor memory
-   * that the client itself holds.
+   * Returns whether a new leader may accept a rejected request. Disk space, and memory that the client itself holds, do
+   * not become free while the client waits.
    */
   static boolean mayTryAgain(ErrorCode code) {
     return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
@@ -172,8 +155,8 @@ final class LeaderRouter {
   }
 
   /**
-   * Whatever is unknown, but for what a bug of this system may do again. A gap in the sequence is only what a broker
-   * sees that does not know yet that it was deposed and elected again: it lacks what came in between.
+   * Returns whether to retry after an unknown outcome. An internal error would recur. A gap in the sequence can come
+   * from a broker that does not know yet that it was deposed and elected again, and lacks the batches in between.
    */
   static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)
@@ -199,20 +182,6 @@ final class LeaderRouter {
         .orElseGet(() -> new Target.None(ErrorCode.LEADER_NOT_AVAILABLE, "The partition has no leader at the moment."));
   }
 
-  private ReadOutcome outcome(CompletableFuture<ReadOutcome> answer, long deadlineMs) {
-    try {
-      return answer.get(remaining(deadlineMs) + ANSWER_GRACE_MS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not answer in time.");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new ReadOutcome.Failed(ErrorCode.INDETERMINATE, "The broker is stopping.");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a partition access completed exceptionally, against its contract", e.getCause());
-    }
-  }
-
-  /** For the attempts of one call. */
   RetryBackoff backoff() {
     return new RetryBackoff(view);
   }
@@ -221,7 +190,6 @@ final class LeaderRouter {
     return Math.max(0, deadlineMs - clock.millis());
   }
 
-  /** Where a partition's leader is. */
   sealed interface Target {
     record At(int leader, PartitionService access) implements Target {}
 

@@ -5,8 +5,6 @@ import java.util.OptionalLong;
 /** Where ids for idempotent producers come from. Any thread that may block for a moment. */
 @FunctionalInterface
 public interface ProducerIdSource {
-  /** No ids: nothing is sent twice, and an unknown outcome is reported as such. */
-  ProducerIdSource NONE = OptionalLong::empty;
 
   /** An id that was never given out before; empty when there is none at the moment. */
   OptionalLong next();

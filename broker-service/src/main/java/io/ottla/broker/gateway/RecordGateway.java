@@ -1,16 +1,13 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.broker.partition.PartitionService;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Produce and read from any broker. Calls block; callers run on virtual threads. Failures of a whole call are
+ * The produce and fetch operations, which any broker serves. Methods block. Failures of a whole request are
  * {@link io.ottla.common.error.OttlaException}s: UNKNOWN_TOPIC, UNKNOWN_PARTITION (reads), LEADER_NOT_AVAILABLE,
  * OFFSET_TRIMMED, OFFSET_OUT_OF_RANGE, BUSY, ….
  */
@@ -24,22 +21,12 @@ public interface RecordGateway {
    */
   List<RecordResult> produce(ProduceCommand command, HeldMemory memory);
 
-  /** As the other form, where memory is bounded otherwise. */
-  default List<RecordResult> produce(ProduceCommand command) {
-    return produce(command, HeldMemory.unlimited());
-  }
-
   /**
    * Reads committed records, waiting for the first as long as the command allows; an empty result is not an error.
    *
-   * @param memory holds the records afterwards; with little room there are fewer of them
+   * @param memory holds the records afterwards; if it is short, fewer records are returned
    */
   ReadResult read(ReadCommand command, HeldMemory memory);
-
-  /** As the other form, where memory is bounded otherwise. */
-  default ReadResult read(ReadCommand command) {
-    return read(command, HeldMemory.unlimited());
-  }
 
   /** As {@link #read}, but the batches are not taken apart; the command's bytes are theirs. */
   BatchPage readBatches(ReadCommand command, HeldMemory memory);
@@ -47,44 +34,29 @@ public interface RecordGateway {
   /**
    * Reads committed records of all partitions of a topic, waiting for the first as long as the command allows.
    *
-   * @param memory holds the records afterwards; with little room there are fewer of them
+   * @param memory holds the records afterwards; if it is short, fewer records are returned
    */
   TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Looks once for records at the positions of the command, and at no others. What cannot be read now is told by the
-   * result, or, when that is all of it, by an exception; nothing waits for a leader.
+   * Reads once, only at the positions of the command, and does not wait for a leader. The result lists the unavailable
+   * partitions; if all are unavailable, the method throws.
    */
   TopicReadResult look(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Completes when {@link #look} may find more, when this broker is about to stop, or at the latest after that time.
-   * Whoever waits no longer completes it. The default looks again soon.
+   * Completes when {@link #look} may find new records, when this broker is about to stop, or after the timeout. A
+   * caller that stops waiting must complete the future.
    *
    * @param command with offsets as positions
    */
-  default CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return new CompletableFuture<>().completeOnTimeout(true, Math.min(maxWaitMs, PartitionService.LOOK_AGAIN_MS),
-        TimeUnit.MILLISECONDS);
-  }
+  CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs);
 
-  /** Whether this broker is about to stop, so that clients should rather wait elsewhere. */
-  default boolean pollsEnded() {
-    return false;
-  }
+  /** Whether this broker is about to stop, so that clients should wait at another broker. */
+  boolean pollsEnded();
 
   /** Returns the readable ranges of partitions of a topic. A partition whose leader does not respond is left out. */
-  default Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory) {
-    Map<Integer, PartitionOffsets> ranges = new HashMap<>();
-    for (int partition : partitions) {
-      try {
-        ranges.put(partition, offsets(topic, partition));
-      } catch (OttlaException e) {
-        // left out
-      }
-    }
-    return ranges;
-  }
+  Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory);
 
   /** The readable range of a partition, as its leader knows it. */
   PartitionOffsets offsets(String topic, int partition);

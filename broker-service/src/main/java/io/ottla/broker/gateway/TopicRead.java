@@ -202,10 +202,10 @@ final class TopicRead {
       answers.add(call.access().readMany(topicId, call.turns().stream().map(Turn::position).toList(), share, memory));
     }
     CompletableFuture<?> all = CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new));
-    router.await(all, SLOW_LEADER_MS);
+    Futures.await(all, SLOW_LEADER_MS);
     if (command.timeoutMs() == 0 && !all.isDone() && page.count() == 0
         && answers.stream().noneMatch(TopicRead::found)) {
-      router.await(all, ONLY_LOOK_MS);
+      Futures.await(all, ONLY_LOOK_MS);
     }
     for (int i = 0; i < calls.size(); i++) {
       List<Turn> of = calls.get(i).turns();

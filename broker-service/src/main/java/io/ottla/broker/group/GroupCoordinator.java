@@ -50,12 +50,8 @@ public final class GroupCoordinator {
    * Begins to load.
    *
    * @param logEndOffset the partition's log end: its predecessors append nothing more
+   * @param memory is charged with the state of the groups
    */
-  public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings) {
-    this(new CoordinatorContext(logEndOffset, log, settings));
-  }
-
-  /** As the other form, and charges the state to a broker's memory budget. */
   public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
     this(new CoordinatorContext(logEndOffset, log, settings, memory));
   }

@@ -69,12 +69,11 @@ public final class GroupOffsets {
     });
   }
 
-  /** Commits without a member, or resets: only while no members share the group's partitions. */
-  public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, Now now) {
-    return commitForGroup(groupId, offsets, null, now);
-  }
-
-  /** @param user the authenticated user whose half of the memory limit applies, if any */
+  /**
+   * Commits without a member, which is allowed only while no members share the partitions of the group.
+   *
+   * @param user the authenticated user whose half of the memory limit applies, if any
+   */
   public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
     return context.answer(() -> {
       CoordinatorContext.requireName(groupId);

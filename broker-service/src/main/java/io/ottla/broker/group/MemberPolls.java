@@ -48,16 +48,8 @@ public final class MemberPolls {
    * @param id chosen at random
    * @param server the epoch of the broker that serves it
    * @param waitMs how long it may take until {@link #deliver}; the session goes on meanwhile
-   */
-  public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, Now now) {
-    return poll(groupId, memberId, id, server, waitMs, null, now);
-  }
-
-  /**
-   * Begins a poll that may name the last response that the client received. The records of a later response are
-   * delivered again, not committed.
-   *
-   * @param received the id of that response's poll, 0 for none, or null if the client does not name it
+   * @param received the id of the last poll whose response the client has, 0 for none, or null if the client does not
+   *     name it. The records of a later response are delivered again, not committed
    */
   public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
       Now now) {

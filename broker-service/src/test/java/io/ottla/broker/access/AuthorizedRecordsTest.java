@@ -98,7 +98,7 @@ class AuthorizedRecordsTest {
   @Test
   void aWaitingReadEndsWhenItsAclIsRemoved() {
     aclRemovedMs = 5_500;
-    fails(ErrorCode.NOT_AUTHORIZED, () -> records(request()).read(waiting(60_000)));
+    fails(ErrorCode.NOT_AUTHORIZED, () -> records(request()).read(waiting(60_000), HeldMemory.unlimited()));
     assertThat(nowMs).isBetween(5_500L, 6_500L);
   }
 
@@ -107,7 +107,7 @@ class AuthorizedRecordsTest {
   void aWaitingReadEndsWhenItsCredentialIsRevoked(String setting) {
     authorizer = setting;
     credentialRevokedMs = 5_500;
-    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records(request()).read(waiting(60_000)));
+    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records(request()).read(waiting(60_000), HeldMemory.unlimited()));
     assertThat(nowMs).isBetween(5_500L, 6_500L);
   }
 
@@ -122,7 +122,7 @@ class AuthorizedRecordsTest {
 
   @Test
   void anAuthorizedReadWaitsForItsWholeTimeout() {
-    assertThat(records(request()).read(waiting(3_300))).isEqualTo(NOTHING);
+    assertThat(records(request()).read(waiting(3_300), HeldMemory.unlimited())).isEqualTo(NOTHING);
     assertThat(nowMs).isEqualTo(3_300);
   }
 
@@ -130,12 +130,12 @@ class AuthorizedRecordsTest {
   void withoutAnAuthorizerAclsHaveNoEffect() {
     authorizer = "none";
     aclRemovedMs = 0;
-    assertThat(records(request()).read(waiting(60_000))).isEqualTo(NOTHING);
+    assertThat(records(request()).read(waiting(60_000), HeldMemory.unlimited())).isEqualTo(NOTHING);
   }
 
   @Test
   void forwardedRequestsNameTheCallerOfTheContext() {
-    records(request()).read(waiting(0));
+    records(request()).read(waiting(0), HeldMemory.unlimited());
     verify(cluster).read(any(), any()); // the factory returns this gateway only for Alice
   }
 
@@ -153,15 +153,16 @@ class AuthorizedRecordsTest {
   void nothingIsProducedAfterTheCredentialIsRevoked() {
     RecordGateway records = records(request());
     credentialRevokedMs = 0;
-    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records.produce(PRODUCE));
+    fails(ErrorCode.AUTHENTICATION_FAILED, () -> records.produce(PRODUCE, HeldMemory.unlimited()));
   }
 
   @Test
   void aProduceIsChargedEvenIfTheAdapterDoesNotAskForAdmission() {
     transport.requestBytes = 5_000;
-    records(request()).produce(PRODUCE);
-    fails(ErrorCode.THROTTLED, () -> records(request()).produce(PRODUCE));
-    assertThat(records(request()).read(waiting(0))).as("the consumer quota is separate").isEqualTo(NOTHING);
+    records(request()).produce(PRODUCE, HeldMemory.unlimited());
+    fails(ErrorCode.THROTTLED, () -> records(request()).produce(PRODUCE, HeldMemory.unlimited()));
+    assertThat(records(request()).read(waiting(0), HeldMemory.unlimited())).as("the consumer quota is "
+        + "separate").isEqualTo(NOTHING);
   }
 
   @Test
@@ -170,7 +171,7 @@ class AuthorizedRecordsTest {
     RequestContext first = request();
     records(first).admitProduce();
     transport.requestBytes = 5_000;
-    records(first).produce(PRODUCE);
+    records(first).produce(PRODUCE, HeldMemory.unlimited());
     first.usage().close();
     assertThatThrownBy(() -> records(request()).admitProduce()).isInstanceOfSatisfying(ThrottledException.class,
         e -> assertThat(e.waitSeconds()).isEqualTo(4));
@@ -179,23 +180,23 @@ class AuthorizedRecordsTest {
   @Test
   void aResponseIsChargedWhenTheRequestEnds() {
     RequestContext first = request();
-    records(first).read(waiting(0));
+    records(first).read(waiting(0), HeldMemory.unlimited());
     transport.responseBytes = 5_000;
     first.usage().close();
     transport.responseBytes = 0;
-    fails(ErrorCode.THROTTLED, () -> records(request()).read(waiting(0)));
+    fails(ErrorCode.THROTTLED, () -> records(request()).read(waiting(0), HeldMemory.unlimited()));
   }
 
   @Test
   void waitingReadsAndStreamsShareTheUsersLimitUntilTheirRequestsEnd() {
     RequestContext first = request();
-    records(first).read(waiting(10));
+    records(first).read(waiting(10), HeldMemory.unlimited());
     RequestContext rejected = request();
-    fails(ErrorCode.THROTTLED, () -> records(rejected).read(waiting(10)));
+    fails(ErrorCode.THROTTLED, () -> records(rejected).read(waiting(10), HeldMemory.unlimited()));
     rejected.usage().close();
     fails(ErrorCode.THROTTLED, () -> records(request()).openStream("a"));
-    assertThat(records(request()).read(waiting(0))).isEqualTo(NOTHING);
+    assertThat(records(request()).read(waiting(0), HeldMemory.unlimited())).isEqualTo(NOTHING);
     first.usage().close();
-    assertThat(records(request()).read(waiting(10))).isEqualTo(NOTHING);
+    assertThat(records(request()).read(waiting(10), HeldMemory.unlimited())).isEqualTo(NOTHING);
   }
 }

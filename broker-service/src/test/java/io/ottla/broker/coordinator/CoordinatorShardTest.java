@@ -17,6 +17,7 @@ import io.ottla.broker.coordinator.GroupCall.StartAt;
 import io.ottla.broker.coordinator.GroupCall.Subscribe;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Now;
@@ -51,13 +52,13 @@ class CoordinatorShardTest {
   private static KnownTopics topics() {
     MetadataLog log = MetadataLog.withBrokers(1);
     log.create("orders", 2, 1);
-    return KnownTopics.NONE.after(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
+    return KnownTopics.none((_, _, _) -> true).after(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
   }
 
   private CoordinatorShard begin() {
     CoordinatorShard begun = new CoordinatorShard(leadership, GroupSettings.DEFAULT, () -> new Now(nowMs, nowMs),
-        rebalances);
-    begun.load();
+        rebalances, GroupMemory.unlimited().open());
+    begun.load(() -> true);
     return begun;
   }
 
@@ -92,7 +93,7 @@ class CoordinatorShardTest {
   }
 
   private Poll poll(String member) throws InterruptedException {
-    Poll poll = call(new BeginPoll(GROUP, member, 1, 0, 10_000));
+    Poll poll = call(new BeginPoll(GROUP, member, 1, 0, 10_000, null));
     List<Start> starts = poll.assignment().parts().stream().filter(part -> part.position() == null)
         .map(part -> new Start(part, START)).toList();
     return starts.isEmpty() ? poll : new Poll(poll.id(), call(new StartAt(GROUP, member, starts)));
@@ -191,7 +192,7 @@ class CoordinatorShardTest {
         Thread.currentThread().interrupt();
       }
     });
-    Poll next = call(new BeginPoll(GROUP, "a", 2, 0, 10_000));
+    Poll next = call(new BeginPoll(GROUP, "a", 2, 0, 10_000, null));
     word.join();
     assertThat(next.assignment().parts().getFirst().position()).isEqualTo(new Position(5, -1));
     assertThat(call(new Committed(GROUP))).extracting(one -> one.position().offset()).contains(5L);
@@ -204,7 +205,7 @@ class CoordinatorShardTest {
     Part part = poll.assignment().parts().getFirst();
     call(new Deliver(GROUP, "a", poll.id(), List.of(new GroupCall.Read(part.id(), START, new Position(5, -1)))));
     call(new Confirm(GROUP, "a", poll.id(), false));
-    assertThat(call(new BeginPoll(GROUP, "a", 3, 0, 10_000)).assignment().parts().getFirst().position())
+    assertThat(call(new BeginPoll(GROUP, "a", 3, 0, 10_000, null)).assignment().parts().getFirst().position())
         .isEqualTo(START);
   }
 }

@@ -2,6 +2,7 @@ package io.ottla.broker.coordinator;
 
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
+import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
 import io.ottla.broker.group.Now;
 import io.ottla.common.error.ErrorCode;
@@ -20,7 +21,8 @@ public final class FakeGroups implements GroupGateway {
   private final AtomicLong skippedMs = new AtomicLong();
   private volatile KnownTopics known;
   private final CoordinatorShard shard = new CoordinatorShard(new FakeLeadership(1, List.of()), GroupSettings.DEFAULT,
-      () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), new LongAdder());
+      () -> new Now(System.nanoTime() / 1_000_000 + skippedMs.get(), System.currentTimeMillis()), new LongAdder(),
+      GroupMemory.unlimited().open());
 
   /** With the topics of an image, which all may read. */
   public FakeGroups(MetadataImage image) {
@@ -30,7 +32,7 @@ public final class FakeGroups implements GroupGateway {
   /** With the topics of an image. */
   public FakeGroups(MetadataImage image, ReadRights rights) {
     known = KnownTopics.none(rights).after(MetadataDelta.between(MetadataImage.EMPTY, image));
-    shard.load();
+    shard.load(() -> true);
   }
 
   /** Advances the coordinator's monotonic clock and runs its timer. */
@@ -64,6 +66,11 @@ public final class FakeGroups implements GroupGateway {
       shard.update(known, true);
     }
     return answer.join();
+  }
+
+  @Override
+  public long brokerEpoch() {
+    return GroupCall.NO_BROKER;
   }
 
   @Override

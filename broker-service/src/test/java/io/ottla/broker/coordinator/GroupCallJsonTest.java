@@ -46,7 +46,7 @@ class GroupCallJsonTest {
         new GroupCall.Subscribe("g", "m", new Subscription.Names(new TreeSet<>(List.of("a", "b")))),
         new GroupCall.Subscribe("g", "m", new Subscription.Pattern("a.*")),
         new GroupCall.Subscribe("g", "m", new Subscription.Partitions(new TreeSet<>(List.of(ORDERS)))),
-        new GroupCall.AwaitAssignment("g", "m", 5), new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5),
+        new GroupCall.AwaitAssignment("g", "m", 5), new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5, null),
         new GroupCall.BeginPoll("g", "m", 2, 7, 5, 1L << 60), new GroupCall.AwaitChange("g", "m", 1, 2, 3),
         new GroupCall.Deliver("g", "m", 1, List.of(new GroupCall.Read(ID, AT, AT))),
         new GroupCall.Confirm("g", "m", 1, true),
@@ -80,7 +80,7 @@ class GroupCallJsonTest {
   @Test
   void anAnswerArrivesAsItWasGiven() throws Exception {
     arrives(new GroupCall.AwaitAssignment("g", "m", 5), ASSIGNMENT);
-    arrives(new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5), new Poll(1L << 40, ASSIGNMENT));
+    arrives(new GroupCall.BeginPoll("g", "m", 1L << 60, 7, 5, null), new Poll(1L << 40, ASSIGNMENT));
     arrives(new GroupCall.DeleteMember("g", "m"), true);
     arrives(new GroupCall.Deliver("g", "m", 1, List.of()), new TreeSet<>(List.of(ID)));
     arrives(new GroupCall.Committed("g"), List.of(new OffsetCommit(ORDERS, AT, "note")));
@@ -117,7 +117,7 @@ class GroupCallJsonTest {
 
   @Test
   void thePollsOfAnOlderBrokerNeitherNameNorCheckReceipts() throws Exception {
-    GroupCall.BeginPoll call = new GroupCall.BeginPoll("g", "m", 1, 7, 5);
+    GroupCall.BeginPoll call = new GroupCall.BeginPoll("g", "m", 1, 7, 5, null);
     assertThat(GroupCallJson.readCall(
         MAPPER.readTree("{\"call\":\"poll\",\"group\":\"g\",\"member\":\"m\",\"poll\":1,\"server\":7,\"withinMs\":5}")))
         .isEqualTo(call);

@@ -158,7 +158,7 @@ class ClusterRecordGatewayTest {
   }
 
   private List<RecordResult> produce(int timeoutMs, ProducerRecord... records) {
-    return gateway.produce(new ProduceCommand("orders", List.of(records), Acks.ALL, timeoutMs));
+    return gateway.produce(new ProduceCommand("orders", List.of(records), Acks.ALL, timeoutMs), HeldMemory.unlimited());
   }
 
   private static List<String> values(FakePartitions log, int partition) {
@@ -246,7 +246,8 @@ class ClusterRecordGatewayTest {
   void aReadGoesOnBehindBatchesThatCompactionEmptied() {
     produce(1000, record(0, null, "a"));
     local.vacantBelow = 5;
-    ReadResult result = gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(2), 1_000, 1, 10, 0, null));
+    ReadResult result =
+        gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(2), 1_000, 1, 10, 0, null), HeldMemory.unlimited());
     assertThat(result.records()).isEmpty();
     assertThat(result.nextOffset()).isEqualTo(5);
   }
@@ -273,7 +274,8 @@ class ClusterRecordGatewayTest {
   @Test
   void anUnknownTopicIsRefusedAsAWhole() {
     assertThatThrownBy(
-        () -> gateway.produce(new ProduceCommand("nope", List.of(record(null, null, "x")), Acks.ALL, 1000)))
+        () -> gateway.produce(new ProduceCommand("nope", List.of(record(null, null, "x")), Acks.ALL, 1000),
+            HeldMemory.unlimited()))
         .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC));
   }
 
@@ -416,7 +418,9 @@ class ClusterRecordGatewayTest {
   void whoDoesNotWaitForAllReplicasIsNotSentTwice() {
     local.lostAnswers.add(new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "connection reset"));
     RecordResult result = gateway
-        .produce(new ProduceCommand("orders", List.of(record(0, null, "a")), Acks.LEADER, 5_000)).getFirst();
+        .produce(new ProduceCommand("orders", List.of(record(0, null, "a")), Acks.LEADER, 5_000),
+            HeldMemory.unlimited())
+        .getFirst();
     assertThat(result).isInstanceOfSatisfying(RecordResult.Failed.class,
         failed -> assertThat(failed.code()).isEqualTo(ErrorCode.INDETERMINATE));
     assertThat(known(local).entries()).isEmpty();
@@ -498,7 +502,8 @@ class ClusterRecordGatewayTest {
 
   private List<RecordResult> produceAs(Caller client, String value) {
     return gateway.forCallers(List.of(client))
-        .produce(new ProduceCommand("orders", List.of(record(1, null, value)), Acks.ALL, 10_000));
+        .produce(new ProduceCommand("orders", List.of(record(1, null, value)), Acks.ALL, 10_000),
+            HeldMemory.unlimited());
   }
 
   @Test
@@ -686,10 +691,12 @@ class ClusterRecordGatewayTest {
 
   @Test
   void aReadBeyondTheEndIsRefusedUnlessItMayWait() {
-    assertThatThrownBy(() -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 0, null)))
+    assertThatThrownBy(() -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 0, null),
+        HeldMemory.unlimited()))
         .isInstanceOfSatisfying(OttlaException.class,
             e -> assertThat(e.code()).isEqualTo(ErrorCode.OFFSET_OUT_OF_RANGE));
-    assertThat(gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 80, null)))
+    assertThat(
+        gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(5), 1000, 1, 10, 80, null), HeldMemory.unlimited()))
         .isEqualTo(new ReadResult(List.of(), 5, 0, 0, TOPIC));
   }
 
@@ -720,16 +727,21 @@ class ClusterRecordGatewayTest {
     };
     stopping = new ClusterRecordGateway(view, () -> parking, (_, _) -> parking, MonotonicClock.system(),
         new GatewayLimits(2, 100_000, 200), this::nextProducerId, _ -> {}, EventLoop.NONE);
-    assertThat(stopping.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 600_000, null)).records())
+    assertThat(stopping
+        .read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 600_000, null), HeldMemory.unlimited())
+        .records())
         .isEmpty();
   }
 
   @Test
   void aReadOfATopicThatWasMadeAgainIsRefusedAndNamesTheNewId() {
-    assertThat(gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, TOPIC)).topicId())
+    assertThat(
+        gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, TOPIC), HeldMemory.unlimited())
+            .topicId())
         .isEqualTo(TOPIC);
     assertThatThrownBy(
-        () -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, new UUID(6, 6))))
+        () -> gateway.read(new ReadCommand("orders", 0, new OffsetSpec.At(0), 1000, 1, 10, 0, new UUID(6, 6)),
+            HeldMemory.unlimited()))
         .isInstanceOfSatisfying(OttlaException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_TOPIC_ID))
         .hasMessageContaining(TOPIC.toString());
   }

@@ -40,6 +40,6 @@ class IdempotentProducerTest {
 
   @Test
   void withoutIdsThereIsNoIdentity() {
-    assertThat(new IdempotentProducer(ProducerIdSource.NONE).next()).isNull();
+    assertThat(new IdempotentProducer(OptionalLong::empty).next()).isNull();
   }
 }

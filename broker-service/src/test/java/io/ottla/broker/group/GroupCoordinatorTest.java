@@ -17,7 +17,7 @@ class GroupCoordinatorTest extends GroupFixture {
   void answersOnlyWithAllThatItsPredecessorsWrote() {
     accepted(commitForGroup(orders(0), 1));
     accepted(commitForGroup(orders(0), 2));
-    GroupCoordinator next = new GroupCoordinator(2, log, SETTINGS);
+    GroupCoordinator next = new GroupCoordinator(2, log, SETTINGS, GroupMemory.unlimited().open());
     next.updateTopics(topics, metadataIndex - 1);
     assertThat(refused(next.offsets().committed(GROUP))).isEqualTo(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     log.records.forEach(next::replay);

@@ -115,7 +115,7 @@ class GroupFixture {
   }
 
   Answer<Poll> beginPoll(String member, long waitMs) {
-    return coordinator.polls().poll(GROUP, member, ++polls, BROKER, waitMs, now());
+    return coordinator.polls().poll(GROUP, member, ++polls, BROKER, waitMs, null, now());
   }
 
   /** A whole poll that delivers nothing. */
@@ -152,7 +152,8 @@ class GroupFixture {
   }
 
   Answer<Boolean> commitForGroup(TopicPartition partition, long offset) {
-    return coordinator.offsets().commitForGroup(GROUP, List.of(new OffsetCommit(partition, at(offset), "")), now());
+    return coordinator.offsets().commitForGroup(GROUP, List.of(new OffsetCommit(partition, at(offset), "")), null,
+        now());
   }
 
   /** Offsets by partition, as clients see them. */

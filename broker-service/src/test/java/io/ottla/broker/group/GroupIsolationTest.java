@@ -26,7 +26,7 @@ class GroupIsolationTest extends GroupFixture {
   }
 
   private Answer<Boolean> commitFor(String group) {
-    return coordinator.offsets().commitForGroup(group, List.of(new OffsetCommit(orders(0), at(1), "")), now());
+    return coordinator.offsets().commitForGroup(group, List.of(new OffsetCommit(orders(0), at(1), "")), null, now());
   }
 
   @Test

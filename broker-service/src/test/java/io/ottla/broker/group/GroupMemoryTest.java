@@ -67,7 +67,7 @@ class GroupMemoryTest extends GroupFixture {
   void stateAboveTheLimitIsServedAndCanShrink() {
     topicsAre(topics.with("refunds", 2, 1));
     accepted(coordinator.offsets().commitForGroup(GROUP,
-        List.of(new OffsetCommit(new TopicPartition("refunds", 0), at(1), "")), now()));
+        List.of(new OffsetCommit(new TopicPartition("refunds", 0), at(1), "")), null, now()));
     join("a", "orders");
     poll("a");
     fill(i -> commitAs(null, "g" + i, LONG));
@@ -92,7 +92,7 @@ class GroupMemoryTest extends GroupFixture {
     fill(i -> commitAs(null, "g" + i, LONG));
     List<OffsetCommit> offsets = new ArrayList<>(Collections.nCopies(10, new OffsetCommit(orders(0), at(1), "")));
     List.of(1, 2, 3).forEach(partition -> offsets.add(new OffsetCommit(orders(partition), at(1), LONG)));
-    assertThat(refused(coordinator.offsets().commitForGroup("g0", offsets, now())))
+    assertThat(refused(coordinator.offsets().commitForGroup("g0", offsets, null, now())))
         .isEqualTo(ErrorCode.BUSY);
   }
 
@@ -173,7 +173,7 @@ class GroupMemoryTest extends GroupFixture {
     restartWith(1L << 40);
     topicsAre(topics.with("orders", 1, 1_000));
     assertThat(fill(i -> coordinator.offsets().commitForGroup(GROUP,
-        List.of(new OffsetCommit(orders(i), at(1), LONG)), now()))).contains("limit for one group");
+        List.of(new OffsetCommit(orders(i), at(1), LONG)), null, now()))).contains("limit for one group");
     accepted(commitAs(null, "other", LONG));
   }
 }

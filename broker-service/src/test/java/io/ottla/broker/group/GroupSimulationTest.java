@@ -47,64 +47,69 @@ class GroupSimulationTest {
   /** G5: what a member says that has lost its partitions. */
   @Test
   void findsACommitOfAFencedMember() {
-    assertFound("I47", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean mayCommit(MemberState state, TopicIdPartition partition) {
-        return true;
-      }
-    });
+    assertFound("I47",
+        (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
+          @Override
+          boolean mayCommit(MemberState state, TopicIdPartition partition) {
+            return true;
+          }
+        });
   }
 
   /** G3: a partition is given away before its owner has given it up. */
   @Test
   void findsTwoOwnersDuringAHandOver() {
-    assertFound("I45", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean isFree(Group group, String memberId, TopicIdPartition partition) {
-        return true;
-      }
-    });
+    assertFound("I45",
+        (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
+          @Override
+          boolean isFree(Group group, String memberId, TopicIdPartition partition) {
+            return true;
+          }
+        });
   }
 
   /** G5: offsets that are found by a topic's name. */
   @Test
   void findsOffsetsOfADeletedTopicAppliedToItsSuccessor() {
-    assertFound("I48", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      @Nullable
-      CommittedOffset committed(Group group, TopicIdPartition partition) {
-        CommittedOffset own = super.committed(group, partition);
-        return own != null
-            ? own
-            : group.offsets().entrySet().stream()
-                .filter(offset -> offset.getKey().partition() == partition.partition()
-                    && topics().topic(offset.getKey().topicId()).isEmpty())
-                .map(Map.Entry::getValue).findFirst().orElse(null);
-      }
-    });
+    assertFound("I48",
+        (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
+          @Override
+          @Nullable
+          CommittedOffset committed(Group group, TopicIdPartition partition) {
+            CommittedOffset own = super.committed(group, partition);
+            return own != null
+                ? own
+                : group.offsets().entrySet().stream()
+                    .filter(offset -> offset.getKey().partition() == partition.partition()
+                        && topics().topic(offset.getKey().topicId()).isEmpty())
+                    .map(Map.Entry::getValue).findFirst().orElse(null);
+          }
+        });
   }
 
   /** G2. */
   @Test
   void findsACoordinatorThatServesBeforeItHasLoaded() {
-    assertFound("I4", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      boolean isLoaded() {
-        return true;
-      }
-    });
+    assertFound("I4",
+        (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
+          @Override
+          boolean isLoaded() {
+            return true;
+          }
+        });
   }
 
   /** G2: what an answer rests on may be lost with the coordinator. */
   @Test
   void findsAnswersThatDoNotWait() {
-    assertFound("I4", (end, log, settings) -> new CoordinatorContext(end, log, settings) {
-      @Override
-      <A> Answer<A> answer(Supplier<A> call) {
-        Answer<A> answer = super.answer(call);
-        return new Answer<>(answer.result(), 0, answer.appended());
-      }
-    });
+    assertFound("I4",
+        (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
+          @Override
+          <A> Answer<A> answer(Supplier<A> call) {
+            Answer<A> answer = super.answer(call);
+            return new Answer<>(answer.result(), 0, answer.appended());
+          }
+        });
   }
 
   private static void assertFound(String invariant, GroupSim.Contexts planted) {

@@ -135,7 +135,7 @@ class MemberPollsTest extends GroupFixture {
     join("a", "orders");
     poll("a", Map.of(id(1, 0), 5L));
     Poll poll = begin("a");
-    assertThat(accepted(coordinator.polls().poll(GROUP, "a", poll.id(), BROKER, 100, now()))).isEqualTo(poll);
+    assertThat(accepted(coordinator.polls().poll(GROUP, "a", poll.id(), BROKER, 100, null, now()))).isEqualTo(poll);
   }
 
   @Test
@@ -143,7 +143,7 @@ class MemberPollsTest extends GroupFixture {
     join("a", "orders");
     Poll lost = begin("a");
     coordinator.updateBrokers(epoch -> epoch != BROKER);
-    Poll next = accepted(coordinator.polls().poll(GROUP, "a", 99, BROKER + 1, 100, now()));
+    Poll next = accepted(coordinator.polls().poll(GROUP, "a", 99, BROKER + 1, 100, null, now()));
     assertThat(reason(deliver("a", lost, 0, 1), ErrorCode.CONCURRENT_POLL)).contains("This poll is over");
     assertThat(reason(beginPoll("a", 100), ErrorCode.CONCURRENT_POLL)).contains("Another poll");
     accepted(deliver("a", next, 0, 1));

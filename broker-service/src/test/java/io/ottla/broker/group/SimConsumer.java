@@ -69,7 +69,7 @@ final class SimConsumer {
         partition -> !autoCommit || at != confirmedTo || !sim.checks().isClaimedBy(partition, name));
     confirmed.clear();
     sim.checks().onWorkedThrough(name);
-    Answer<Poll> answer = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, sim.now());
+    Answer<Poll> answer = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
     switch (answer.result()) {
       case Accepted<Poll>(Poll poll) -> {
         sim.call(at, _ -> answer,

@@ -26,7 +26,8 @@ class StoredOffsetsTest extends GroupFixture {
   @Test
   void aRestoredStartPositionSurvivesAFailoverAndConsumersResumeThere() {
     accepted(
-        coordinator.offsets().commitForGroup(GROUP, List.of(new OffsetCommit(orders(1), at(7), "", true)), now()));
+        coordinator.offsets().commitForGroup(GROUP, List.of(new OffsetCommit(orders(1), at(7), "", true)), null,
+            now()));
     pass(70_000);
     failOver();
     assertThat(committed()).isEmpty();

@@ -180,7 +180,8 @@ class FailoverTest {
     for (int i = 0; i < RECORDS; i++) {
       byte[] value = (client + ":" + i).getBytes(StandardCharsets.UTF_8);
       RecordResult result = gateway.produce(new ProduceCommand("t",
-          List.of(new ProducerRecord(0, null, null, value, List.of())), Acks.ALL, 60_000)).getFirst();
+          List.of(new ProducerRecord(0, null, null, value, List.of())), Acks.ALL, 60_000), HeldMemory.unlimited())
+          .getFirst();
       assertThat(result).isInstanceOf(RecordResult.Written.class);
       offsets.add(((RecordResult.Written) result).offset());
       if (written.incrementAndGet() % RECORDS_PER_LEADERSHIP == 0) {

@@ -21,6 +21,7 @@ import io.ottla.broker.gateway.TopicReadCommand;
 import io.ottla.broker.gateway.TopicReadResult;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.error.ErrorCode;
@@ -73,11 +74,14 @@ import io.ottla.common.wire.UpdateFeaturesResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -383,6 +387,25 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
     }
     logStart = Math.max(logStart, offset < 0 ? log.size() : offset);
     return logStart;
+  }
+
+  @Override
+  public Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory) {
+    Map<Integer, PartitionOffsets> ranges = new HashMap<>();
+    for (int partition : partitions) {
+      try {
+        ranges.put(partition, offsets(topic, partition));
+      } catch (OttlaException e) {
+        // left out
+      }
+    }
+    return ranges;
+  }
+
+  @Override
+  public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
+    return new CompletableFuture<>().completeOnTimeout(true, Math.min(maxWaitMs, PartitionService.LOOK_AGAIN_MS),
+        TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -133,7 +133,7 @@ class AllocationTest {
     List<ProducerRecord> records = ProduceParser.parse(body(new String(KEY, UTF_8), new String(VALUE, UTF_8)),
         EmbeddedFormat.JSON, false, null, true, RECORDS, HeldMemory.unlimited());
     ProduceCommand command = new ProduceCommand("orders", records, Acks.ALL, 10_000);
-    expect(315, "produce", () -> ProduceJson.of(gateway.produce(command), LISTENER));
+    expect(315, "produce", () -> ProduceJson.of(gateway.produce(command, HeldMemory.unlimited()), LISTENER));
   }
 
   private static MetadataImage oneTopic() {

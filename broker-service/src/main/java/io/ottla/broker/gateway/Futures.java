@@ -1,0 +1,39 @@
+package io.ottla.broker.gateway;
+
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Blocking waits of a request's thread. */
+final class Futures {
+  private Futures() {
+  }
+
+  /** Waits for at most this long, and returns whether the future has completed, normally or not. */
+  static boolean await(CompletableFuture<?> future, long maxWaitMs) {
+    try {
+      future.get(maxWaitMs, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException | ExecutionException e) {
+      return future.isDone();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "This broker is stopping.");
+    }
+  }
+
+  static void sleep(long ms) {
+    await(new CompletableFuture<>(), ms);
+  }
+
+  /** Returns the result of a completed future, or throws the {@link OttlaException} that it has failed with. */
+  static <A> A result(CompletableFuture<A> done) {
+    if (done.isCompletedExceptionally() && done.exceptionNow() instanceof OttlaException rejection) {
+      throw rejection;
+    }
+    return done.join();
+  }
+}
