@@ -132,14 +132,11 @@ public final class Accept {
     for (int i = 1; i < parts.length; i++) {
       String parameter = parts[i].strip();
       if (parameter.startsWith("q=")) {
-        return parseQuality(parameter.substring(2).strip());
+        // RFC 9110 12.4.2, and ".2", which Java's own client sends. An invalid weight counts as 0.
+        String weight = parameter.substring(2).strip();
+        return weight.matches("0(\\.[0-9]{0,3})?|\\.[0-9]{1,3}|1(\\.0{0,3})?") ? Float.parseFloat(weight) : 0;
       }
     }
     return 1;
-  }
-
-  /** Accepts RFC 9110 12.4.2, and {@code .2}, which Java's own client sends. An invalid weight counts as 0. */
-  private static float parseQuality(String text) {
-    return text.matches("0(\\.[0-9]{0,3})?|\\.[0-9]{1,3}|1(\\.0{0,3})?") ? Float.parseFloat(text) : 0;
   }
 }

@@ -40,11 +40,9 @@ public final class ConsumerBody {
   private static final Pattern TYPES = Pattern.compile("application/(vnd\\.kafka\\.(\\w+\\.)?v2\\+)?json");
 
   private final JsonNode json;
-  private final ClientListener listener;
 
-  private ConsumerBody(JsonNode json, ClientListener listener) {
+  private ConsumerBody(JsonNode json) {
     this.json = json;
-    this.listener = listener;
   }
 
   /** Reads the body. An absent body counts as an empty object. */
@@ -58,11 +56,11 @@ public final class ConsumerBody {
     if (json != null && !json.isObject()) {
       throw ErrorCode.MALFORMED_BODY.exception("The request body must be an object.");
     }
-    return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json, ClientListener.of(request));
+    return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json);
   }
 
   /** The body as the settings of a new consumer. */
-  ConsumerCreation creation() {
+  ConsumerCreation creation(ClientListener listener) {
     return new ConsumerCreation(json, listener);
   }
 
@@ -77,15 +75,13 @@ public final class ConsumerBody {
   Subscription subscription() {
     JsonNode topics = json.path("topics");
     JsonNode pattern = json.path("topic_pattern");
-    boolean byName = !topics.isMissingNode() && !topics.isNull();
-    boolean byPattern = !pattern.isMissingNode() && !pattern.isNull();
-    if (byName && byPattern) {
+    if (json.hasNonNull("topics") && json.hasNonNull("topic_pattern")) {
       throw ErrorCode.ILLEGAL_GROUP_STATE.exception("'topics' and 'topic_pattern' exclude each other.");
     }
-    if (byPattern && pattern.isTextual()) {
+    if (pattern.isTextual()) {
       return new Subscription.Pattern(pattern.asText());
     }
-    if (!byName || !topics.isArray()) {
+    if (!topics.isArray()) {
       throw ErrorCode.INCOMPLETE_REQUEST.exception("A subscription needs 'topics', a list of names, or "
           + "'topic_pattern', a string.");
     }
@@ -121,15 +117,10 @@ public final class ConsumerBody {
 
   private List<JsonNode> list(String field) {
     JsonNode list = json.path(field);
-    if (list.isMissingNode() || list.isNull()) {
-      return List.of();
-    }
-    List<JsonNode> entries = new ArrayList<>();
-    list.forEach(entries::add);
-    if (!list.isArray() || !entries.stream().allMatch(JsonNode::isObject)) {
+    if (json.hasNonNull(field) && (!list.isArray() || !list.valueStream().allMatch(JsonNode::isObject))) {
       throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be an array of objects.");
     }
-    return entries;
+    return list.valueStream().toList();
   }
 
   private static TopicPartition partition(JsonNode entry) {
@@ -198,7 +189,7 @@ public final class ConsumerBody {
 
   private static @Nullable Long expectedOffset(JsonNode entry) {
     JsonNode value = entry.path("expected_offset");
-    if (value.isMissingNode() || value.isNull()) {
+    if (!entry.hasNonNull("expected_offset")) {
       return null;
     }
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < OffsetCommit.NONE) {

@@ -173,8 +173,6 @@ final class ConsumerCreation {
     return ErrorCode.INVALID_CONSUMER_CONFIG.exception(message);
   }
 
-  // ---- values
-
   private JsonNode value(String field) {
     return json.path(json.hasNonNull(field) ? field : ALIASES.getOrDefault(field, field));
   }

@@ -65,7 +65,7 @@ public final class ConsumerRecordsController {
   @Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no record is "
       + "available. The default is the consumer's setting.",
       schema = @Schema(implementation = Integer.class, minimum = "0"))
-  @Parameter(name = "max_bytes", in = ParameterIn.QUERY, description = ReadLimits.MAX_BYTES,
+  @Parameter(name = "max_bytes", in = ParameterIn.QUERY, description = ReadParameters.MAX_BYTES,
       schema = @Schema(implementation = Integer.class, minimum = "1", defaultValue = "1048576"))
   @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records. The "
       + "default is the consumer's `max.poll.records`.",
@@ -95,7 +95,7 @@ public final class ConsumerRecordsController {
     request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
     int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
         limits.maxPollWaitMs());
-    int maxBytes = limit(request, "max_bytes", ReadLimits.DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
+    int maxBytes = limit(request, "max_bytes", ReadParameters.DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
     int maxRecords = limit(request, "max_records", settings.maxRecords(), 1, Integer.MAX_VALUE);
     if (consumer.subscription() instanceof Subscription.None) {
       throw ErrorCode.NOT_SUBSCRIBED.exception("Consumer is not subscribed to any topics or assigned any partitions");
@@ -107,18 +107,18 @@ public final class ConsumerRecordsController {
                 settings, maxBytes, maxRecords, timeoutMs, lastPollId(request),
                 () -> AnyHostProtocol.isConnected(request)))) {
       List<TopicRecords> found = read(poll, memory, response);
-      RecordsJson answer = RecordsJson.of(found, format, memory);
-      String problem = answer.problem();
-      if (problem != null && answer.shown() == 0) {
+      RecordsJson json = RecordsJson.of(found, format, memory);
+      String problem = json.problem();
+      if (problem != null && json.shown() == 0) {
         throw undecodable(problem, found.getFirst());
       }
-      if (answer.shown() == 1 && answer.length() > maxBytes && isGiven(request, "max_bytes")
+      if (json.shown() == 1 && json.length() > maxBytes && isGiven(request, "max_bytes")
           && ClientListener.of(request).refusesLargeRecords()) {
         throw ErrorCode.INCOMPLETE_REQUEST.exception("Response exceeds the maximum number of bytes the consumer can "
             + "receive");
       }
-      if (!poll.deliver(answer.shown())) {
-        answer = RecordsJson.of(poll.given(), format, memory);
+      if (!poll.deliver(json.shown())) {
+        json = RecordsJson.of(poll.given(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));
@@ -128,7 +128,7 @@ public final class ConsumerRecordsController {
             + "delivered again. Poll more often, or raise 'session.timeout.ms'."));
       }
       warnOfOtherParameters(request, response);
-      answer.writeTo(request, response);
+      json.writeTo(request, response);
       response.flushBuffer();
       poll.confirm();
     }

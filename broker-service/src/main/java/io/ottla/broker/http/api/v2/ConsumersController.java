@@ -10,6 +10,7 @@ import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.BaseUrl;
+import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
@@ -71,9 +72,10 @@ public final class ConsumersController {
       example = "{'name':'reader-1','format':'json','auto.offset.reset':'earliest'}",
       errors = ErrorResponse.CONSUMER_CONFLICT)
   @PostMapping
-  ResponseEntity<ConsumerView> create(GroupGateway groups, BaseUrl base, @PathVariable String group,
+  ResponseEntity<ConsumerView> create(GroupGateway groups, BaseUrl base, ClientListener listener,
+      @PathVariable String group,
       @RequestBody(required = false) ConsumerBody body) {
-    ConsumerCreation creation = body.creation();
+    ConsumerCreation creation = body.creation(listener);
     ConsumerSettings settings = creation.settings(config.offsetReset(), config.groups());
     String name = Objects.requireNonNullElseGet(creation.name(), () -> "consumer-" + UUID.randomUUID());
     if ((group + name).chars().anyMatch(Character::isISOControl)) {

@@ -81,18 +81,14 @@ public final class HeaderFields {
   }
 
   private byte[] bytes(String value, String encoding) {
-    switch (encoding) {
-      case "text" -> {
-        return utf8(value);
-      }
-      case "base64" -> {
-        try {
-          return Base64.getDecoder().decode(value);
-        } catch (IllegalArgumentException e) {
-          throw error.apply("A header value is not base64 (add \"value_encoding\":\"text\" to send text)");
-        }
-      }
-      default -> throw error.apply("A header's 'value_encoding' must be text or base64");
+    try {
+      return switch (encoding) {
+        case "text" -> utf8(value);
+        case "base64" -> Base64.getDecoder().decode(value);
+        default -> throw error.apply("A header's 'value_encoding' must be text or base64");
+      };
+    } catch (IllegalArgumentException e) {
+      throw error.apply("A header value is not base64 (add \"value_encoding\":\"text\" to send text)");
     }
   }
 

@@ -16,8 +16,7 @@ import java.util.UUID;
  * sends it back notices when the topic was deleted and re-created.
  */
 final class PaginationHeaders {
-  static final String TOPIC_ID = "Topic-Id";
-  static final String TOPIC_ID_PARAMETER = "topic_id";
+  private static final String TOPIC_ID = "Topic-Id";
   /** The parameters that the next request repeats. */
   private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records");
   private static final int LONGEST_VALUE = 20;
@@ -45,8 +44,7 @@ final class PaginationHeaders {
     response.setHeader("High-Watermark", Long.toString(range.end()));
     response.setHeader("Log-Start-Offset", Long.toString(range.beginning()));
     response.setHeader(TOPIC_ID, topicId.toString());
-    response.setHeader("Link", link(request, "offset=" + nextOffset)
-        .append('&').append(TOPIC_ID_PARAMETER).append('=').append(topicId).append(NEXT).toString());
+    response.setHeader("Link", link(request, "offset=" + nextOffset) + "&topic_id=" + topicId + NEXT);
   }
 
   /** Sets the headers for a client that reads a whole topic. */
@@ -54,10 +52,10 @@ final class PaginationHeaders {
     String text = cursor.text(beganMs);
     response.setHeader("Next-Cursor", text);
     response.setHeader(TOPIC_ID, cursor.topicId().toString());
-    response.setHeader("Link", link(request, TopicCursor.PARAMETER + "=" + text).append(NEXT).toString());
+    response.setHeader("Link", link(request, TopicCursor.PARAMETER + "=" + text) + NEXT);
   }
 
-  private static StringBuilder link(HttpServletRequest request, String position) {
+  private static String link(HttpServletRequest request, String position) {
     StringBuilder link = new StringBuilder("<").append(BaseUrl.prefix(request)).append(request.getRequestURI())
         .append('?').append(position);
     for (String name : KEPT) {
@@ -66,6 +64,6 @@ final class PaginationHeaders {
         link.append('&').append(name).append('=').append(URLEncoder.encode(value, StandardCharsets.UTF_8));
       }
     }
-    return link;
+    return link.toString();
   }
 }

@@ -94,18 +94,18 @@ public final class ProduceController {
         ApiFilter.countError(request, HttpError.of(failed.code()).errorCode());
       }
     }
-    ProduceJson answer = ProduceJson.of(results, listener);
-    if (async && answer.failure() == null) {
+    ProduceJson json = ProduceJson.of(results, listener);
+    if (async && json.failure() == null) {
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);
       return;
     }
-    response.setStatus(answer.status());
-    if (answer.isWorthRepeating()) {
+    response.setStatus(json.status());
+    if (json.isWorthRepeating()) {
       response.setHeader("Retry-After", "1");
     }
     response.setContentType(MediaTypes.V2);
-    response.setContentLength(answer.body().length());
-    answer.body().writeTo(response.getOutputStream());
+    response.setContentLength(json.body().length());
+    json.body().writeTo(response.getOutputStream());
   }
 
   private static List<RecordResult> produce(RecordGateway records, ProduceCommand command, HeldMemory memory,

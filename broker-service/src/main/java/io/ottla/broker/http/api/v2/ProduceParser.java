@@ -155,8 +155,7 @@ final class ProduceParser {
         }
         case "partition" -> partition = partition(json, token);
         case "timestamp" -> timestamp = timestamp(json, token);
-        case "headers" ->
-            headers = new HeaderFields(json, what -> ErrorCode.MALFORMED_BODY.exception(inRecord(what))).read(token);
+        case "headers" -> headers = new HeaderFields(json, this::malformed).read(token);
         default -> {
           unknown = name;
           json.skipChildren();
@@ -165,7 +164,7 @@ final class ProduceParser {
     }
     if (unknown != null) {
       throw hasPayload
-          ? ErrorCode.MALFORMED_BODY.exception(inRecord("Unknown field '" + unknown + "'"))
+          ? malformed("Unknown field '" + unknown + "'")
           : ErrorCode.INCOMPLETE_REQUEST.exception(inRecord("Neither 'key' nor 'value'"));
     }
     memory.add(ObjectSize.of(0, headers));
@@ -247,7 +246,7 @@ final class ProduceParser {
     }
     byte[] utf8 = Utf8.encode(json.getText());
     if (utf8 == null) {
-      throw ErrorCode.MALFORMED_BODY.exception(inRecord("The " + what + " contains half of a character"));
+      throw malformed("The " + what + " contains half of a character");
     }
     return utf8;
   }
@@ -271,12 +270,12 @@ final class ProduceParser {
     try {
       partition = number(json, token).intValueExact();
     } catch (ArithmeticException | NumberFormatException e) {
-      throw ErrorCode.MALFORMED_BODY.exception(inRecord("'partition' must be an integer"));
+      throw malformed("'partition' must be an integer");
     }
     if (urlPartition != null && (urlPartition != partition || !takesPartitionTwice)) {
-      throw ErrorCode.MALFORMED_BODY.exception(inRecord(takesPartitionTwice
+      throw malformed(takesPartitionTwice
           ? "'partition' differs from the partition in the path"
-          : "'partition' is named by the path already"));
+          : "'partition' is named by the path already");
     }
     return partition;
   }
@@ -298,9 +297,9 @@ final class ProduceParser {
     } catch (ArithmeticException | NumberFormatException e) {
       // rejected below
     } catch (IllegalArgumentException e) {
-      throw ErrorCode.MALFORMED_BODY.exception(inRecord("'timestamp': " + e.getMessage()));
+      throw malformed("'timestamp': " + e.getMessage());
     }
-    throw ErrorCode.MALFORMED_BODY.exception(inRecord("'timestamp' must be milliseconds since 1970"));
+    throw malformed("'timestamp' must be milliseconds since 1970");
   }
 
   /** A number, also with a fraction of zeros or in a string, as data frames and spreadsheets write whole numbers. */
@@ -309,6 +308,10 @@ final class ProduceParser {
       return new BigDecimal(json.getText().strip());
     }
     throw new NumberFormatException();
+  }
+
+  private OttlaException malformed(String what) {
+    return ErrorCode.MALFORMED_BODY.exception(inRecord(what));
   }
 
   private String inRecord(String what) {

@@ -14,7 +14,6 @@ import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.PathParameters;
-import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -66,7 +65,7 @@ public final class RecordsController {
   @Parameter(name = "timestamp", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
       description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. The read starts at the first "
           + "record at or after that time, or else at the end.")
-  @ReadLimits.Described
+  @ReadParameters.Described
   @ApiResponse(responseCode = "200", description = "The records in offset order. The array may be empty.",
       content = @Content(mediaType = MediaTypes.BATCHES, schema = @Schema(type = "string", format = "binary",
           description = "Whole Kafka record batches (v2) as they are stored. `max_bytes` and `max_records` end the "
@@ -89,18 +88,18 @@ public final class RecordsController {
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(records, command, () -> records.read(command, memory), response, request);
-    RecordsJson answer = RecordsJson.of(topic,
+    RecordsJson json = RecordsJson.of(topic,
         List.of(new PartitionRecords(number, result.records())), format, memory);
-    String problem = answer.problem();
-    long nextOffset = answer.shown() == result.records().size() ? result.nextOffset()
-        : result.records().get(answer.shown()).offset();
-    if (problem != null && answer.shown() == 0) {
+    String problem = json.problem();
+    long nextOffset = json.shown() == result.records().size() ? result.nextOffset()
+        : result.records().get(json.shown()).offset();
+    if (problem != null && json.shown() == 0) {
       // a client that follows the headers of the error response skips this record
       PaginationHeaders.at(nextOffset + 1, result, request, response);
       throw undecodable(problem, topic, number, nextOffset, "read from offset " + (nextOffset + 1));
     }
     PaginationHeaders.at(nextOffset, result, request, response);
-    answer.writeTo(request, response);
+    json.writeTo(request, response);
   }
 
   private static void readBatches(RecordGateway records, ReadCommand command, HttpServletRequest request,
@@ -117,22 +116,13 @@ public final class RecordsController {
   }
 
   private ReadCommand command(String topic, int partition, HttpServletRequest request) {
-    OffsetSpec from = start(request);
-    ReadLimits bounds = ReadLimits.of(request, limits);
-    return new ReadCommand(topic, partition, from, bounds.maxBytes(), bounds.minBytes(), bounds.maxRecords(),
-        bounds.timeoutMs(), QueryParameters.uuid(request, PaginationHeaders.TOPIC_ID_PARAMETER));
-  }
-
-  /** Returns the start position: {@code offset}, or the first record at or after {@code timestamp}. */
-  private static OffsetSpec start(HttpServletRequest request) {
-    String time = request.getParameter("timestamp");
-    Long timestamp = time == null ? null : QueryParameters.timestamp(time);
-    String offset = request.getParameter("offset");
-    if (timestamp != null && offset != null) {
+    ReadParameters query = ReadParameters.of(request, limits);
+    if (query.time() != null && query.offset() != null) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' exclude each "
           + "other.");
     }
-    return timestamp == null ? offset(offset) : new OffsetSpec.AtTime(timestamp);
+    return new ReadCommand(topic, partition, query.time() == null ? offset(query.offset()) : query.time(),
+        query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId());
   }
 
   /** A number, {@code earliest}, {@code latest} (the default), or {@code -N} for N before the end. */

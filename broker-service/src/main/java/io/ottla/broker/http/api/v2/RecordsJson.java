@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records as a JSON array in one format, up to the first that the format cannot show. Its length is known beforehand,
- * and it is written to the client through one small buffer: the JSON is never in memory as a whole. One use.
+ * Writes records as a JSON array, up to the first that the format cannot represent. The length is computed first, and
+ * the JSON is streamed through one small buffer, so it is never in memory as a whole.
  */
 final class RecordsJson {
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -34,18 +34,17 @@ final class RecordsJson {
   }
 
   static RecordsJson of(String topic, List<PartitionRecords> parts, EmbeddedFormat format, HeldMemory memory) {
-    RecordsJson answer = new RecordsJson(format);
-    answer.add(topic, parts);
-    memory.add(answer.bufferBytes());
-    return answer;
+    RecordsJson json = new RecordsJson(format);
+    json.add(topic, parts);
+    memory.add(json.bufferBytes());
+    return json;
   }
 
-  /** Records of several topics. */
   static RecordsJson of(List<TopicRecords> topics, EmbeddedFormat format, HeldMemory memory) {
-    RecordsJson answer = new RecordsJson(format);
-    topics.forEach(topic -> answer.add(topic.topic(), topic.parts()));
-    memory.add(answer.bufferBytes());
-    return answer;
+    RecordsJson json = new RecordsJson(format);
+    topics.forEach(topic -> json.add(topic.topic(), topic.parts()));
+    memory.add(json.bufferBytes());
+    return json;
   }
 
   private void add(String topic, List<PartitionRecords> partitions) {
@@ -60,12 +59,12 @@ final class RecordsJson {
     }
   }
 
-  /** How many records it holds. */
+  /** Returns the number of records in the array. */
   int shown() {
     return shown;
   }
 
-  /** Why the next one cannot be shown; null when all are. */
+  /** Returns why the next record cannot be represented, or null if there is no next record. */
   @Nullable
   String problem() {
     return problem;

@@ -8,7 +8,6 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.ErrorAnswer;
-import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -31,8 +30,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
@@ -60,7 +60,7 @@ public final class TopicRecordsController {
   @Parameter(name = "timestamp", in = ParameterIn.QUERY, schema = @Schema(implementation = String.class),
       description = "Instead of `offset`: milliseconds since 1970, or an ISO-8601 time. In each partition, the read "
           + "starts at the first record at or after that time.")
-  @ReadLimits.Described
+  @ReadParameters.Described
   @ApiResponse(responseCode = "200", description = "Each partition's records in offset order. The array may be empty.")
   @ApiDoc(records = {EmbeddedFormat.AUTO, EmbeddedFormat.JSON, EmbeddedFormat.BINARY, EmbeddedFormat.TEXT},
       headers = {ResponseHeader.NEXT_CURSOR, ResponseHeader.TOPIC_ID, ResponseHeader.UNAVAILABLE_PARTITIONS,
@@ -81,10 +81,10 @@ public final class TopicRecordsController {
       PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
       throw result.lost();
     }
-    RecordsJson answer = RecordsJson.of(topic, result.records(), format, memory);
-    List<ReadPosition> next = next(result, answer.shown(), answer.problem() != null);
-    String problem = answer.problem();
-    if (problem != null && answer.shown() == 0) {
+    RecordsJson json = RecordsJson.of(topic, result.records(), format, memory);
+    List<ReadPosition> next = next(result, json.shown(), json.problem() != null);
+    String problem = json.problem();
+    if (problem != null && json.shown() == 0) {
       ReadPosition at = next.getFirst();
       long offset = ((OffsetSpec.At) at.from()).offset();
       next.set(0, new ReadPosition(at.partition(), new OffsetSpec.At(offset + 1)));
@@ -96,43 +96,34 @@ public final class TopicRecordsController {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
-    answer.writeTo(request, response);
+    json.writeTo(request, response);
   }
 
   private TopicReadCommand command(String topic, HttpServletRequest request) {
     String text = request.getParameter(TopicCursor.PARAMETER);
     TopicCursor cursor = text == null ? null : TopicCursor.parse(text);
-    UUID topicId = QueryParameters.uuid(request, PaginationHeaders.TOPIC_ID_PARAMETER);
-    if (cursor != null && topicId != null && !topicId.equals(cursor.topicId())) {
+    ReadParameters query = ReadParameters.of(request, limits);
+    if (cursor != null && query.topicId() != null && !query.topicId().equals(cursor.topicId())) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor' and 'topic_id' name different "
           + "topics.");
     }
-    OffsetSpec start = start(request, cursor);
-    ReadLimits bounds = ReadLimits.of(request, limits);
-    return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, bounds.maxBytes(),
-        bounds.minBytes(), bounds.maxRecords(), bounds.timeoutMs(), cursor == null ? topicId : cursor.topicId());
-  }
-
-  /** Returns the start of partitions that the cursor does not name. With a cursor, these partitions are new. */
-  private static OffsetSpec start(HttpServletRequest request, @Nullable TopicCursor cursor) {
-    String time = request.getParameter("timestamp");
-    Long timestamp = time == null ? null : QueryParameters.timestamp(time);
-    String offset = request.getParameter("offset");
-    if ((cursor == null ? 0 : 1) + (timestamp == null ? 0 : 1) + (offset == null ? 0 : 1) > 1) {
+    if (Stream.of(cursor, query.time(), query.offset()).filter(Objects::nonNull).count() > 1) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' exclude "
           + "each other.");
     }
-    if (timestamp != null) {
-      return new OffsetSpec.AtTime(timestamp);
-    }
-    if (cursor != null || "earliest".equals(offset)) {
-      return OffsetSpec.earliest();
-    }
-    if (offset == null || offset.equals("latest")) {
-      return OffsetSpec.latest();
-    }
-    throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
-        "Query parameter 'offset' must be earliest or latest where all partitions are read; 'cursor' names offsets.");
+    // The start applies to the partitions that the cursor does not name. With a cursor, these partitions are new.
+    OffsetSpec start = query.time() != null ? query.time() : start(cursor == null ? query.offset() : "earliest");
+    return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, query.maxBytes(),
+        query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId());
+  }
+
+  private static OffsetSpec start(@Nullable String offset) {
+    return switch (Objects.requireNonNullElse(offset, "latest")) {
+      case "earliest" -> OffsetSpec.earliest();
+      case "latest" -> OffsetSpec.latest();
+      default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
+          "Query parameter 'offset' must be earliest or latest where all partitions are read; 'cursor' names offsets.");
+    };
   }
 
   /** Returns the next positions if the response contains only the first records of a result. */

@@ -1,6 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.http.api.QueryParameters;
+import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.Parameters;
@@ -10,14 +11,21 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
-/** How much a read requests, and how long it waits. */
-record ReadLimits(int timeoutMs, int maxBytes, int minBytes, int maxRecords) {
+/**
+ * The query parameters that both read endpoints share.
+ *
+ * @param offset as the client sent it
+ * @param time the parameter {@code timestamp}
+ */
+record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int timeoutMs, int maxBytes, int minBytes,
+    int maxRecords, @Nullable UUID topicId) {
   static final int DEFAULT_MAX_BYTES = 1024 * 1024;
   static final String MAX_BYTES = "The limit for the bytes of keys and values. A response has at least one record if "
       + "one is available.";
 
-  /** The OpenAPI description of the parameters that both read endpoints share. */
+  /** The OpenAPI description of the parameters that mean the same on both endpoints. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameters({@Parameter(name = "timeout", in = ParameterIn.QUERY, description = "The milliseconds to wait if no "
       + "record is available.",
@@ -30,15 +38,18 @@ record ReadLimits(int timeoutMs, int maxBytes, int minBytes, int maxRecords) {
       @Parameter(name = "max_records", in = ParameterIn.QUERY, description = "The limit for the number of records.",
           schema = @Schema(implementation = Integer.class, minimum = "1")),
       @Parameter(name = "topic_id", in = ParameterIn.QUERY, schema = @Schema(implementation = UUID.class),
-          description = "The expected ID of the topic, from the header `Topic-Id`. A cursor also contains it. "
-              + "If the name now "
-              + "belongs to another topic, the response is 404 (40403).")})
+          description = "The expected ID of the topic, from the header `Topic-Id`. A cursor also contains it. If the "
+              + "name now belongs to another topic, the response is 404 (40403).")})
   @interface Described {}
 
-  static ReadLimits of(HttpServletRequest request, HttpLimits limits) {
-    return new ReadLimits(QueryParameters.number(request, "timeout", 0, 0, limits.maxPollWaitMs()),
+  static ReadParameters of(HttpServletRequest request, HttpLimits limits) {
+    String timestamp = request.getParameter("timestamp");
+    return new ReadParameters(request.getParameter("offset"),
+        timestamp == null ? null : new OffsetSpec.AtTime(QueryParameters.timestamp(timestamp)),
+        QueryParameters.number(request, "timeout", 0, 0, limits.maxPollWaitMs()),
         QueryParameters.number(request, "max_bytes", DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes()),
         QueryParameters.number(request, "min_bytes", 1, 1, limits.maxBodyBytes()),
-        QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE));
+        QueryParameters.number(request, "max_records", Integer.MAX_VALUE, 1, Integer.MAX_VALUE),
+        QueryParameters.uuid(request, "topic_id"));
   }
 }
