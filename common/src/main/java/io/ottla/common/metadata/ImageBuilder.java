@@ -1,5 +1,7 @@
 package io.ottla.common.metadata;
 
+import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
+import io.ottla.common.metadata.MetadataRecord.FeatureLevel;
 import io.ottla.common.metadata.MetadataRecord.SecurityRecord;
 import io.ottla.common.security.SecurityImage;
 import java.io.IOException;
@@ -11,7 +13,7 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
-/** Makes an image of the parts of a snapshot. Parts that do not fit together are illegal arguments. */
+/** Builds an image from the lines of a snapshot. Inconsistent lines cause an {@link IllegalArgumentException}. */
 public final class ImageBuilder {
   private final long index;
   private final long term;
@@ -30,14 +32,6 @@ public final class ImageBuilder {
   public ImageBuilder(long index, long term) {
     this.index = index;
     this.term = term;
-  }
-
-  public long index() {
-    return index;
-  }
-
-  public long term() {
-    return term;
   }
 
   public void add(BrokerRegistration broker) {
@@ -62,7 +56,22 @@ public final class ImageBuilder {
     topic.partitions.add(state);
   }
 
-  public void add(ConfigResource resource, String key, String value) {
+  /** Adds one of the records that a snapshot shares with the log. */
+  public void add(MetadataRecord part) {
+    switch (part) {
+      case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
+          add(resource, key, value);
+      case FeatureLevel(String name, int next) when name.equals(MetadataLevel.FEATURE) -> {
+        require(level == MetadataLevel.FIRST, "level " + next + " after level " + level);
+        level = MetadataLevel.known(next);
+      }
+      case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
+      case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);
+      default -> throw new MetadataReplayException("a snapshot cannot contain " + part);
+    }
+  }
+
+  private void add(ConfigResource resource, String key, String value) {
     TreePMap<String, String> values = configs.get(resource);
     TreePMap<String, String> all = values == null ? TreePMap.empty() : values;
     require(!all.containsKey(key), "setting " + key + " of " + resource + " occurs twice");
@@ -72,15 +81,6 @@ public final class ImageBuilder {
   public void producerIds(long next) {
     require(next > 0 && nextProducerId == 0, "producer ids up to " + next + " after those up to " + nextProducerId);
     nextProducerId = next;
-  }
-
-  public void level(int known) {
-    require(level == MetadataLevel.FIRST, "level " + known + " after level " + level);
-    level = MetadataLevel.known(known);
-  }
-
-  public void add(SecurityRecord part) {
-    security = SecurityRecords.apply(security, part, index);
   }
 
   /** A directory of a broker, by its place in the broker's list. */

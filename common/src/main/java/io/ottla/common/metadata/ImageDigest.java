@@ -61,7 +61,7 @@ final class ImageDigest {
     if (image.level() > MetadataLevel.FIRST) {
       number(image.level());
       ensure(BUFFER_BYTES);
-      hash.update(MetadataJson.encode(List.copyOf(SecurityRecords.of(image.security()))));
+      hash.update(MetadataJson.encode(SecurityRecords.of(image.security())));
     }
   }
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One change of the metadata. A list of records is one entry of the controllers' log and takes effect as a whole or not
  * at all. Records say what changed; epochs are derived when a record is applied and never stored twice.
+ *
+ * <p>The names and the order of the components are the stored JSON form; golden files detect a change.
  */
 public sealed interface MetadataRecord {
   /** Most records one entry may hold. */

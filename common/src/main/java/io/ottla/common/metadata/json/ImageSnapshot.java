@@ -1,37 +1,70 @@
 package io.ottla.common.metadata.json;
 
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataReplayException;
+import io.ottla.common.metadata.PartitionState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An image as bytes, for snapshots: lines of JSON in one order, so that images of equal content, index and term have
- * equal bytes however they came about. The last line holds the number of lines and the image's digest, so that a stream
- * that was cut off, or says something else than was written, is noticed whatever carried it. Both directions are
- * streamed. Any thread.
+ * The streaming codec of metadata snapshots: one JSON object per line, in a canonical order, so that equal images have
+ * equal bytes. The order is: the header; the metadata level, if it was raised; brokers by id; topics by name, each
+ * followed by its partitions; settings; the next producer id, if any was allocated; users, API keys, ACLs and quotas;
+ * the footer. The level, settings and security lines are the same records as in log entries. Thread-safe.
  */
 public final class ImageSnapshot {
+  /** The directory number of {@link PartitionState#UNASSIGNED_DIRECTORY}. */
+  static final int UNASSIGNED_DIRECTORY = -1;
+
+  /** The index and term of the last log entry in the snapshot. */
+  record Header(long index, long term) {}
+
+  /** A topic and the number of partition lines that follow it. */
+  record TopicLine(UUID topicId, String name, int partitions) {}
+
+  /**
+   * A partition. Fields that have their usual value are omitted, which makes the line a third as long.
+   *
+   * @param directoryNumbers the position of each replica's directory in its broker's list; omitted if all are 0
+   * @param directories replaces the numbers if a broker does not list its replica's directory
+   */
+  record PartitionLine(int partition, List<Integer> replicas, @Nullable List<Integer> isr, @Nullable List<Integer> elr,
+      @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding, @Nullable List<Integer> removing, int leader,
+      @Nullable LeaderRecoveryState leaderRecoveryState, int leaderEpoch, int partitionEpoch,
+      @Nullable List<Integer> directoryNumbers, @Nullable List<UUID> directories) {}
+
+  record ProducerIdsLine(long nextProducerId) {}
+
+  /** The number of preceding lines and the image's digest, which reveal a truncated or corrupted copy. */
+  record Footer(long lines, String digest) {}
+
   private ImageSnapshot() {
   }
 
-  /** Writes an image; neither flushes nor closes the stream. */
+  /** Writes an image. Does not flush or close the stream. */
   public static void write(MetadataImage image, OutputStream out) throws IOException {
-    SnapshotJson.write(image, out);
+    try (JsonGenerator generator = StrictMapper.MAPPER.createGenerator(out)) {
+      new SnapshotWriter(generator, image).write();
+    }
   }
 
   /**
-   * Reads an image up to the end of the stream, which stays open.
+   * Reads the image with this index and term up to the end of the stream. Does not close the stream.
    *
-   * @param index index of the last entry the snapshot must include
-   * @param term that entry's term
-   * @throws IOException when the stream breaks, is not whole, was changed, or is a snapshot of something else; another
-   *     copy may be good
-   * @throws MetadataReplayException when it has a type, version or field that this version does not know, or breaks an
-   *     invariant; the node must not go on without it
+   * @throws IOException if the stream fails, or the snapshot is truncated, corrupted or of another index or term;
+   *     another copy may be valid
+   * @throws MetadataReplayException if the snapshot has a type, version or field that this build does not know, or
+   *     violates an invariant; the node must not continue without the snapshot
    */
   public static MetadataImage read(InputStream in, long index, long term) throws IOException {
-    return SnapshotJson.read(in, index, term);
+    try (TypedReader reader = new TypedReader(StrictMapper.MAPPER.createParser(in))) {
+      return new SnapshotReader(reader, index, term).read();
+    }
   }
 }

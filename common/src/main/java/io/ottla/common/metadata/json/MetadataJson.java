@@ -1,80 +1,48 @@
 package io.ottla.common.metadata.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataReplayException;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Entries as JSON: a UTF-8 array of records, each an object with {@code type}, {@code version} and its fields in a
- * fixed order, so that equal entries have equal bytes. Reading is strict: an unknown type, version or field, a missing
- * field or a wrong kind of value throws, because a node that guesses diverges from the others. Any thread.
+ * The codec of metadata log entries. An entry is a UTF-8 JSON array of records, each an object with {@code type},
+ * {@code version} and its fields in a fixed order, so that equal entries have equal bytes. Decoding is strict, because
+ * a node that skips or guesses a field diverges from the others. Thread-safe.
  */
 public final class MetadataJson {
-  private static final JsonFactory FACTORY = new JsonFactory();
-
   private MetadataJson() {
   }
 
-  /** The bytes of an entry. */
-  public static byte[] encode(List<MetadataRecord> records) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(64 + 128 * records.size());
-    try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
-      MetadataJsonWriter writer = new MetadataJsonWriter(json);
-      json.writeStartArray();
-      for (MetadataRecord metadataRecord : records) {
-        writer.write(metadataRecord);
-      }
-      json.writeEndArray();
-    } catch (IOException e) {
-      throw new UncheckedIOException("writing to memory failed", e);
+  public static byte[] encode(List<? extends MetadataRecord> records) {
+    try {
+      return StrictMapper.MAPPER.writeValueAsBytes(records.stream().map(RecordJson::stored).toList());
+    } catch (JsonProcessingException e) {
+      throw new UncheckedIOException("Cannot encode metadata records", e);
     }
-    return bytes.toByteArray();
   }
 
-  /** No less than the bytes a record adds to its entry; found without encoding it. */
+  /** Returns an upper bound of the bytes that a record adds to its entry, without encoding the record. */
   public static int sizeBound(MetadataRecord metadataRecord) {
     return MetadataJsonSize.bound(metadataRecord);
   }
 
-  /**
-   * The records of an entry.
-   *
-   * @throws MetadataReplayException when the bytes are not an entry this version understands completely
-   */
+  /** @throws MetadataReplayException if this build does not understand the entry completely */
   public static List<MetadataRecord> decode(byte[] bytes) {
-    return decode(bytes, 0, bytes.length);
-  }
-
-  /** As the other form, for a part of an array. */
-  public static List<MetadataRecord> decode(byte[] bytes, int offset, int length) {
-    try (JsonParser json = FACTORY.createParser(bytes, offset, length)) {
-      List<MetadataRecord> records = records(json);
-      if (json.nextToken() != null) {
-        throw new MetadataReplayException("something follows the end of an entry");
+    try (TypedReader in = new TypedReader(StrictMapper.MAPPER.createParser(bytes))) {
+      in.require(in.nextToken() == JsonToken.START_ARRAY, "expected an array of records");
+      List<MetadataRecord> records = new ArrayList<>();
+      while (in.nextToken() != JsonToken.END_ARRAY) {
+        records.add(RecordJson.read(in.type(), in));
       }
-      return records;
-    } catch (IOException e) {
-      throw new MetadataReplayException("an entry is not JSON", e);
+      in.require(in.nextToken() == null, "data follows the end of the entry");
+      return List.copyOf(records);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new MetadataReplayException("unreadable entry: " + e.getMessage(), e);
     }
-  }
-
-  private static List<MetadataRecord> records(JsonParser json) throws IOException {
-    if (json.nextToken() != JsonToken.START_ARRAY) {
-      throw new MetadataReplayException("an entry is not a JSON array but begins with " + json.currentToken());
-    }
-    MetadataJsonReader reader = new MetadataJsonReader(json);
-    List<MetadataRecord> records = new ArrayList<>();
-    while (json.nextToken() != JsonToken.END_ARRAY) {
-      records.add(reader.read());
-    }
-    return List.copyOf(records);
   }
 }

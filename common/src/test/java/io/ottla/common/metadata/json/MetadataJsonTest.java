@@ -3,15 +3,24 @@ package io.ottla.common.metadata.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataFixtures;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataReplayException;
 import io.ottla.common.metadata.RandomHistory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +54,60 @@ class MetadataJsonTest {
         "isr":[1],"leader":-1},\
         {"type":"Config","version":1,"resourceType":"CLUSTER","resourceName":"","key":"durability","value":"sync"},\
         {"type":"ProducerIds","version":1,"brokerId":2,"brokerEpoch":7,"nextProducerId":3000}]""");
+  }
+
+  /** Released builds wrote these bytes, and must read what this build writes. */
+  @Test
+  void everyRecordTypeHasItsReleasedForm() throws IOException {
+    assertThat(MetadataFixtures.oneOfEach().stream().map(one -> new String(MetadataJson.encode(List.of(one)), UTF_8)))
+        .containsExactlyElementsOf(goldenEntries());
+  }
+
+  @Test
+  void aNullOrMistypedValueIsRejectedInEveryField() throws IOException {
+    Pattern scalar = Pattern.compile("(?<=[:,\\[])(\"[^\"]*\"|-?\\d+|true|false)(?=[,\\]}])");
+    for (String entry : goldenEntries()) {
+      scalar.matcher(entry).results().forEach(value -> {
+        String otherType = value.group().startsWith("\"") ? "1" : '"' + value.group() + '"';
+        for (String wrong : List.of("null", "1.0", "{}", "[" + value.group() + "]", otherType)) {
+          String json = entry.substring(0, value.start()) + wrong + entry.substring(value.end());
+          assertThatThrownBy(() -> MetadataJson.decode(json.getBytes(UTF_8)), "%s", json)
+              .isInstanceOf(MetadataReplayException.class);
+        }
+      });
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"[1]", "[1,2,3]", "[3,1]"})
+  void aFeatureRangeMustHaveTwoOrderedBounds(String range) throws IOException {
+    byte[] entry = goldenEntries().getFirst().replace("[1,3]", range).getBytes(UTF_8);
+    assertThatThrownBy(() -> MetadataJson.decode(entry)).isInstanceOf(MetadataReplayException.class);
+  }
+
+  @Test
+  void onlyOptionalFieldsMayBeMissing() throws IOException {
+    Set<String> optional = new TreeSet<>();
+    for (String entry : goldenEntries()) {
+      JsonNode fields = StrictMapper.MAPPER.readTree(entry).get(0);
+      fields.fieldNames().forEachRemaining(name -> {
+        String json = "[" + fields.<ObjectNode>deepCopy().without(name) + "]";
+        if (!(catchThrowable(() -> MetadataJson.decode(json.getBytes(UTF_8))) instanceof MetadataReplayException)) {
+          optional.add(fields.get("type").asText() + "." + name);
+        }
+      });
+    }
+    assertThat(String.join(" ", optional)).isEqualTo("""
+        BrokerChange.directoryIds BrokerChange.fenced BrokerChange.inControlledShutdown Config.value \
+        PartitionChange.adding PartitionChange.directories PartitionChange.elr PartitionChange.isr \
+        PartitionChange.lastKnownLeader PartitionChange.leader PartitionChange.leaderRecoveryState \
+        PartitionChange.removing PartitionChange.replicas Quota.clientId Quota.ip Quota.user Quota.value \
+        RegisterBroker.rack""");
+  }
+
+  private static List<String> goldenEntries() throws IOException {
+    return Files.readAllLines(Path.of(System.getProperty("ottla.root", ".."))
+        .resolve("common/src/test/resources/io/ottla/common/metadata/records.jsonl"));
   }
 
   /** Section 2.1 and F30: what is not understood completely is never skipped. */
