@@ -5,7 +5,6 @@ import io.ottla.broker.lifecycle.HealthSource;
 import io.ottla.broker.metrics.BrokerMetrics;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.NodeConfig;
-import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.time.MonotonicClock;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.HealthEndpoint;
@@ -16,41 +15,38 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.PropertySource;
 
-/**
- * What a broker tells of its health and in numbers, on the management server and at {@code /livez} and {@code /readyz}
- * for clients.
- */
+/** The broker's health indicators and metrics, and the {@code /livez} and {@code /readyz} probes. */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/management.properties")
 public class BrokerHealthWiring {
   @Bean
-  CatchUp catchUp(HealthSource source, MonotonicClock clock) {
-    return new CatchUp(source::status, clock);
+  BrokerHealth brokerHealth(HealthSource source, MonotonicClock clock, NodeConfig config) {
+    return new BrokerHealth(source, clock, config.faults());
   }
 
   @Bean
-  HealthIndicator brokerHealthIndicator(HealthSource source, CatchUp catchUp, ObjectProvider<NodeFaults> faults) {
-    return new BrokerReadiness(source::status, catchUp, faults.getIfAvailable(() -> NodeFaults.OFF).isEnabled());
+  HealthIndicator brokerHealthIndicator(BrokerHealth health) {
+    return health::readiness;
   }
 
   @Bean
-  HealthIndicator registrationHealthIndicator(HealthSource source) {
-    return new RegistrationHealth(source::status);
+  HealthIndicator registrationHealthIndicator(BrokerHealth health) {
+    return health::registration;
   }
 
   @Bean
-  HealthIndicator replicasHealthIndicator(HealthSource source, CatchUp catchUp) {
-    return new ReplicasHealth(source::status, catchUp, source::topicProblems);
+  HealthIndicator replicasHealthIndicator(BrokerHealth health) {
+    return health::replicas;
   }
 
   @Bean
-  HealthIndicator logDirsHealthIndicator(HealthSource source) {
-    return new LogDirsHealth(source::status);
+  HealthIndicator logDirsHealthIndicator(BrokerHealth health) {
+    return health::logDirs;
   }
 
   @Bean
-  HealthIndicator loopsHealthIndicator(HealthSource source) {
-    return new LoopsHealth(source::heartbeatAgeMs);
+  HealthIndicator loopsHealthIndicator(BrokerHealth health) {
+    return health::loops;
   }
 
   /** Runs after the API's filter, which has resolved the aliases of the probe paths. */

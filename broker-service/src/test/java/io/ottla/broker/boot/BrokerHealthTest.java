@@ -4,18 +4,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.lifecycle.BrokerState;
 import io.ottla.broker.lifecycle.BrokerStatus;
+import io.ottla.broker.lifecycle.HealthSource;
+import io.ottla.broker.lifecycle.ProducerCounts;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The latch that keeps a restarted broker out of service until its replicas are back. */
-class CatchUpTest {
+class BrokerHealthTest {
   private final AtomicReference<BrokerStatus> status = new AtomicReference<>(status(BrokerState.FENCED, 0));
   private final AtomicLong nowMs = new AtomicLong(5_000);
-  private final CatchUp catchUp = new CatchUp(status::get, nowMs::get);
-  private final ReplicasHealth replicas = new ReplicasHealth(status::get, catchUp, TreeMap::new);
-  private final BrokerReadiness readiness = new BrokerReadiness(status::get, catchUp, false);
+  private final HealthSource source = new HealthSource() {
+    @Override
+    public BrokerStatus status() {
+      return status.get();
+    }
+
+    @Override
+    public ProducerCounts producers() {
+      return ProducerCounts.NONE;
+    }
+
+    @Override
+    public OptionalLong heartbeatAgeMs() {
+      return OptionalLong.empty();
+    }
+  };
+  private final BrokerHealth health = new BrokerHealth(source, nowMs::get, false);
 
   private static BrokerStatus status(BrokerState state, int catchingUp) {
     return status(state, catchingUp, catchingUp);
@@ -29,43 +46,43 @@ class CatchUpTest {
 
   @Test
   void aBrokerThatDoesNotYetKnowItsReplicasHasNotCaughtUp() {
-    assertThat(catchUp.isDone()).isFalse();
-    assertThat(replicas.health().getStatus()).isEqualTo(ReplicasHealth.CATCHING_UP);
+    assertThat(health.isCaughtUp()).isFalse();
+    assertThat(health.replicas().getStatus()).isEqualTo(BrokerHealth.CATCHING_UP);
   }
 
   @Test
   void itIsDoneWhenEveryReplicaWasInSyncOnceAndStaysSo() {
     status.set(status(BrokerState.RUNNING, 1));
-    assertThat(readiness.health().getStatus()).isEqualTo(ReplicasHealth.CATCHING_UP);
+    assertThat(health.readiness().getStatus()).isEqualTo(BrokerHealth.CATCHING_UP);
     status.set(status(BrokerState.RUNNING, 0));
-    assertThat(readiness.health().getStatus().getCode()).isEqualTo("UP");
+    assertThat(health.readiness().getStatus().getCode()).isEqualTo("UP");
     status.set(status(BrokerState.RUNNING, 2));
-    assertThat(readiness.health().getStatus().getCode()).isEqualTo("UP");
-    assertThat(replicas.health().getStatus()).isEqualTo(ReplicasHealth.DEGRADED);
+    assertThat(health.readiness().getStatus().getCode()).isEqualTo("UP");
+    assertThat(health.replicas().getStatus()).isEqualTo(BrokerHealth.DEGRADED);
   }
 
   @Test
   void aPartitionWithoutLeaderKeepsNoBrokerOutOfServiceUntilItHasOne() {
     status.set(status(BrokerState.RUNNING, 1, 0));
-    assertThat(readiness.health().getStatus().getCode()).isEqualTo("UP");
-    assertThat(replicas.health().getStatus()).isEqualTo(ReplicasHealth.DEGRADED);
+    assertThat(health.readiness().getStatus().getCode()).isEqualTo("UP");
+    assertThat(health.replicas().getStatus()).isEqualTo(BrokerHealth.DEGRADED);
     status.set(status(BrokerState.RUNNING, 1, 1));
-    assertThat(readiness.health().getStatus()).isEqualTo(ReplicasHealth.CATCHING_UP);
+    assertThat(health.readiness().getStatus()).isEqualTo(BrokerHealth.CATCHING_UP);
   }
 
   @Test
   void patienceEndsAfterTenMinutes() {
     status.set(status(BrokerState.RUNNING, 1));
-    nowMs.addAndGet(CatchUp.PATIENCE_MS - 1);
-    assertThat(catchUp.isDone()).isFalse();
+    nowMs.addAndGet(BrokerHealth.MAX_CATCH_UP_MS - 1);
+    assertThat(health.isCaughtUp()).isFalse();
     nowMs.addAndGet(1);
-    assertThat(catchUp.isDone()).isTrue();
+    assertThat(health.isCaughtUp()).isTrue();
   }
 
   @Test
   void readinessSaysWhenTestsMayMakeTheBrokerDoWrong() {
-    assertThat(readiness.health().getDetails()).doesNotContainKey("faults");
-    assertThat(new BrokerReadiness(status::get, catchUp, true).health().getDetails()).containsEntry("faults",
+    assertThat(health.readiness().getDetails()).doesNotContainKey("faults");
+    assertThat(new BrokerHealth(source, nowMs::get, true).readiness().getDetails()).containsEntry("faults",
         "ENABLED");
   }
 }
