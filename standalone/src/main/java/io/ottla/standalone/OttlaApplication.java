@@ -1,25 +1,31 @@
 package io.ottla.standalone;
 
+import io.ottla.broker.boot.BrokerAutoConfiguration;
+import io.ottla.broker.boot.BrokerWiring;
 import io.ottla.common.boot.NodeApplication;
 import io.ottla.common.config.Role;
+import io.ottla.controller.boot.ControllerRole;
+import io.ottla.controller.boot.ControllerWiring;
+import io.ottla.controller.boot.LoopsHealthIndicator;
 import java.util.EnumSet;
-import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 
 /**
- * Entry point of a process with both roles, {@code process.roles=controller,broker}. Without roles it is a node for
- * development.
+ * The Spring Boot application of a process with both roles, which share one internal server. If {@code process.roles}
+ * is not set, the process is a development node.
  */
-public final class OttlaApplication {
-  private OttlaApplication() {
+@SpringBootConfiguration(proxyBeanMethods = false)
+@BrokerAutoConfiguration
+@Import({BrokerWiring.class, ControllerWiring.class})
+public class OttlaApplication {
+  public static void main(String[] arguments) {
+    new NodeApplication(OttlaApplication.class, EnumSet.allOf(Role.class), DevelopmentNode::complete).run(arguments);
   }
 
-  /** Runs both roles. */
-  public static void main(String[] arguments) {
-    new NodeApplication(StandaloneWiring.class, EnumSet.allOf(Role.class)) {
-      @Override
-      protected void complete(ConfigurableEnvironment environment) {
-        DevelopmentNode.complete(environment);
-      }
-    }.run(arguments);
+  @Bean
+  LoopsHealthIndicator controllerLoopsHealthIndicator(ControllerRole role) {
+    return new LoopsHealthIndicator(role::beats);
   }
 }

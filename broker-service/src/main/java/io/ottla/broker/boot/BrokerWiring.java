@@ -42,7 +42,6 @@ import org.springframework.core.env.Environment;
  * context.
  */
 @Configuration(proxyBeanMethods = false)
-@BrokerAutoConfiguration
 @Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class})
 public class BrokerWiring {
   @Bean

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -29,34 +30,38 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 import org.springframework.web.context.support.StandardServletEnvironment;
 
 /**
- * A node as a Spring Boot application: settings come from Spring's environment, and {@link NodeConfig} is a bean before
- * any other is made. Expected reasons not to start are told in one line. Exit codes: 1 not started, 2 a failure that a
- * restart may cure.
+ * Runs a node's Spring Boot application. It binds {@link NodeConfig} from Spring's environment before any other bean is
+ * created, and reports an expected start-up failure in one line. Exit code 1 means that the node did not start, and 2
+ * that it failed and a restart may help.
  */
-public class NodeApplication {
+public final class NodeApplication {
   private static final int EXIT_NOT_STARTED = 1;
 
-  private final Class<?> wiring;
+  private final Class<?> source;
   private final Set<Role> roles;
+  private final Consumer<ConfigurableEnvironment> fallbacks;
 
-  /**
-   * @param wiring the beans
-   * @param roles what the application runs; other settings of {@code process.roles} are refused
-   */
-  public NodeApplication(Class<?> wiring, Set<Role> roles) {
-    this.wiring = wiring;
-    this.roles = roles;
+  /** @param roles the only value of {@code process.roles} that this application accepts */
+  public NodeApplication(Class<?> source, Set<Role> roles) {
+    this(source, roles, _ -> {});
   }
 
-  /** Starts the node; it runs until the process is told to stop. */
-  public final void run(String... arguments) {
+  /** @param fallbacks adds values for settings that the environment lacks */
+  public NodeApplication(Class<?> source, Set<Role> roles, Consumer<ConfigurableEnvironment> fallbacks) {
+    this.source = source;
+    this.roles = roles;
+    this.fallbacks = fallbacks;
+  }
+
+  /** Starts the node, which then runs until the process is stopped. */
+  public void run(String... arguments) {
     NodeThreads.guardProcess();
     SigtermExit.installIfRequested();
     HostNames.expireSoon();
     try {
       TemporaryFiles.begin();
       String[] settings = NodeSettings.arguments(arguments);
-      SpringApplication application = new SpringApplication(wiring);
+      SpringApplication application = new SpringApplication(source);
       application.setEnvironment(environment(NodeSettings.variables(System.getenv())));
       application.setDefaultProperties(defaults());
       application.addListeners(new LogFileCheck());
@@ -108,7 +113,7 @@ public class NodeApplication {
   }
 
   private void configure(ConfigurableApplicationContext context) {
-    complete(context.getEnvironment());
+    fallbacks.accept(context.getEnvironment());
     NodeConfig config = NodeSettings.read(context.getEnvironment());
     if (!config.roles().equals(roles)) {
       throw new ConfigException("process.roles must be " + String.join(",", names(roles)) + " here, not "
@@ -122,11 +127,6 @@ public class NodeApplication {
 
   private static List<String> names(Set<Role> roles) {
     return roles.stream().sorted().map(role -> role.name().toLowerCase(Locale.ROOT)).toList();
-  }
-
-  /** Adds what an application has instead of a missing setting. */
-  protected void complete(ConfigurableEnvironment environment) {
-    // A node is told everything that has no default.
   }
 
   /** Addresses of Spring Boot's web servers. The only one of a controller is its management server. */

@@ -1,19 +1,73 @@
 package io.ottla.controller.boot;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.boot.NodeApplication;
+import io.ottla.common.config.Listener;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.Role;
+import io.ottla.common.fault.NodeFaults;
+import io.ottla.common.http.FaultEndpoints;
+import io.ottla.common.http.InternalServer;
+import io.ottla.common.http.NodeCredentials;
+import io.ottla.common.http.PemBundles;
+import io.ottla.common.time.MonotonicClock;
 import java.util.Set;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 
 /**
- * Entry point of a controller process. Exit codes beside those of every node: 3 damaged directory that needs an
- * operator.
+ * The Spring Boot application of a controller-only process. It imports only the auto-configurations that
+ * {@code META-INF/spring/} lists under this class's name, which starts faster than {@code @EnableAutoConfiguration}.
  */
-public final class ControllerApplication {
-  private ControllerApplication() {
+@SpringBootConfiguration(proxyBeanMethods = false)
+@ImportAutoConfiguration
+@Import(ControllerWiring.class)
+public class ControllerApplication {
+  public static void main(String[] arguments) {
+    new NodeApplication(ControllerApplication.class, Set.of(Role.CONTROLLER)).run(arguments);
   }
 
-  /** Runs a controller. */
-  public static void main(String[] arguments) {
-    new NodeApplication(ControllerWiring.class, Set.of(Role.CONTROLLER)).run(arguments);
+  /** Loads SSL bundles only for TLS between nodes. Files that shared settings name for brokers may be absent here. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnProperty("ssl.bundle.internal")
+  @ImportAutoConfiguration(SslAutoConfiguration.class)
+  static class Certificates {}
+
+  @Bean
+  MonotonicClock monotonicClock() {
+    return MonotonicClock.system();
+  }
+
+  /** Lazy, so that the port opens only when the controller starts and adds its routes. */
+  @Bean
+  @Lazy
+  InternalServer internalServer(NodeConfig config, ObjectProvider<SslBundles> bundles, Environment environment,
+      MeterRegistry registry) {
+    Listener listener = config.listener(Listener.INTERNAL);
+    InternalServer server = InternalServer.start(listener.host(), listener.port(),
+        NodeCredentials.of(config, new PemBundles(bundles.getIfAvailable(DefaultSslBundleRegistry::new), environment)));
+    server.bindTo(registry);
+    return server;
+  }
+
+  @Bean
+  @Lazy
+  NodeFaults nodeFaults(NodeConfig config, InternalServer server) {
+    return FaultEndpoints.install(config.faults(), server);
+  }
+
+  @Bean
+  LoopsHealthIndicator loopsHealthIndicator(ControllerRole role) {
+    return new LoopsHealthIndicator(role::beats);
   }
 }

@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.ottla.common.http.InternalServer;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.PartitionCounter;
 import io.ottla.common.metadata.PartitionCounter.Condition;
@@ -108,14 +107,6 @@ public final class QuorumMetrics implements RuntimeObserver {
           .tag("state", condition.name().toLowerCase(Locale.ROOT))
           .description("Partitions of the cluster, on the active controller").register(registry);
     }
-  }
-
-  /**
-   * Registers this node's version, how many callers the internal listener refused, and how long its certificate is
-   * good.
-   */
-  public void bind(InternalServer server) {
-    server.bindTo(registry);
   }
 
   private static double snapshot(ControllerStatus status, ToDoubleFunction<Snapshot> value) {
