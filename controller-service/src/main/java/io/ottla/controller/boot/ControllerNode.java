@@ -17,8 +17,8 @@ import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.PeerIdentity;
-import io.ottla.controller.http.inbound.ControllerEndpoints;
 import io.ottla.controller.http.inbound.ControllerHost;
+import io.ottla.controller.http.inbound.ControllerRoutes;
 import io.ottla.controller.http.inbound.LeaderWarmUp;
 import io.ottla.controller.http.outbound.FormationHttpPeers;
 import io.ottla.controller.http.outbound.RaftHttpTransport;
@@ -133,7 +133,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   public static ControllerNode start(NodeConfig config, InternalServer server, RuntimeObserver observer,
       MonotonicClock clock, FatalHandler fatal, NodeFaults faults) {
     ControllerNode node = new ControllerNode(config, server.credentials(), observer, clock, fatal, faults);
-    ControllerEndpoints.addTo(server, node, clock, new Rights(config.security(), _ -> {}));
+    ControllerRoutes.addTo(server, node, clock, new Rights(config.security(), _ -> {}));
     node.starter.start();
     return node;
   }

@@ -3,6 +3,7 @@ package io.ottla.controller.http;
 import io.ottla.common.config.QuorumMember;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.wire.QuorumStatusResponse.VoterWire;
 import io.ottla.controller.formation.FormationStage;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.formation.Proposal;
@@ -27,13 +28,13 @@ public final class FormationWire {
    */
   public record Identity(int nodeId, UUID directoryId, boolean formatted, String stage, long ballot,
       @Nullable String configuredClusterId, List<QuorumMember> initialVoters, @Nullable String clusterId,
-      @Nullable List<Member> voters, @Nullable FeatureRange metadataLevels) {
+      @Nullable List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
     /** What a controller says about itself. */
     public static Identity of(PeerIdentity identity) {
       VoterSet voters = identity.voters();
       return new Identity(identity.nodeId(), identity.directoryId(), identity.stage() == FormationStage.FORMED,
           identity.stage().name(), identity.ballot(), identity.configuredClusterId(), identity.initialVoters(),
-          identity.clusterId(), voters == null ? null : members(voters), identity.levels());
+          identity.clusterId(), voters == null ? null : members(voters.voters()), identity.levels());
     }
 
     /** As the core's value; throws when something is missing or wrong. */
@@ -53,10 +54,11 @@ public final class FormationWire {
    *
    * @param metadataLevels levels that the coordinator supports; null from versions before there were any
    */
-  public record Quorum(long ballot, String clusterId, List<Member> voters, @Nullable FeatureRange metadataLevels) {
+  public record Quorum(long ballot, String clusterId, List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
     /** The proposal as JSON. */
     public static Quorum of(Proposal proposal) {
-      return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters()), MetadataLevel.SUPPORTED);
+      return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters().voters()),
+          MetadataLevel.SUPPORTED);
     }
 
     /**
@@ -79,18 +81,15 @@ public final class FormationWire {
     }
   }
 
-  /** A voter. */
-  public record Member(int nodeId, UUID directoryId, String host, int port) {}
-
   /** Answer to a commit. */
   public record Committed(boolean formed) {}
 
-  static List<Member> members(VoterSet voters) {
-    return voters.voters().stream().map(
-        voter -> new Member(voter.key().nodeId(), voter.key().directoryId(), voter.host(), voter.port())).toList();
+  public static List<VoterWire> members(List<Voter> voters) {
+    return voters.stream().map(
+        voter -> new VoterWire(voter.key().nodeId(), voter.key().directoryId(), voter.host(), voter.port())).toList();
   }
 
-  private static VoterSet voterSet(List<Member> members) {
+  private static VoterSet voterSet(List<VoterWire> members) {
     return new VoterSet(members.stream().map(member -> {
       if (member.directoryId() == null || member.host() == null) {
         throw new IllegalArgumentException("a voter without directory or host");

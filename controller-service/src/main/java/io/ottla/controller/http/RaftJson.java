@@ -1,9 +1,8 @@
 package io.ottla.controller.http;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.common.wire.BinaryFrame;
 import io.ottla.common.wire.WireJson;
 import io.ottla.controller.raft.EntryType;
@@ -19,16 +18,35 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of the quorum as JSON. Reading checks every field, so that a broken or lying peer yields an
- * {@link IOException} and no message.
+ * The JSON codec of Raft messages. Reading validates every field, so a faulty peer causes an {@link IOException} and
+ * never an invalid message.
  */
 public final class RaftJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy()
-      .setDefaultPropertyInclusion(JsonInclude.Include.NON_NULL)
       .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES); // a term that is missing is not term 0
+
+  /** The fields of all requests; each kind of request has only some of them. */
+  private record Request(String clusterId, int fromId, UUID fromDirectoryId, int toId, UUID toDirectoryId, long term,
+      long requestId, @Nullable Long proposedTerm, @Nullable Long lastLogIndex, @Nullable Long lastLogTerm,
+      @Nullable Long prevIndex, @Nullable Long prevTerm, @Nullable List<Entry> entries, @Nullable Long leaderCommit,
+      @Nullable Boolean transfer, @Nullable Chunk snapshot, @Nullable String host, @Nullable Integer port) {}
+
+  /** A chunk of a snapshot; its bytes follow the header raw. */
+  private record Chunk(long lastIndex, long lastTerm, long position, long totalBytes) {}
+
+  /** An entry; the payload is base64. */
+  private record Entry(long index, long term, String type, byte[] payload) {}
+
+  /** The fields of all replies. */
+  private record Reply(String clusterId, int fromId, UUID fromDirectoryId, int toId, UUID toDirectoryId, long term,
+      long requestId, @Nullable Boolean granted, @Nullable String result, @Nullable Boolean success,
+      @Nullable Long matchIndex, @Nullable Long conflictTerm, @Nullable Long conflictIndex,
+      @Nullable Chunk snapshot, @Nullable Boolean installed, @Nullable Boolean accepted,
+      @Nullable String misaddressed) {}
 
   private RaftJson() {
   }
@@ -58,107 +76,92 @@ public final class RaftJson {
     }
   }
 
-  /** The body of a request; a chunk of a snapshot is the payload of a {@link BinaryFrame}. */
+  /** The body of a request. A snapshot chunk is the payload of a {@link BinaryFrame}. */
   public static byte[] write(RaftMessage.Request request) {
-    return switch (request) {
-      case RaftMessage.SnapshotRequest chunk -> frame(chunk);
-      // @formatter:off
-      case RaftMessage.PreVoteRequest _, RaftMessage.VoteRequest _, RaftMessage.AppendRequest _,
-          RaftMessage.TimeoutNowRequest _, RaftMessage.ObserveRequest _ ->
-          bytes(wire(request));
-      // @formatter:on
-    };
-  }
-
-  private static byte[] frame(RaftMessage.SnapshotRequest chunk) {
-    byte[] header = bytes(wire(chunk));
-    return ByteBuffer.allocate(BinaryFrame.PREFIX_LENGTH + header.length + chunk.bytes().length).putInt(header.length)
-        .put(header).put(chunk.bytes()).array();
-  }
-
-  private static RaftWire.Request wire(RaftMessage.Request request) {
-    var to = new RequestBuilder(request.envelope());
-    return switch (request) {
+    ObjectNode out = json(request.envelope());
+    byte[] json = WireJson.write(switch (request) {
       case RaftMessage.PreVoteRequest(_, long proposedTerm, long lastIndex, long lastTerm) ->
-          to.last(proposedTerm, lastIndex, lastTerm, null);
+          out.put("proposedTerm", proposedTerm).put("lastLogIndex", lastIndex).put("lastLogTerm", lastTerm);
       case RaftMessage.VoteRequest(_, long lastIndex, long lastTerm, boolean transfer) ->
-          to.last(null, lastIndex, lastTerm, transfer);
+          out.put("lastLogIndex", lastIndex).put("lastLogTerm", lastTerm).put("transfer", transfer);
       case RaftMessage.AppendRequest(_, long prevIndex, long prevTerm, var entries, long leaderCommit) ->
-          to.append(prevIndex, prevTerm, entries.stream().map(RaftJson::wire).toList(), leaderCommit);
+          out.put("prevIndex", prevIndex).put("prevTerm", prevTerm)
+              .putPOJO("entries", entries.stream().map(RaftJson::wire).toList()).put("leaderCommit", leaderCommit);
       case RaftMessage.SnapshotRequest(_, var id, long position, _, long totalBytes) ->
-          to.plain(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), position, totalBytes), null, null);
-      case RaftMessage.TimeoutNowRequest _ -> to.plain(null, null, null);
-      case RaftMessage.ObserveRequest(_, String host, int port) -> to.plain(null, host, port);
-    };
+          out.putPOJO("snapshot", new Chunk(id.lastIndex(), id.lastTerm(), position, totalBytes));
+      case RaftMessage.TimeoutNowRequest _ -> out;
+      case RaftMessage.ObserveRequest(_, String host, int port) -> out.put("host", host).put("port", port);
+    });
+    return request instanceof RaftMessage.SnapshotRequest chunk
+        ? ByteBuffer.allocate(BinaryFrame.PREFIX_LENGTH + json.length + chunk.bytes().length).putInt(json.length)
+            .put(json).put(chunk.bytes()).array()
+        : json;
   }
 
   /** The body of a reply. */
   public static byte[] write(RaftMessage.Reply reply) {
-    var to = new ReplyBuilder(reply.envelope());
-    return bytes(switch (reply) {
-      case RaftMessage.PreVoteReply(_, boolean granted) -> to.vote(granted, null);
-      case RaftMessage.VoteReply(_, VoteResult result) -> to.vote(null, result.name());
+    ObjectNode out = json(reply.envelope());
+    return WireJson.write(switch (reply) {
+      case RaftMessage.PreVoteReply(_, boolean granted) -> out.put("granted", granted);
+      case RaftMessage.VoteReply(_, VoteResult result) -> out.put("result", result.name());
       case RaftMessage.AppendReply(_, boolean success, long match, long conflictTerm, long conflictIndex) ->
-          to.append(success, match, conflictTerm, conflictIndex);
+          out.put("success", success).put("matchIndex", match).put("conflictTerm", conflictTerm)
+              .put("conflictIndex", conflictIndex);
       case RaftMessage.SnapshotReply(_, var id, long nextPosition, boolean installed) ->
-          to.other(new RaftWire.Chunk(id.lastIndex(), id.lastTerm(), nextPosition, 0), installed, null, null);
-      case RaftMessage.TimeoutNowReply(_, boolean campaigning) -> to.other(null, null, campaigning, null);
-      case RaftMessage.ObserveReply(_, boolean accepted) -> to.other(null, null, accepted, null);
-      case RaftMessage.MisaddressedReply(_, String reason) -> to.other(null, null, null, reason);
+          out.putPOJO("snapshot", new Chunk(id.lastIndex(), id.lastTerm(), nextPosition, 0))
+              .put("installed", installed);
+      case RaftMessage.TimeoutNowReply(_, boolean campaigning) -> out.put("accepted", campaigning);
+      case RaftMessage.ObserveReply(_, boolean accepted) -> out.put("accepted", accepted);
+      case RaftMessage.MisaddressedReply(_, String reason) -> out.put("misaddressed", reason);
     });
   }
 
-  /** A pre-vote request. */
+  private static ObjectNode json(Envelope envelope) {
+    return MAPPER.createObjectNode().put("clusterId", envelope.clusterId())
+        .put("fromId", envelope.from().nodeId()).put("fromDirectoryId", envelope.from().directoryId().toString())
+        .put("toId", envelope.to().nodeId()).put("toDirectoryId", envelope.to().directoryId().toString())
+        .put("term", envelope.term()).put("requestId", envelope.requestId());
+  }
+
   public static RaftMessage.Request readPreVote(byte[] body) throws IOException {
-    RaftWire.Request in = read(body, RaftWire.Request.class);
-    return checked(() -> new RaftMessage.PreVoteRequest(envelope(in), position(in.proposedTerm()),
+    return read(body, Request.class, in -> new RaftMessage.PreVoteRequest(envelope(in), position(in.proposedTerm()),
         position(in.lastLogIndex()), position(in.lastLogTerm())));
   }
 
-  /** A vote request. */
   public static RaftMessage.Request readVote(byte[] body) throws IOException {
-    RaftWire.Request in = read(body, RaftWire.Request.class);
-    return checked(
-        () -> new RaftMessage.VoteRequest(envelope(in), position(in.lastLogIndex()), position(in.lastLogTerm()),
+    return read(body, Request.class,
+        in -> new RaftMessage.VoteRequest(envelope(in), position(in.lastLogIndex()), position(in.lastLogTerm()),
             present(in.transfer())));
   }
 
-  /** A chunk of a snapshot. */
   public static RaftMessage.Request readSnapshot(byte[] body) throws IOException {
     BinaryFrame frame = BinaryFrame.parse(body);
-    RaftWire.Request in = read(frame.header(), RaftWire.Request.class);
     byte[] bytes = new byte[frame.payload().remaining()];
     frame.payload().get(bytes);
-    return checked(() -> {
-      RaftWire.Chunk chunk = present(in.snapshot());
+    return read(frame.header(), Request.class, in -> {
+      Chunk chunk = present(in.snapshot());
       return new RaftMessage.SnapshotRequest(envelope(in), new SnapshotId(chunk.lastIndex(), chunk.lastTerm()),
           position(chunk.position()), bytes, position(chunk.totalBytes()));
     });
   }
 
-  /** A request to take over. */
   public static RaftMessage.Request readTimeoutNow(byte[] body) throws IOException {
-    RaftWire.Request in = read(body, RaftWire.Request.class);
-    return checked(() -> new RaftMessage.TimeoutNowRequest(envelope(in)));
+    return read(body, Request.class, in -> new RaftMessage.TimeoutNowRequest(envelope(in)));
   }
 
-  /** A request to be sent the log. */
   public static RaftMessage.Request readObserve(byte[] body) throws IOException {
-    RaftWire.Request in = read(body, RaftWire.Request.class);
-    return checked(() -> {
+    return read(body, Request.class, in -> {
       Envelope envelope = envelope(in);
       Voter address = new Voter(envelope.from(), present(in.host()), present(in.port()));
       return new RaftMessage.ObserveRequest(envelope, address.host(), address.port());
     });
   }
 
-  /** An append request. */
   public static RaftMessage.Request readAppend(byte[] body) throws IOException {
-    RaftWire.Request in = read(body, RaftWire.Request.class);
-    return checked(() -> {
+    return read(body, Request.class, in -> {
       long prevIndex = position(in.prevIndex());
       List<LogEntry> entries = new ArrayList<>();
-      for (RaftWire.Entry entry : present(in.entries())) {
+      for (Entry entry : present(in.entries())) {
         LogEntry next = new LogEntry(entry.index(), entry.term(), EntryType.valueOf(present(entry.type())),
             present(entry.payload()));
         if (next.index() != prevIndex + entries.size() + 1) {
@@ -173,8 +176,7 @@ public final class RaftJson {
 
   /** The reply to a request of ours; one that does not fit the request is refused. */
   public static RaftMessage.Reply readReply(RaftMessage.Request to, byte[] body) throws IOException {
-    RaftWire.Reply in = read(body, RaftWire.Reply.class);
-    RaftMessage.Reply reply = checked(() -> reply(to, in));
+    RaftMessage.Reply reply = read(body, Reply.class, in -> reply(to, in));
     Envelope asked = to.envelope();
     Envelope got = reply.envelope();
     boolean fits = got.requestId() == asked.requestId() && got.to().equals(asked.from())
@@ -186,7 +188,7 @@ public final class RaftJson {
     return reply;
   }
 
-  private static RaftMessage.Reply reply(RaftMessage.Request to, RaftWire.Reply in) {
+  private static RaftMessage.Reply reply(RaftMessage.Request to, Reply in) {
     Envelope envelope = new Envelope(present(in.clusterId()),
         new ReplicaKey(in.fromId(), present(in.fromDirectoryId())),
         new ReplicaKey(in.toId(), present(in.toDirectoryId())), in.term(), in.requestId());
@@ -200,7 +202,7 @@ public final class RaftJson {
       case RaftMessage.AppendRequest _ -> new RaftMessage.AppendReply(envelope, present(in.success()),
           position(in.matchIndex()), position(in.conflictTerm()), position(in.conflictIndex()));
       case RaftMessage.SnapshotRequest _ -> {
-        RaftWire.Chunk chunk = present(in.snapshot());
+        Chunk chunk = present(in.snapshot());
         yield new RaftMessage.SnapshotReply(envelope, new SnapshotId(chunk.lastIndex(), chunk.lastTerm()),
             position(chunk.position()), present(in.installed()));
       }
@@ -209,60 +211,13 @@ public final class RaftJson {
     };
   }
 
-  private static Envelope envelope(RaftWire.Request in) {
+  private static Envelope envelope(Request in) {
     return new Envelope(present(in.clusterId()), new ReplicaKey(in.fromId(), present(in.fromDirectoryId())),
         new ReplicaKey(in.toId(), present(in.toDirectoryId())), position(in.term()), in.requestId());
   }
 
-  private record RequestBuilder(Envelope e) {
-    RaftWire.Request last(@Nullable Long proposedTerm, long lastIndex, long lastTerm, @Nullable Boolean transfer) {
-      return make(proposedTerm, lastIndex, lastTerm, null, null, null, null, transfer, null, null, null);
-    }
-
-    RaftWire.Request append(long prevIndex, long prevTerm, List<RaftWire.Entry> entries, long leaderCommit) {
-      return make(null, null, null, prevIndex, prevTerm, entries, leaderCommit, null, null, null, null);
-    }
-
-    RaftWire.Request plain(RaftWire.@Nullable Chunk snapshot, @Nullable String host, @Nullable Integer port) {
-      return make(null, null, null, null, null, null, null, null, snapshot, host, port);
-    }
-
-    private RaftWire.Request make(@Nullable Long proposedTerm, @Nullable Long lastIndex, @Nullable Long lastTerm,
-        @Nullable Long prevIndex, @Nullable Long prevTerm, @Nullable List<RaftWire.Entry> entries,
-        @Nullable Long leaderCommit, @Nullable Boolean transfer, RaftWire.@Nullable Chunk snapshot,
-        @Nullable String host, @Nullable Integer port) {
-      return new RaftWire.Request(e.clusterId(), e.from().nodeId(), e.from().directoryId(), e.to().nodeId(),
-          e.to().directoryId(), e.term(), e.requestId(), proposedTerm, lastIndex, lastTerm, prevIndex, prevTerm,
-          entries, leaderCommit, transfer, snapshot, host, port);
-    }
-  }
-
-  private record ReplyBuilder(Envelope e) {
-    RaftWire.Reply vote(@Nullable Boolean granted, @Nullable String result) {
-      return make(granted, result, null, null, null, null, null, null, null, null);
-    }
-
-    RaftWire.Reply append(boolean success, long match, long conflictTerm, long conflictIndex) {
-      return make(null, null, success, match, conflictTerm, conflictIndex, null, null, null, null);
-    }
-
-    RaftWire.Reply other(RaftWire.@Nullable Chunk snapshot, @Nullable Boolean installed, @Nullable Boolean accepted,
-        @Nullable String misaddressed) {
-      return make(null, null, null, null, null, null, snapshot, installed, accepted, misaddressed);
-    }
-
-    private RaftWire.Reply make(@Nullable Boolean granted, @Nullable String result, @Nullable Boolean success,
-        @Nullable Long match, @Nullable Long conflictTerm, @Nullable Long conflictIndex,
-        RaftWire.@Nullable Chunk snapshot, @Nullable Boolean installed, @Nullable Boolean accepted,
-        @Nullable String misaddressed) {
-      return new RaftWire.Reply(e.clusterId(), e.from().nodeId(), e.from().directoryId(), e.to().nodeId(),
-          e.to().directoryId(), e.term(), e.requestId(), granted, result, success, match, conflictTerm, conflictIndex,
-          snapshot, installed, accepted, misaddressed);
-    }
-  }
-
-  private static RaftWire.Entry wire(LogEntry entry) {
-    return new RaftWire.Entry(entry.index(), entry.term(), entry.type().name(), entry.payload());
+  private static Entry wire(LogEntry entry) {
+    return new Entry(entry.index(), entry.term(), entry.type().name(), entry.payload());
   }
 
   private static <T> T present(@Nullable T value) {
@@ -280,25 +235,13 @@ public final class RaftJson {
     return number;
   }
 
-  private static byte[] bytes(Object value) {
-    try {
-      return MAPPER.writeValueAsBytes(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a message of the quorum cannot be written", e);
-    }
-  }
-
-  private static <T> T read(byte[] body, Class<T> type) throws IOException {
-    T value = MAPPER.readValue(body, type);
-    if (value == null) {
+  private static <W, M> M read(byte[] body, Class<W> type, Function<W, M> toMessage) throws IOException {
+    W fields = MAPPER.readValue(body, type);
+    if (fields == null) {
       throw new IOException("empty message");
     }
-    return value;
-  }
-
-  private static <T extends RaftMessage> T checked(java.util.function.Supplier<T> made) throws IOException {
     try {
-      return made.get();
+      return toMessage.apply(fields);
     } catch (IllegalArgumentException e) {
       throw new IOException("not a message of the quorum: " + e.getMessage(), e);
     }

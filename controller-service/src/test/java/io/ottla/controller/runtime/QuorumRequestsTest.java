@@ -18,7 +18,7 @@ import io.ottla.common.wire.TransferResponse;
 import io.ottla.common.wire.VoterChangeRequest;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.http.RaftPaths;
-import io.ottla.controller.http.inbound.ControllerEndpoints;
+import io.ottla.controller.http.inbound.ControllerRoutes;
 import io.ottla.controller.http.inbound.ControllerHost;
 import io.ottla.controller.raft.Envelope;
 import io.ottla.controller.raft.RaftMessage;
@@ -64,7 +64,7 @@ final class QuorumRequestsTest {
 
   private Controller serving() throws Exception {
     Controller controller = hand.leader(3);
-    ControllerEndpoints.addTo(server, new Host(controller), () -> 0, new Rights(OPEN, _ -> {}));
+    ControllerRoutes.addTo(server, new Host(controller), () -> 0, new Rights(OPEN, _ -> {}));
     return controller;
   }
 

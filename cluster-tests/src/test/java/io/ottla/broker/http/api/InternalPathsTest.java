@@ -10,7 +10,7 @@ import io.ottla.common.http.InternalServer;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.controller.http.inbound.ControllerEndpoints;
+import io.ottla.controller.http.inbound.ControllerRoutes;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.util.Map;
@@ -32,7 +32,7 @@ class InternalPathsTest {
       new ReplicaEndpoints(null, null, null, 1,
           MemoryBudget.unlimited(), null, null).addTo(server);
       new AppliedEndpoint(new MetadataCatalog()).addTo(server);
-      ControllerEndpoints.addTo(server, null, MonotonicClock.system(), null);
+      ControllerRoutes.addTo(server, null, MonotonicClock.system(), null);
       Set<String> routes = new TreeSet<>(server.routes());
       routes.add("POST " + NodeCredentials.SESSION_PATH); // without it a node cannot show its credential
       return routes;

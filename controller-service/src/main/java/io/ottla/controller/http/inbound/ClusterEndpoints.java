@@ -6,8 +6,8 @@ import io.ottla.common.access.Rights;
 import io.ottla.common.config.Role;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.http.InternalExchange;
-import io.ottla.common.http.InternalServer;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.SecurityImage;
@@ -30,9 +30,6 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
 import io.ottla.controller.runtime.MetadataPublisher;
-import jakarta.servlet.http.HttpServletRequest;
-import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,13 +51,14 @@ final class ClusterEndpoints {
     this.clock = clock;
   }
 
-  void addTo(InternalServer server) {
-    ControllerRoutes routes = new ControllerRoutes(host, server);
-    routes.add("POST", "/cluster/v1/brokers/register", this::register);
-    routes.add("POST", "/cluster/v1/brokers/heartbeat", this::heartbeat);
-    routes.add("POST", "/cluster/v1/partitions/alter", this::alter);
-    routes.add("POST", "/cluster/v1/producer-ids", this::producerIds);
-    routes.add("GET", "/cluster/v1/metadata", this::metadata);
+  void addTo(ControllerRoutes routes) {
+    fromBroker(routes, "/cluster/v1/brokers/register", RegisterBrokerRequest.class, this::register);
+    fromBroker(routes, "/cluster/v1/brokers/heartbeat", HeartbeatRequest.class, this::heartbeat);
+    fromBroker(routes, "/cluster/v1/partitions/alter", AlterPartitionsRequest.class, this::alter);
+    fromBroker(routes, "/cluster/v1/producer-ids", AllocateProducerIdsRequest.class, this::producerIds);
+    routes.add("GET", "/cluster/v1/metadata", (in, controller) -> metadata(controller,
+        InternalExchange.longParameter(in, "fromIndex", 1), InternalExchange.longParameter(in, "maxBytes", 1 << 20),
+        InternalExchange.longParameter(in, "maxWaitMs", 0)));
     for (AdminCall call : AdminCall.values()) {
       routes.add("POST", call.path(), (in, controller) -> {
         byte[] body = InternalExchange.body(in, MAX_BODY_BYTES);
@@ -73,6 +71,24 @@ final class ClusterEndpoints {
             .await(controller.administer(whole, image -> require(clients, image.security(), request)));
       });
     }
+  }
+
+  private interface BrokerHandler<T> {
+    Object handle(T request, CertifiedNode caller, Controller controller) throws InterruptedException;
+  }
+
+  private static <T> void fromBroker(ControllerRoutes routes, String path, Class<T> type, BrokerHandler<T> handler) {
+    routes.add("POST", path, (in, controller) -> handler.handle(InternalExchange.json(in, MAX_BODY_BYTES, type),
+        InternalExchange.certified(in), controller));
+  }
+
+  private static void checkBroker(CertifiedNode caller, Controller controller, @Nullable String clusterId,
+      int brokerId) {
+    String own = controller.identity().clusterId();
+    if (!own.equals(clusterId)) {
+      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID, "this is cluster " + own + ", not " + clusterId);
+    }
+    caller.require(own, Role.BROKER, brokerId);
   }
 
   private void require(@Nullable List<Caller> clients, SecurityImage lists, AdminRequest<?> request) {
@@ -96,18 +112,17 @@ final class ClusterEndpoints {
         .toList();
   }
 
-  private Object register(HttpServletRequest in, Controller controller) throws IOException {
-    RegisterBrokerRequest request = read(in, RegisterBrokerRequest.class);
-    checkBroker(in, controller, request.brokerId());
+  private Object register(RegisterBrokerRequest request, CertifiedNode caller, Controller controller)
+      throws InterruptedException {
+    caller.require(controller.identity().clusterId(), Role.BROKER, request.brokerId());
     long epoch = ControllerRoutes.await(controller.register(Commands.register(request))).brokerEpoch();
     return new RegisterBrokerResponse(controller.identity().clusterId(), epoch);
   }
 
-  private Object heartbeat(HttpServletRequest in, Controller controller) throws IOException {
-    HeartbeatRequest request = read(in, HeartbeatRequest.class);
+  private Object heartbeat(HeartbeatRequest request, CertifiedNode caller, Controller controller)
+      throws InterruptedException {
     long arrivedMs = clock.millis();
-    checkCluster(controller, request.clusterId());
-    checkBroker(in, controller, request.brokerId());
+    checkBroker(caller, controller, request.clusterId(), request.brokerId());
     HeartbeatCommand.Acknowledged beat = ControllerRoutes
         .await(controller.heartbeat(Commands.heartbeat(request), arrivedMs));
     ControllerStatus status = controller.status();
@@ -118,32 +133,21 @@ final class ClusterEndpoints {
         beat.clocks());
   }
 
-  private Object alter(HttpServletRequest in, Controller controller) throws IOException {
-    AlterPartitionsRequest request = read(in, AlterPartitionsRequest.class);
-    checkCluster(controller, request.clusterId());
-    checkBroker(in, controller, request.brokerId());
+  private Object alter(AlterPartitionsRequest request, CertifiedNode caller, Controller controller)
+      throws InterruptedException {
+    checkBroker(caller, controller, request.clusterId(), request.brokerId());
     return Commands.altered(ControllerRoutes.await(controller.alterPartitions(Commands.alter(request))));
   }
 
-  private Object producerIds(HttpServletRequest in, Controller controller) throws IOException {
-    AllocateProducerIdsRequest request = read(in, AllocateProducerIdsRequest.class);
-    checkCluster(controller, request.clusterId());
-    checkBroker(in, controller, request.brokerId());
+  private Object producerIds(AllocateProducerIdsRequest request, CertifiedNode caller, Controller controller)
+      throws InterruptedException {
+    checkBroker(caller, controller, request.clusterId(), request.brokerId());
     return ControllerRoutes.await(controller.allocateProducerIds(request));
   }
 
-  private Object metadata(HttpServletRequest in, Controller controller) throws IOException {
-    long from = InternalExchange.longParameter(in, "fromIndex", 1);
-    long maxBytes = InternalExchange.longParameter(in, "maxBytes", 1 << 20);
-    long maxWaitMs = InternalExchange.longParameter(in, "maxWaitMs", 0);
-    MetadataPublisher.Page page;
-    try {
-      page = controller.metadata().read(from, Math.clamp(maxBytes, 1, MAX_PAGE_BYTES),
-          Math.clamp(maxWaitMs, 0, MAX_WAIT_MS));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
-    }
+  private Object metadata(Controller controller, long from, long maxBytes, long maxWaitMs) throws InterruptedException {
+    MetadataPublisher.Page page = controller.metadata().read(from, Math.clamp(maxBytes, 1, MAX_PAGE_BYTES),
+        Math.clamp(maxWaitMs, 0, MAX_WAIT_MS));
     ControllerStatus status = controller.status();
     List<MetadataFetchResponse.Entry> entries = page.entries().stream()
         .map(entry -> new MetadataFetchResponse.Entry(entry.index(), entry.term(), raw(entry.json()))).toList();
@@ -154,20 +158,5 @@ final class ClusterEndpoints {
   /** The entry's own bytes, not parsed and written again. */
   private static POJONode raw(byte[] json) {
     return new POJONode(new RawValue(new String(json, StandardCharsets.UTF_8)));
-  }
-
-  private static void checkCluster(Controller controller, @Nullable String clusterId) {
-    if (!controller.identity().clusterId().equals(clusterId)) {
-      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID,
-          "this is cluster " + controller.identity().clusterId() + ", not " + clusterId);
-    }
-  }
-
-  private static void checkBroker(HttpServletRequest in, Controller controller, int brokerId) {
-    InternalExchange.certified(in).require(controller.identity().clusterId(), Role.BROKER, brokerId);
-  }
-
-  private static <T> T read(HttpServletRequest in, Class<T> type) throws IOException {
-    return InternalExchange.json(in, MAX_BODY_BYTES, type);
   }
 }

@@ -1,9 +1,11 @@
 package io.ottla.controller.http.inbound;
 
+import io.ottla.common.access.Rights;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.InternalExchange;
 import io.ottla.common.http.InternalServer;
+import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
@@ -17,46 +19,70 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Routes that need a running controller: refused while there is none, and with the active one's address by one that is
- * not it.
- */
-final class ControllerRoutes {
+/** The route table of a controller on the node's internal server. Handlers run on virtual threads and may block. */
+public final class ControllerRoutes {
   private static final long DECISION_TIMEOUT_MS = 10_000;
 
   private final ControllerHost host;
   private final InternalServer server;
 
-  ControllerRoutes(ControllerHost host, InternalServer server) {
+  interface RawHandler {
+    void handle(HttpServletRequest request, HttpServletResponse response) throws IOException, InterruptedException;
+  }
+
+  /** Returns the value that is sent as the JSON response. */
+  interface Handler<T> {
+    Object handle(T request, Controller controller) throws IOException, InterruptedException;
+  }
+
+  private ControllerRoutes(ControllerHost host, InternalServer server) {
     this.host = host;
     this.server = server;
   }
 
-  /** Answers one call; may block. */
-  interface Handler {
-    Object handle(HttpServletRequest request, Controller controller) throws IOException;
+  /** @param rights authorizes the clients on whose behalf brokers send admin requests */
+  public static void addTo(InternalServer server, ControllerHost host, MonotonicClock clock, Rights rights) {
+    ControllerRoutes routes = new ControllerRoutes(host, server);
+    new RaftEndpoints(host).addTo(routes);
+    new ClusterEndpoints(host, clock, rights).addTo(routes);
+    CredentialEndpoints.addTo(routes);
+    new QuorumEndpoints(host).addTo(routes);
+    new StatusEndpoint(host).addTo(routes);
   }
 
-  void add(String method, String path, Handler handler) {
-    server.route(method, path, (in, out) -> answer(in, out, handler));
+  /** Adds a route that is served in every state of the node. */
+  void always(String method, String path, RawHandler handler) {
+    server.route(method, path, (in, out) -> {
+      try {
+        handler.handle(in, out);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("stopping");
+      }
+    });
   }
 
-  private void answer(HttpServletRequest in, HttpServletResponse out, Handler handler) throws IOException {
-    Controller controller = host.controller();
-    if (controller == null) {
-      InternalExchange.refuse(out, ErrorCode.NOT_CONTROLLER,
-          "this controller is " + host.state().stage() + " " + host.state().detail(), null);
-      return;
-    }
-    Object value;
-    try {
-      value = handler.handle(in, controller);
-    } catch (OttlaException refusal) {
-      InternalExchange.refuse(out, refusal.code(), refusal.getMessage(),
-          refusal.code() == ErrorCode.NOT_CONTROLLER ? leader(controller) : null);
-      return;
-    }
-    InternalExchange.reply(out, value);
+  /** Adds a route that needs a running controller. A NOT_CONTROLLER response names the active one, if it is known. */
+  void add(String method, String path, Handler<HttpServletRequest> handler) {
+    always(method, path, (in, out) -> {
+      Controller controller = host.controller();
+      if (controller == null) {
+        InternalExchange.refuse(out, ErrorCode.NOT_CONTROLLER,
+            "this controller is " + host.state().stage() + " " + host.state().detail(), null);
+        return;
+      }
+      try {
+        InternalExchange.reply(out, handler.handle(in, controller));
+      } catch (OttlaException rejection) {
+        InternalExchange.refuse(out, rejection.code(), rejection.getMessage(),
+            rejection.code() == ErrorCode.NOT_CONTROLLER ? leader(controller) : null);
+      }
+    });
+  }
+
+  /** As {@link #add}, for a POST with a JSON body. */
+  <T> void post(String path, int maxBytes, Class<T> type, Handler<T> handler) {
+    add("POST", path, (in, controller) -> handler.handle(InternalExchange.json(in, maxBytes, type), controller));
   }
 
   /** Where the active controller is, as far as this one knows. */
@@ -66,14 +92,11 @@ final class ControllerRoutes {
   }
 
   /** Waits for a decision; one that does not come in time is of unknown outcome. */
-  static <T> T await(CompletableFuture<T> decision) throws IOException {
+  static <T> T await(CompletableFuture<T> decision) throws InterruptedException {
     try {
       return decision.get(DECISION_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new OttlaException(ErrorCode.INDETERMINATE, "not committed in time; it may or may not take effect");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof OttlaException refusal) {
         throw refusal;

@@ -2,8 +2,6 @@ package io.ottla.controller.http.inbound;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.http.InternalExchange;
-import io.ottla.common.http.InternalServer;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.ReadIndexResponse;
 import io.ottla.common.wire.SnapshotResponse;
@@ -12,6 +10,7 @@ import io.ottla.common.wire.TransferRequest;
 import io.ottla.common.wire.TransferResponse;
 import io.ottla.common.wire.VoterChangeRequest;
 import io.ottla.common.wire.VoterChangeResponse;
+import io.ottla.controller.http.FormationWire;
 import io.ottla.controller.http.RaftPaths;
 import io.ottla.controller.raft.QuorumReport;
 import io.ottla.controller.raft.ReplicaKey;
@@ -20,11 +19,9 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterChange;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
-import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +34,6 @@ final class QuorumEndpoints {
   private static final int MAX_BODY_BYTES = 64 * 1024;
   private static final long TRANSFER_TIMEOUT_MS = 3_000;
   private static final long POLL_MS = 10;
-  private static final int COPY_BYTES = 1 << 16;
 
   private final ControllerHost host;
 
@@ -45,19 +41,17 @@ final class QuorumEndpoints {
     this.host = host;
   }
 
-  void addTo(InternalServer server) {
-    ControllerRoutes routes = new ControllerRoutes(host, server);
-    routes.add("POST", RaftPaths.ADD_VOTER, this::addVoter);
-    routes.add("POST", RaftPaths.REMOVE_VOTER, this::removeVoter);
-    routes.add("POST", RaftPaths.TRANSFER, this::transfer);
+  void addTo(ControllerRoutes routes) {
+    routes.post(RaftPaths.ADD_VOTER, MAX_BODY_BYTES, VoterChangeRequest.class, this::addVoter);
+    routes.post(RaftPaths.REMOVE_VOTER, MAX_BODY_BYTES, VoterChangeRequest.class, this::removeVoter);
+    routes.post(RaftPaths.TRANSFER, MAX_BODY_BYTES, TransferRequest.class, this::transfer);
     routes.add("POST", RaftPaths.SNAPSHOT, (_, controller) -> snapshot(controller));
     routes.add("GET", RaftPaths.READ_INDEX, (_, controller) -> readIndex(controller));
-    routes.add("GET", "/cluster/v1/topics", this::topics);
-    server.route("GET", RaftPaths.STATE, (_, out) -> state(out));
+    routes.add("GET", "/cluster/v1/topics", (in, controller) -> topics(in.getParameter("consistency"), controller));
+    routes.always("GET", RaftPaths.STATE, (_, out) -> state(out));
   }
 
-  private Object addVoter(HttpServletRequest in, Controller controller) throws IOException {
-    VoterChangeRequest request = InternalExchange.json(in, MAX_BODY_BYTES, VoterChangeRequest.class);
+  private Object addVoter(VoterChangeRequest request, Controller controller) throws InterruptedException {
     Voter voter = observer(controller, request);
     return changed(controller, new VoterChange.Add(voter));
   }
@@ -66,36 +60,34 @@ final class QuorumEndpoints {
    * The observer to be added. Observers show themselves a few times a second, so a leader that is new may not know it
    * yet.
    */
-  private static Voter observer(Controller controller, VoterChangeRequest request) throws IOException {
+  private static Voter observer(Controller controller, VoterChangeRequest request) throws InterruptedException {
     long maxWaitMs = VoterChoice.maxWaitMs(controller.timings());
     for (long waited = 0;; waited += POLL_MS) {
       Optional<Voter> found = VoterChoice.toAdd(active(controller), request, waited >= maxWaitMs);
       if (found.isPresent()) {
         return found.get();
       }
-      pause();
+      Thread.sleep(POLL_MS);
     }
   }
 
-  private Object removeVoter(HttpServletRequest in, Controller controller) throws IOException {
-    VoterChangeRequest request = InternalExchange.json(in, MAX_BODY_BYTES, VoterChangeRequest.class);
+  private Object removeVoter(VoterChangeRequest request, Controller controller) throws InterruptedException {
     Voter voter = VoterChoice.toRemove(active(controller), request);
     return changed(controller, new VoterChange.Remove(voter.key()));
   }
 
-  private static VoterChangeResponse changed(Controller controller, VoterChange change) throws IOException {
+  private static VoterChangeResponse changed(Controller controller, VoterChange change) throws InterruptedException {
     long index = ControllerRoutes.await(controller.changeVoters(change));
     ControllerStatus status = controller.status();
     return new VoterChangeResponse(index,
-        status == null ? List.of() : StatusEndpoint.voters(status.quorum().voters().voters()));
+        status == null ? List.of() : FormationWire.members(status.quorum().voters().voters()));
   }
 
   /**
    * Done only when the voter that was asked for leads: the core hands over to one at a time, and another may have been
    * on its way.
    */
-  private Object transfer(HttpServletRequest in, Controller controller) throws IOException {
-    TransferRequest request = InternalExchange.json(in, MAX_BODY_BYTES, TransferRequest.class);
+  private Object transfer(TransferRequest request, Controller controller) throws InterruptedException {
     QuorumReport before = active(controller);
     Integer wanted = request.nodeId();
     controller.transferLeadership(wanted == null ? null : VoterChoice.toLead(before, wanted));
@@ -109,7 +101,7 @@ final class QuorumEndpoints {
       if (waited >= maxWaitMs) {
         throw notMoved(leader);
       }
-      pause();
+      Thread.sleep(POLL_MS);
     }
   }
 
@@ -129,30 +121,20 @@ final class QuorumEndpoints {
             + " did not win, or another hand-over was under way; try again");
   }
 
-  private static void pause() throws IOException {
-    try {
-      Thread.sleep(POLL_MS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
-    }
-  }
-
-  private static Object snapshot(Controller controller) throws IOException {
+  private static Object snapshot(Controller controller) throws InterruptedException {
     Controller.WrittenSnapshot written = ControllerRoutes.await(controller.snapshot());
     Snapshot snapshot = written.snapshot();
     return new SnapshotResponse(snapshot.id().lastIndex(), snapshot.id().lastTerm(), snapshot.sizeInBytes(),
         written.millis());
   }
 
-  private static Object readIndex(Controller controller) throws IOException {
+  private static Object readIndex(Controller controller) throws InterruptedException {
     MetadataImage image = ControllerRoutes.await(controller.read());
     return new ReadIndexResponse(image.term(), image.index());
   }
 
   /** Proven to be current unless the caller says that it may be old. */
-  private Object topics(HttpServletRequest in, Controller controller) throws IOException {
-    String consistency = in.getParameter("consistency");
+  private Object topics(@Nullable String consistency, Controller controller) throws InterruptedException {
     boolean stale = "stale".equals(consistency);
     if (!stale && consistency != null && !consistency.equals("linearizable")) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
@@ -182,10 +164,7 @@ final class QuorumEndpoints {
       out.setHeader("Ottla-Snapshot-Index", Long.toString(snapshot.id().lastIndex()));
       out.setHeader("Ottla-Snapshot-Term", Long.toString(snapshot.id().lastTerm()));
       out.setHeader("Ottla-Cluster-Id", controller.identity().clusterId());
-      byte[] buffer = new byte[COPY_BYTES];
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        out.getOutputStream().write(buffer, 0, count);
-      }
+      in.transferTo(out.getOutputStream());
     }
   }
 

@@ -5,7 +5,6 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.http.InternalExchange;
-import io.ottla.common.http.InternalServer;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.formation.PrepareAnswer;
@@ -18,10 +17,7 @@ import io.ottla.controller.raft.RaftMessage;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
 import io.ottla.controller.runtime.FormationRunner;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,20 +39,26 @@ final class RaftEndpoints {
     RaftMessage.Request read(byte[] body) throws IOException;
   }
 
-  void addTo(InternalServer server) {
-    server.route("POST", RaftPaths.PRE_VOTE, (in, out) -> raft(in, out, RaftJson::readPreVote));
-    server.route("POST", RaftPaths.VOTE, (in, out) -> raft(in, out, RaftJson::readVote));
-    server.route("POST", RaftPaths.APPEND, (in, out) -> raft(in, out, RaftJson::readAppend));
-    server.route("POST", RaftPaths.INSTALL_SNAPSHOT, (in, out) -> raft(in, out, RaftJson::readSnapshot));
-    server.route("POST", RaftPaths.TIMEOUT_NOW, (in, out) -> raft(in, out, RaftJson::readTimeoutNow));
-    server.route("POST", RaftPaths.OBSERVE, (in, out) -> raft(in, out, RaftJson::readObserve));
-    server.route("GET", RaftPaths.IDENTITY, (_, out) -> InternalExchange.reply(out, identity()));
-    server.route("POST", RaftPaths.PREPARE, this::prepare);
-    server.route("POST", RaftPaths.COMMIT, this::commit);
+  void addTo(ControllerRoutes routes) {
+    raft(routes, RaftPaths.PRE_VOTE, RaftJson::readPreVote);
+    raft(routes, RaftPaths.VOTE, RaftJson::readVote);
+    raft(routes, RaftPaths.APPEND, RaftJson::readAppend);
+    raft(routes, RaftPaths.INSTALL_SNAPSHOT, RaftJson::readSnapshot);
+    raft(routes, RaftPaths.TIMEOUT_NOW, RaftJson::readTimeoutNow);
+    raft(routes, RaftPaths.OBSERVE, RaftJson::readObserve);
+    routes.always("GET", RaftPaths.IDENTITY, (_, out) -> InternalExchange.reply(out, identity()));
+    routes.always("POST", RaftPaths.PREPARE, (in, out) -> InternalExchange.reply(out,
+        prepare(InternalExchange.json(in, MAX_FORMATION_BYTES, FormationWire.Quorum.class))));
+    routes.always("POST", RaftPaths.COMMIT, (in, out) -> InternalExchange.reply(out,
+        commit(InternalExchange.json(in, MAX_FORMATION_BYTES, FormationWire.Quorum.class))));
   }
 
-  private void raft(HttpServletRequest in, HttpServletResponse out, Reader reader) throws IOException {
-    byte[] body = InternalExchange.body(in, MAX_BODY_BYTES);
+  private void raft(ControllerRoutes routes, String path, Reader reader) {
+    routes.always("POST", path, (in, out) -> InternalExchange.reply(out,
+        receive(InternalExchange.body(in, MAX_BODY_BYTES), InternalExchange.certified(in), reader)));
+  }
+
+  private byte[] receive(byte[] body, CertifiedNode caller, Reader reader) throws InterruptedException {
     RaftMessage.Request request;
     try {
       request = reader.read(body);
@@ -64,7 +66,6 @@ final class RaftEndpoints {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()));
     }
     Envelope sent = request.envelope();
-    CertifiedNode caller = InternalExchange.certified(in);
     if (request instanceof RaftMessage.ObserveRequest) {
       caller.require(sent.clusterId(), Role.CONTROLLER); // followers pass it on to the leader in its sender's name
     } else {
@@ -75,18 +76,15 @@ final class RaftEndpoints {
     if (reply.isEmpty()) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "no answer to this message");
     }
-    InternalExchange.reply(out, RaftJson.write(reply.get()));
+    return RaftJson.write(reply.get());
   }
 
   private static Optional<RaftMessage.Reply> await(Controller controller, RaftMessage.Request request)
-      throws IOException {
+      throws InterruptedException {
     try {
       return controller.receive(request).get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
     } catch (ExecutionException e) {
       throw new IllegalStateException("the Raft thread failed on a message", e.getCause());
     }
@@ -110,35 +108,20 @@ final class RaftEndpoints {
     return formation;
   }
 
-  private void prepare(HttpServletRequest in, HttpServletResponse out) throws IOException {
-    FormationWire.Quorum quorum = quorum(in);
+  private PrepareAnswer prepare(FormationWire.Quorum quorum) throws InterruptedException {
     Proposal proposal = proposal(quorum);
-    InternalExchange.reply(out, quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
-        ? onDisk(() -> formation().onPrepare(proposal))
-        : new PrepareAnswer(false, "the coordinator is of another version; begin a cluster with one"));
+    return quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
+        ? formation().onPrepare(proposal).orElseThrow(RaftEndpoints::stopping)
+        : new PrepareAnswer(false, "the coordinator is of another version; begin a cluster with one");
   }
 
-  private void commit(HttpServletRequest in, HttpServletResponse out) throws IOException {
-    Proposal proposal = proposal(quorum(in));
-    InternalExchange.reply(out, new FormationWire.Committed(onDisk(() -> formation().onCommit(proposal))));
+  private FormationWire.Committed commit(FormationWire.Quorum quorum) throws InterruptedException {
+    Proposal proposal = proposal(quorum);
+    return new FormationWire.Committed(formation().onCommit(proposal).orElseThrow(RaftEndpoints::stopping));
   }
 
-  private interface DiskCall<T> {
-    Optional<T> call() throws InterruptedException;
-  }
-
-  private static <T> T onDisk(DiskCall<T> call) throws IOException {
-    try {
-      return call.call()
-          .orElseThrow(() -> new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is stopping"));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
-    }
-  }
-
-  private static FormationWire.Quorum quorum(HttpServletRequest in) throws IOException {
-    return InternalExchange.json(in, MAX_FORMATION_BYTES, FormationWire.Quorum.class);
+  private static OttlaException stopping() {
+    return new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is stopping");
   }
 
   private static Proposal proposal(FormationWire.Quorum quorum) {

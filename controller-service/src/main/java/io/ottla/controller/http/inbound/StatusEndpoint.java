@@ -1,18 +1,16 @@
 package io.ottla.controller.http.inbound;
 
 import io.ottla.common.http.InternalExchange;
-import io.ottla.common.http.InternalServer;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.QuorumStatusResponse;
 import io.ottla.common.wire.QuorumStatusResponse.Follower;
-import io.ottla.common.wire.QuorumStatusResponse.VoterWire;
 import io.ottla.controller.formation.PeerIdentity;
+import io.ottla.controller.http.FormationWire;
 import io.ottla.controller.http.RaftPaths;
 import io.ottla.controller.raft.QuorumReport;
 import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Snapshot;
-import io.ottla.controller.raft.Voter;
 import io.ottla.controller.runtime.Controller;
 import io.ottla.controller.runtime.ControllerStatus;
 import io.ottla.controller.runtime.FormationRunner;
@@ -31,8 +29,8 @@ final class StatusEndpoint {
     this.host = host;
   }
 
-  void addTo(InternalServer server) {
-    server.route("GET", RaftPaths.STATUS, (in, out) -> InternalExchange.reply(out,
+  void addTo(ControllerRoutes routes) {
+    routes.always("GET", RaftPaths.STATUS, (in, out) -> InternalExchange.reply(out,
         status(InternalExchange.longParameter(in, "digestIndex", -1), "true".equals(in.getParameter("digest")))));
   }
 
@@ -60,8 +58,9 @@ final class StatusEndpoint {
         leader == null ? -1 : leader.nodeId(), hint, quorum.commitIndex(), status.appliedIndex(), quorum.lastIndex(),
         quorum.durableIndex(), quorum.firstIndex(), snapshot == null ? 0 : snapshot.id().lastIndex(),
         snapshot == null ? 0 : snapshot.sizeInBytes(), asked.map(MetadataImage::index).orElse(-1L),
-        asked.map(this::digestOf).orElse(null), quorum.sinceLeaderContactMs(), voters(quorum.voters().voters()),
-        quorum.votersIndex(), voters(quorum.observers()), followers(quorum));
+        asked.map(this::digestOf).orElse(null), quorum.sinceLeaderContactMs(),
+        FormationWire.members(quorum.voters().voters()),
+        quorum.votersIndex(), FormationWire.members(quorum.observers()), followers(quorum));
   }
 
   /** Hashing a large image takes a while; an unchanged one is hashed once. */
@@ -70,11 +69,6 @@ final class StatusEndpoint {
       digest = new Digest(image, image.digest());
     }
     return digest.value();
-  }
-
-  static List<VoterWire> voters(List<Voter> voters) {
-    return voters.stream().map(
-        voter -> new VoterWire(voter.key().nodeId(), voter.key().directoryId(), voter.host(), voter.port())).toList();
   }
 
   private static List<Follower> followers(QuorumReport quorum) {
