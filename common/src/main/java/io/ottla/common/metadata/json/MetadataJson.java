@@ -2,12 +2,16 @@ package io.ottla.common.metadata.json;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataRecord;
+import io.ottla.common.metadata.MetadataRecord.BrokerChange;
+import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.MetadataReplayException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The codec of metadata log entries. An entry is a UTF-8 JSON array of records, each an object with {@code type},
@@ -15,6 +19,12 @@ import java.util.List;
  * a node that skips or guesses a field diverges from the others. Thread-safe.
  */
 public final class MetadataJson {
+  static {
+    // Jackson inspects a class at its first use. A failover, which consists of these records, must not wait for that.
+    decode(encode(List.of(BrokerChange.fence(0, 0), new PartitionChange(new UUID(0, 0), 0, null, List.of(0), null, null,
+        null, null, 0, LeaderRecoveryState.RECOVERED, null))));
+  }
+
   private MetadataJson() {
   }
 
