@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -30,8 +31,8 @@ final class EntryApplication {
   final SortedMap<TopicIdPartition, PartitionState> changedPartitions = new TreeMap<>();
   final Set<UUID> createdTopics = new TreeSet<>();
   final SortedMap<UUID, TopicImage> deletedTopics = new TreeMap<>();
-  final Set<Integer> changedBrokers = new TreeSet<>();
-  final Set<ConfigResource> changedConfigs = new TreeSet<>();
+  final SortedSet<Integer> changedBrokers = new TreeSet<>();
+  final SortedSet<ConfigResource> changedConfigs = new TreeSet<>();
 
   private final long index;
   private final long term;

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -15,8 +16,8 @@ final class ImageDifference {
   final SortedMap<TopicIdPartition, PartitionState> changedPartitions = new TreeMap<>();
   final SortedMap<UUID, TopicImage> createdTopics = new TreeMap<>();
   final SortedMap<UUID, TopicImage> deletedTopics = new TreeMap<>();
-  final Set<Integer> changedBrokers = new TreeSet<>();
-  final Set<ConfigResource> changedConfigs = new TreeSet<>();
+  final SortedSet<Integer> changedBrokers = new TreeSet<>();
+  final SortedSet<ConfigResource> changedConfigs = new TreeSet<>();
 
   private final MetadataImage before;
   private final MetadataImage after;

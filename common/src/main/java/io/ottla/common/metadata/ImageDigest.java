@@ -1,6 +1,7 @@
 package io.ottla.common.metadata;
 
 import io.ottla.common.metadata.json.MetadataJson;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,8 +18,7 @@ final class ImageDigest {
   private static final int BUFFER_BYTES = 8 * 1024;
 
   private final MessageDigest hash;
-  private final byte[] buffer = new byte[BUFFER_BYTES];
-  private int used;
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
   private ImageDigest(MessageDigest hash) {
     this.hash = hash;
@@ -35,7 +35,7 @@ final class ImageDigest {
   }
 
   private String finish() {
-    hash.update(buffer, 0, used);
+    flush();
     return HexFormat.of().formatHex(hash.digest());
   }
 
@@ -60,7 +60,7 @@ final class ImageDigest {
     }
     if (image.level() > MetadataLevel.FIRST) {
       number(image.level());
-      ensure(BUFFER_BYTES);
+      flush();
       hash.update(MetadataJson.encode(SecurityRecords.of(image.security())));
     }
   }
@@ -127,48 +127,37 @@ final class ImageDigest {
   }
 
   private void id(UUID id) {
-    longNumber(id.getMostSignificantBits());
-    longNumber(id.getLeastSignificantBits());
+    reserve(2 * Long.BYTES).putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
   }
 
   private void longNumber(long value) {
-    number((int) (value >>> 32));
-    number((int) value);
+    reserve(Long.BYTES).putLong(value);
   }
 
   private void number(int value) {
-    ensure(Integer.BYTES);
-    buffer[used] = (byte) (value >>> 24);
-    buffer[used + 1] = (byte) (value >>> 16);
-    buffer[used + 2] = (byte) (value >>> 8);
-    buffer[used + 3] = (byte) value;
-    used += Integer.BYTES;
+    reserve(Integer.BYTES).putInt(value);
   }
 
   private void flag(boolean value) {
-    ensure(1);
-    buffer[used] = (byte) (value ? 1 : 0);
-    used++;
+    reserve(1).put((byte) (value ? 1 : 0));
   }
 
   private void text(String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     number(bytes.length);
-    if (bytes.length > BUFFER_BYTES) {
-      ensure(BUFFER_BYTES);
-      hash.update(bytes);
-      return;
-    }
-    ensure(bytes.length);
-    System.arraycopy(bytes, 0, buffer, used, bytes.length);
-    used += bytes.length;
+    flush();
+    hash.update(bytes);
   }
 
-  /** Makes room for that many bytes. */
-  private void ensure(int bytes) {
-    if (used + bytes > BUFFER_BYTES) {
-      hash.update(buffer, 0, used);
-      used = 0;
+  private ByteBuffer reserve(int bytes) {
+    if (buffer.remaining() < bytes) {
+      flush();
     }
+    return buffer;
+  }
+
+  private void flush() {
+    hash.update(buffer.flip());
+    buffer.clear();
   }
 }

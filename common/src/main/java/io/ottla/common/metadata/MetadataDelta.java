@@ -4,38 +4,29 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What one entry, or all that a snapshot skips, does to an image: the next image, and what changed on the way. Applying
- * an entry is the only path of change, on the active controller, on standbys, on brokers, and after a restart; epochs
- * are derived here and nowhere else. An entry takes effect as a whole: a delta that cannot be completed throws and
- * leaves nothing behind. Immutable once made.
+ * The next image and the changes that lead to it, for one log entry or for all entries that a snapshot skips. The
+ * active controller, standbys and brokers all apply entries through this class, and only this code derives epochs. An
+ * entry is atomic: if it cannot be applied completely, nothing changes.
+ *
+ * @param changedPartitions created or changed partitions that still exist, with their new state
+ * @param deletedTopics deleted topics in their last state
+ * @param changedBrokers registered, changed or unregistered brokers
  */
-public final class MetadataDelta {
-  private final MetadataImage before;
-  private final MetadataImage image;
-  private final SortedMap<TopicIdPartition, PartitionState> changedPartitions;
-  private final SortedMap<UUID, TopicImage> createdTopics;
-  private final SortedMap<UUID, TopicImage> deletedTopics;
-  private final SortedSet<Integer> changedBrokers;
-  private final SortedSet<ConfigResource> changedConfigs;
-
-  private MetadataDelta(MetadataImage before, MetadataImage image,
-      SortedMap<TopicIdPartition, PartitionState> changedPartitions, SortedMap<UUID, TopicImage> createdTopics,
-      SortedMap<UUID, TopicImage> deletedTopics, Set<Integer> changedBrokers, Set<ConfigResource> changedConfigs) {
-    this.before = before;
-    this.image = image;
-    this.changedPartitions = Collections.unmodifiableSortedMap(changedPartitions);
-    this.createdTopics = Collections.unmodifiableSortedMap(createdTopics);
-    this.deletedTopics = Collections.unmodifiableSortedMap(deletedTopics);
-    this.changedBrokers = Collections.unmodifiableSortedSet(new TreeSet<>(changedBrokers));
-    this.changedConfigs = Collections.unmodifiableSortedSet(new TreeSet<>(changedConfigs));
+public record MetadataDelta(MetadataImage before, MetadataImage image,
+    SortedMap<TopicIdPartition, PartitionState> changedPartitions, Map<UUID, TopicImage> createdTopics,
+    Map<UUID, TopicImage> deletedTopics, SortedSet<Integer> changedBrokers, SortedSet<ConfigResource> changedConfigs) {
+  public MetadataDelta {
+    changedPartitions = Collections.unmodifiableSortedMap(changedPartitions);
+    createdTopics = Collections.unmodifiableMap(createdTopics);
+    deletedTopics = Collections.unmodifiableMap(deletedTopics);
+    changedBrokers = Collections.unmodifiableSortedSet(changedBrokers);
+    changedConfigs = Collections.unmodifiableSortedSet(changedConfigs);
   }
 
   /**
@@ -79,41 +70,6 @@ public final class MetadataDelta {
   /** The next image only. */
   public static MetadataImage apply(MetadataImage before, long index, long term, List<MetadataRecord> records) {
     return of(before, index, term, records).image();
-  }
-
-  /** The image it starts from. */
-  public MetadataImage before() {
-    return before;
-  }
-
-  /** The image it leads to. */
-  public MetadataImage image() {
-    return image;
-  }
-
-  /** Partitions created or changed that still exist, with their new state. */
-  public SortedMap<TopicIdPartition, PartitionState> changedPartitions() {
-    return changedPartitions;
-  }
-
-  /** Topics created. */
-  public Map<UUID, TopicImage> createdTopics() {
-    return createdTopics;
-  }
-
-  /** Topics deleted, as they last were. */
-  public Map<UUID, TopicImage> deletedTopics() {
-    return deletedTopics;
-  }
-
-  /** Brokers registered, changed or removed. */
-  public SortedSet<Integer> changedBrokers() {
-    return changedBrokers;
-  }
-
-  /** Resources whose settings changed. */
-  public SortedSet<ConfigResource> changedConfigs() {
-    return changedConfigs;
   }
 
   /** Whether nothing changed but the index. */

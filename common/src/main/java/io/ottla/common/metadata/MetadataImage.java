@@ -244,11 +244,6 @@ public final class MetadataImage {
     return nextProducerId;
   }
 
-  /** The least number of in-sync replicas of topics that do not set it. */
-  public int minIsrWithoutOwnSetting() {
-    return settings(Map.of()).minInsyncReplicas();
-  }
-
   /** The durability mode of the cluster: {@code sync} until something else is stored. */
   public String durability() {
     return clusterConfig(ClusterConfigs.DURABILITY).orElse(ClusterConfigs.DURABILITY_SYNC);

@@ -26,16 +26,13 @@ public sealed interface MetadataRecord {
   /**
    * A broker process joins, or joins again. It starts fenced, and its broker epoch is the index of the entry.
    *
-   * @param brokerId node id
    * @param incarnationId random per process start
    * @param directoryIds ids of its log directories
    * @param endpoints addresses it publishes
-   * @param rack rack, or null
    * @param features feature levels it supports, by feature name
    */
   record RegisterBroker(int brokerId, UUID incarnationId, List<UUID> directoryIds, List<Endpoint> endpoints,
       @Nullable String rack, SortedMap<String, FeatureRange> features) implements MetadataRecord {
-    /** Copies the collections. */
     public RegisterBroker {
       directoryIds = List.copyOf(directoryIds);
       endpoints = List.copyOf(endpoints);
@@ -46,7 +43,6 @@ public sealed interface MetadataRecord {
   /**
    * A broker is removed for good.
    *
-   * @param brokerId node id
    * @param brokerEpoch its registration at the time of the decision
    */
   record UnregisterBroker(int brokerId, long brokerEpoch) implements MetadataRecord {}
@@ -54,7 +50,6 @@ public sealed interface MetadataRecord {
   /**
    * A broker is fenced, unfenced, announces its shutdown, or changes its directories. Null means unchanged.
    *
-   * @param brokerId node id
    * @param brokerEpoch its registration at the time of the decision
    * @param fenced new fencing state
    * @param inControlledShutdown whether it is on its way out
@@ -62,22 +57,18 @@ public sealed interface MetadataRecord {
    */
   record BrokerChange(int brokerId, long brokerEpoch, @Nullable Boolean fenced, @Nullable Boolean inControlledShutdown,
       @Nullable List<UUID> directoryIds) implements MetadataRecord {
-    /** Copies the collection. */
     public BrokerChange {
       directoryIds = directoryIds == null ? null : List.copyOf(directoryIds);
     }
 
-    /** The record that fences a broker. */
     public static BrokerChange fence(int brokerId, long brokerEpoch) {
       return new BrokerChange(brokerId, brokerEpoch, true, null, null);
     }
 
-    /** The record that unfences a broker. */
     public static BrokerChange unfence(int brokerId, long brokerEpoch) {
       return new BrokerChange(brokerId, brokerEpoch, false, null, null);
     }
 
-    /** The record that marks a broker as shutting down. */
     public static BrokerChange shuttingDown(int brokerId, long brokerEpoch) {
       return new BrokerChange(brokerId, brokerEpoch, null, true, null);
     }
@@ -91,17 +82,12 @@ public sealed interface MetadataRecord {
    */
   record TopicRecord(UUID topicId, String name) implements MetadataRecord {}
 
-  /**
-   * A topic is deleted with its partitions and settings.
-   *
-   * @param topicId the topic
-   */
+  /** Deletes a topic with its partitions and settings. */
   record RemoveTopic(UUID topicId) implements MetadataRecord {}
 
   /**
    * A partition with its whole state.
    *
-   * @param topicId the topic
    * @param partition number, the next one of the topic
    * @param state the state, epochs included
    */
@@ -111,8 +97,6 @@ public sealed interface MetadataRecord {
    * A partition changes. Null means unchanged. Applying it always raises the partition epoch by one, and the leader
    * epoch by one exactly when {@code leader} is present, even when it names the same broker or none.
    *
-   * @param topicId the topic
-   * @param partition number
    * @param replicas assignment order
    * @param isr in-sync replicas
    * @param elr eligible leader replicas
@@ -127,7 +111,6 @@ public sealed interface MetadataRecord {
       @Nullable List<Integer> elr, @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding,
       @Nullable List<Integer> removing, @Nullable Integer leader, @Nullable LeaderRecoveryState leaderRecoveryState,
       @Nullable List<UUID> directories) implements MetadataRecord {
-    /** Copies the collections. */
     public PartitionChange {
       replicas = replicas == null ? null : List.copyOf(replicas);
       isr = isr == null ? null : List.copyOf(isr);
@@ -168,7 +151,6 @@ public sealed interface MetadataRecord {
    * A setting is stored or deleted.
    *
    * @param resource what it belongs to
-   * @param key name of the setting
    * @param value new value, or null to delete it
    */
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
@@ -194,54 +176,20 @@ public sealed interface MetadataRecord {
   /** Changes {@link MetadataImage#security}; from {@link MetadataLevel#SECURITY} on. */
   sealed interface SecurityRecord extends MetadataRecord {}
 
-  /**
-   * A user is made or replaced.
-   *
-   * @param user the user from now on
-   */
+  /** Creates or replaces a user. */
   record UserRecord(User user) implements SecurityRecord {}
 
-  /**
-   * A user is removed with its API keys.
-   *
-   * @param name the user
-   */
+  /** Removes a user and the user's API keys. */
   record RemoveUser(String name) implements SecurityRecord {}
 
-  /**
-   * An API key is made.
-   *
-   * @param key the key
-   */
   record ApiKeyRecord(ApiKey key) implements SecurityRecord {}
 
-  /**
-   * An API key is removed.
-   *
-   * @param id the key
-   */
   record RemoveApiKey(String id) implements SecurityRecord {}
 
-  /**
-   * An access control entry is made.
-   *
-   * @param acl the entry
-   */
   record AclRecord(Acl acl) implements SecurityRecord {}
 
-  /**
-   * An access control entry is removed.
-   *
-   * @param acl the entry
-   */
   record RemoveAcl(Acl acl) implements SecurityRecord {}
 
-  /**
-   * A quota is set or removed.
-   *
-   * @param entity whom it is for
-   * @param key what is limited
-   * @param value the most of it, or null to remove the quota
-   */
+  /** Sets a quota, or removes it if the value is null. */
   record QuotaRecord(QuotaEntity entity, String key, @Nullable Double value) implements SecurityRecord {}
 }

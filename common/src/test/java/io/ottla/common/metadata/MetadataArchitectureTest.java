@@ -20,7 +20,7 @@ class MetadataArchitectureTest {
 
   @ArchTest
   static final ArchRule dependsOnLittle = classes().should().onlyDependOnClassesThat().resideInAnyPackage("java.lang..",
-      "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio.charset",
+      "java.util", "java.util.function", "java.util.stream", "java.io", "java.math", "java.nio", "java.nio.charset",
       "java.security",
       "org.jspecify..", "org.pcollections..", "com.fasterxml.jackson..", "io.ottla.common.id",
       "io.ottla.common.metadata..", "io.ottla.common.security", "io.ottla.common.text");

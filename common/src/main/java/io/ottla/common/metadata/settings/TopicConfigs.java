@@ -18,65 +18,38 @@ import java.util.TreeMap;
  * apply; {@link TopicSettings} reads the values. The table in docs/settings.md is made from it.
  */
 public final class TopicConfigs {
-  /** Least in-sync replicas for anything to commit. */
+  // Names of settings. The catalogue below describes each of them.
   public static final String MIN_INSYNC_REPLICAS = "min.insync.replicas";
-  /** Age at which segments are removed, -1 for never. */
   public static final String RETENTION_MS = "retention.ms";
-  /** Size of a partition beyond which old segments are removed, -1 for no bound. */
   public static final String RETENTION_BYTES = "retention.bytes";
-  /** Size at which a segment is rolled. */
   public static final String SEGMENT_BYTES = "segment.bytes";
-  /** Age at which a segment is rolled. */
   public static final String SEGMENT_MS = "segment.ms";
-  /** Size of an index at which a segment is rolled. */
   public static final String SEGMENT_INDEX_BYTES = "segment.index.bytes";
-  /** How much of a compacted log must be new before it is cleaned. */
   public static final String MIN_CLEANABLE_DIRTY_RATIO = "min.cleanable.dirty.ratio";
-  /** How long a tombstone stays after it was cleaned the first time. */
   public static final String DELETE_RETENTION_MS = "delete.retention.ms";
-  /** Records forced at the latest after so many more, where acks do not wait for it. */
   public static final String FLUSH_MESSAGES = "flush.messages";
-  /** Records are forced at the latest after this time, where acks do not wait for it. */
   public static final String FLUSH_MS = "flush.ms";
-  /** Bytes of records between two entries of the offset index. */
   public static final String INDEX_INTERVAL_BYTES = "index.interval.bytes";
-  /** By how much segments are rolled earlier, so that not all are at once. */
   public static final String SEGMENT_JITTER_MS = "segment.jitter.ms";
-  /** How late a record may be cleaned. */
   public static final String MAX_COMPACTION_LAG_MS = "max.compaction.lag.ms";
-  /** Whether segments get their whole size at once. */
   public static final String PREALLOCATE = "preallocate";
-  /** How young records must not be to be cleaned. */
   public static final String MIN_COMPACTION_LAG_MS = "min.compaction.lag.ms";
-  /** How long files that left the log stay for readers. */
   public static final String FILE_DELETE_DELAY_MS = "file.delete.delay.ms";
-  /** Word of {@link #CLEANUP_POLICY}: old segments are removed. */
-  public static final String DELETE = "delete";
-  /** Word of {@link #CLEANUP_POLICY}: of each key the newest record stays. */
-  public static final String COMPACT = "compact";
-  /** Whether old records are deleted, compacted, or both. */
   public static final String CLEANUP_POLICY = "cleanup.policy";
-  /** Largest record batch. */
   public static final String MAX_MESSAGE_BYTES = "max.message.bytes";
-  /** Whether timestamps are the producer's or the broker's. */
   public static final String MESSAGE_TIMESTAMP_TYPE = "message.timestamp.type";
-  /** Value of {@link #MESSAGE_TIMESTAMP_TYPE}: the producer's. */
-  public static final String CREATE_TIME = "CreateTime";
-  /** Value of {@link #MESSAGE_TIMESTAMP_TYPE}: the broker's. */
-  public static final String LOG_APPEND_TIME = "LogAppendTime";
-  /** How far a timestamp may lie in the future. */
   public static final String MESSAGE_TIMESTAMP_AFTER_MAX_MS = "message.timestamp.after.max.ms";
-  /** How far a timestamp may lie in the past. */
   public static final String MESSAGE_TIMESTAMP_BEFORE_MAX_MS = "message.timestamp.before.max.ms";
-  /** Compression of stored batches. */
   public static final String COMPRESSION_TYPE = "compression.type";
-  /** Whether any active replica may lead when no safe one is left. */
   public static final String UNCLEAN_LEADER_ELECTION_ENABLE = "unclean.leader.election.enable";
-  /** Whether the last known leader may lead when no safe one is left; empty means: decided by the durability mode. */
   public static final String UNCLEAN_RECOVERY = "unclean.recovery";
-  /** Value of {@link #UNCLEAN_RECOVERY} that keeps such a partition offline. */
+
+  // Values of cleanup.policy, message.timestamp.type and unclean.recovery.
+  public static final String DELETE = "delete";
+  public static final String COMPACT = "compact";
+  public static final String CREATE_TIME = "CreateTime";
+  public static final String LOG_APPEND_TIME = "LogAppendTime";
   public static final String UNCLEAN_RECOVERY_NONE = "none";
-  /** Value of {@link #UNCLEAN_RECOVERY} that elects the last known leader. */
   public static final String UNCLEAN_RECOVERY_LAST_KNOWN_LEADER = "last-known-leader";
 
   /** What the smallest record takes in a batch by the estimate that brokers refuse larger ones by. */
