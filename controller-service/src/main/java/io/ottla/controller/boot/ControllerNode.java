@@ -73,7 +73,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   private volatile NodeState state;
   private volatile @Nullable Controller controller;
   private @Nullable FileRaftLog log;
-  private List<AutoCloseable> watches = List.of();
+  private List<Runnable> watchClosers = List.of();
   private boolean closing;
   private @Nullable Thread quarantine;
 
@@ -183,7 +183,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
       brokers.follow(status);
     });
     synchronized (this) {
-      watches = List.of(leaders, brokers);
+      watchClosers = List.of(leaders::close, brokers::close);
       log = opened;
       if (closing) {
         transport.close();
@@ -327,14 +327,8 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   }
 
   private synchronized void closeWatches() {
-    for (AutoCloseable watch : watches) {
-      try {
-        watch.close();
-      } catch (Exception e) { // declared by AutoCloseable, thrown by none of them
-        throw new IllegalStateException("a watch cannot be closed", e);
-      }
-    }
-    watches = List.of();
+    watchClosers.forEach(Runnable::run);
+    watchClosers = List.of();
   }
 
   private static void join(Thread other) {

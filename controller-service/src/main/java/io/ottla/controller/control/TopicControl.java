@@ -90,7 +90,7 @@ final class TopicControl {
       return existing(image, there.get());
     }
     String name = OFFSETS_TOPIC;
-    for (int number = 2; image.topic(name).isPresent() || TopicNames.collision(image, name).isPresent(); number++) {
+    for (int number = 2; image.topic(name).isPresent() || collision(image, name).isPresent(); number++) {
       name = OFFSETS_TOPIC + "-" + number;
     }
     Decision<CreateTopicResponse> made = create(image,
@@ -168,7 +168,7 @@ final class TopicControl {
     if (image.topicIdsByName().containsKey(name)) {
       throw new OttlaException(ErrorCode.TOPIC_EXISTS, "Topic '" + name + "' already exists.");
     }
-    TopicNames.collision(image, name).ifPresent(other -> {
+    collision(image, name).ifPresent(other -> {
       throw new OttlaException(ErrorCode.INVALID_TOPIC_NAME,
           "Topic '" + name + "' collides with existing topic '" + other + "': '.' and '_' count as equal.");
     });
@@ -346,5 +346,18 @@ final class TopicControl {
           + "in one entry of at most " + MetadataRecord.MAX_PER_ENTRY + " records and " + MetadataRecord.MAX_ENTRY_BYTES
           + " bytes. Create it with fewer partitions or replicas, or spread the data over several topics.");
     }
+  }
+
+  /** The existing topic whose name differs from this one only in '.' and '_', which metric names cannot tell apart. */
+  private static Optional<String> collision(MetadataImage image, String name) {
+    String folded = withUnderscores(name);
+    boolean foldable = folded.indexOf('_') >= 0;
+    return foldable
+        ? image.topicIdsByName().keySet().stream().filter(other -> withUnderscores(other).equals(folded)).findFirst()
+        : Optional.empty();
+  }
+
+  private static String withUnderscores(String name) {
+    return name.replace('.', '_');
   }
 }

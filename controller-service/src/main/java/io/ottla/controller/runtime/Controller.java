@@ -190,9 +190,8 @@ public final class Controller implements AutoCloseable {
 
   /** Writes a snapshot now. */
   public CompletableFuture<WrittenSnapshot> snapshot() {
-    CompletableFuture<SnapshotLoop.Written> answer = new CompletableFuture<>();
-    return submit(answer, raft -> loop.snapshot(raft, answer))
-        .thenApply(written -> new WrittenSnapshot(written.snapshot(), written.millis()));
+    CompletableFuture<WrittenSnapshot> answer = new CompletableFuture<>();
+    return submit(answer, raft -> loop.snapshot(raft, answer));
   }
 
   /**

@@ -14,6 +14,7 @@ import io.ottla.controller.raft.RaftNotice;
 import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Role;
 import io.ottla.controller.raft.VoterChange;
+import io.ottla.controller.runtime.Controller.WrittenSnapshot;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -207,7 +208,7 @@ final class ControllerLoop implements RaftListener {
   }
 
   /** Writes a snapshot of what is applied now, or joins the one being written. */
-  void snapshot(RaftAccess raft, CompletableFuture<SnapshotLoop.Written> answer) {
+  void snapshot(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
     snapshots.write(raft, answer);
   }
 

@@ -6,6 +6,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.raft.RaftNotice;
 import io.ottla.controller.raft.Snapshot;
+import io.ottla.controller.runtime.Controller.WrittenSnapshot;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ final class ControllerSnapshots {
   private final SnapshotPolicy policy;
   private final RuntimeObserver observer;
   private final Consumer<Mailbox.Work> raftThread;
-  private final Queue<CompletableFuture<SnapshotLoop.Written>> callers = new ArrayDeque<>();
+  private final Queue<CompletableFuture<WrittenSnapshot>> callers = new ArrayDeque<>();
   private int loading;
   private boolean writing;
   private long bytesSince;
@@ -57,7 +58,7 @@ final class ControllerSnapshots {
   }
 
   /** Writes a snapshot of what is applied now, or joins the one being written. */
-  void write(RaftAccess raft, CompletableFuture<SnapshotLoop.Written> answer) {
+  void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
     if (control.committed().index() == 0 || isLoading()) {
       answer.completeExceptionally(
           new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "nothing is applied yet; try again"));
@@ -78,7 +79,7 @@ final class ControllerSnapshots {
         written -> raftThread.accept(access -> written(access, written, startMs)));
   }
 
-  private void written(RaftAccess raft, SnapshotLoop.Written written, long startMs) {
+  private void written(RaftAccess raft, WrittenSnapshot written, long startMs) {
     writing = false;
     lastMs = startMs;
     lastIndex = written.snapshot().id().lastIndex();

@@ -10,10 +10,12 @@ import io.ottla.controller.formation.Proposal;
 import io.ottla.controller.raft.RaftIdentity;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -34,9 +36,8 @@ public final class FormationRunner implements AutoCloseable {
   private final FatalHandler fatal;
   private final ExecutorService disk = Executors
       .newSingleThreadExecutor(NodeThreads.daemons("formation-disk"));
-  private final Object pause = new Object();
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final AtomicBoolean failed = new AtomicBoolean();
-  private volatile boolean stopped;
 
   /**
    * Makes a runner; {@link #run} does the work.
@@ -68,7 +69,7 @@ public final class FormationRunner implements AutoCloseable {
 
   private Optional<RaftIdentity> untilFormed(Consumer<NodeState> progress) {
     String told = "";
-    while (!stopped) {
+    while (stopped.getCount() > 0) {
       FormationStatus status = formation.round(peers);
       switch (status) {
         case FormationStatus.Formed(RaftIdentity identity) -> {
@@ -96,17 +97,10 @@ public final class FormationRunner implements AutoCloseable {
   }
 
   private void sleep(long millis) {
-    long deadline = System.nanoTime() + millis * 1_000_000;
-    synchronized (pause) {
-      long left = millis;
-      while (!stopped && left > 0) {
-        try {
-          pause.wait(left);
-        } catch (InterruptedException e) {
-          stopped = true;
-        }
-        left = (deadline - System.nanoTime()) / 1_000_000;
-      }
+    try {
+      var _ = stopped.await(millis, TimeUnit.MILLISECONDS); // the caller's loop checks the latch
+    } catch (InterruptedException e) {
+      stopped.countDown();
     }
   }
 
@@ -149,7 +143,7 @@ public final class FormationRunner implements AutoCloseable {
     try {
       return action.call();
     } catch (Throwable e) { // whatever it is, this directory can no longer be trusted
-      stop();
+      stopped.countDown();
       if (failed.compareAndSet(false, true)) {
         fatal.fatal(Thread.currentThread().getName(), e);
       }
@@ -157,16 +151,9 @@ public final class FormationRunner implements AutoCloseable {
     }
   }
 
-  private void stop() {
-    stopped = true;
-    synchronized (pause) {
-      pause.notifyAll();
-    }
-  }
-
   @Override
   public void close() {
-    stop();
+    stopped.countDown();
     disk.shutdown();
   }
 }

@@ -7,40 +7,23 @@ import java.util.List;
 
 /** Receives what metrics count. Called on the runtime's threads; must be quick and must not throw. */
 public interface RuntimeObserver {
-  /** Counts nothing. */
-  RuntimeObserver NONE = new RuntimeObserver() {
-    @Override
-    public void forced(long nanos) {
-    }
-
-    @Override
-    public void roleChanged(Role from, Role to) {
-    }
-
-    @Override
-    public void committed(long nanos) {
-    }
-
-    @Override
-    public void peers(VoterSet voters, List<Voter> observers) {
-    }
-
-    @Override
-    public void snapshotWritten(long millis) {
-    }
-  };
+  RuntimeObserver NONE = new RuntimeObserver() {};
 
   /** The log was forced. */
-  void forced(long nanos);
+  default void forced(long nanos) {
+  }
 
   /** The voter's role changed. */
-  void roleChanged(Role from, Role to);
+  default void roleChanged(Role from, Role to) {
+  }
 
   /** The voters and observers from now on. */
-  void peers(VoterSet voters, List<Voter> observers);
+  default void peers(VoterSet voters, List<Voter> observers) {
+  }
 
   /** A snapshot was written, in so many milliseconds. */
-  void snapshotWritten(long millis);
+  default void snapshotWritten(long millis) {
+  }
 
   /** A committed entry elected a leader that may lack committed records. */
   default void uncleanElection() {
@@ -51,5 +34,6 @@ public interface RuntimeObserver {
   }
 
   /** A decision was proposed, committed and applied. */
-  void committed(long nanos);
+  default void committed(long nanos) {
+  }
 }

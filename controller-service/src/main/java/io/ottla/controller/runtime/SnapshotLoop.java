@@ -7,7 +7,7 @@ import io.ottla.controller.raft.Snapshot;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.SnapshotStore;
-import java.io.BufferedOutputStream;
+import io.ottla.controller.runtime.Controller.WrittenSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -24,7 +24,6 @@ import org.slf4j.LoggerFactory;
 final class SnapshotLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);
   private static final long IDLE_MS = 200;
-  private static final int BUFFER_BYTES = 1 << 16;
 
   private final SnapshotStore store;
   private final MonotonicClock clock;
@@ -44,23 +43,13 @@ final class SnapshotLoop implements Runnable {
     void run() throws IOException;
   }
 
-  /**
-   * A snapshot and what it took.
-   *
-   * @param millis time from the image to the durable file
-   */
-  record Written(Snapshot snapshot, long millis) {}
-
   /** Writes an image; the callback runs on this thread once it is durable. */
-  void write(MetadataImage image, VoterSet voters, Consumer<Written> written) {
+  void write(MetadataImage image, VoterSet voters, Consumer<WrittenSnapshot> written) {
     waiting.add(() -> {
       long startMs = clock.millis();
-      Snapshot snapshot = store.write(new SnapshotId(image.index(), image.term()), voters, out -> {
-        BufferedOutputStream buffered = new BufferedOutputStream(out, BUFFER_BYTES);
-        ImageSnapshot.write(image, buffered);
-        buffered.flush();
-      });
-      Written result = new Written(snapshot, clock.millis() - startMs);
+      Snapshot snapshot = store.write(new SnapshotId(image.index(), image.term()), voters,
+          out -> ImageSnapshot.write(image, out));
+      WrittenSnapshot result = new WrittenSnapshot(snapshot, clock.millis() - startMs);
       LOG.info("event=snapshot_written id={} bytes={} ms={}", snapshot.id(), snapshot.sizeInBytes(), result.millis());
       written.accept(result);
     });

@@ -29,6 +29,14 @@ interface Directory {
   /** Opens for reading and writing; creates an empty file when there is none. */
   DiskFile open(String name);
 
+  /** Opens an empty file. An existing file of this name is deleted first. */
+  default DiskFile openEmpty(String name) {
+    if (exists(name)) {
+      delete(name);
+    }
+    return open(name);
+  }
+
   /** Renames over whatever has the new name, in one step. */
   void rename(String from, String to);
 
@@ -41,10 +49,7 @@ interface Directory {
   /** Replaces a file so that a crash leaves the old content or the new, whole; durable on return. */
   default void replace(String name, byte[] content) {
     String temporary = name + TEMPORARY;
-    if (exists(temporary)) {
-      delete(temporary);
-    }
-    try (DiskFile file = open(temporary)) {
+    try (DiskFile file = openEmpty(temporary)) {
       file.write(java.nio.ByteBuffer.wrap(content), 0);
       file.force();
     }
@@ -59,10 +64,7 @@ interface Directory {
    */
   default DiskFile renew(String name) {
     String temporary = name + TEMPORARY;
-    if (exists(temporary)) {
-      delete(temporary);
-    }
-    DiskFile copy = open(temporary);
+    DiskFile copy = openEmpty(temporary);
     try (DiskFile old = open(name)) {
       old.copyTo(copy);
       copy.force();

@@ -92,7 +92,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
       return existing.content().snapshot();
     }
     String temporary = SnapshotName.of(id) + SnapshotName.WRITING;
-    DiskFile file = fromDisk(() -> openAnew(temporary));
+    DiskFile file = fromDisk(() -> directory.openEmpty(temporary));
     SnapshotOutput out = new SnapshotOutput(file);
     try {
       byte[] header = SnapshotFormat.header(clusterId, id, voters);
@@ -126,7 +126,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     checkUsable();
     if (position == 0) {
       discardIncoming();
-      incoming = new IncomingSnapshot(id, fromDisk(() -> openAnew(SnapshotName.of(id) + SnapshotName.RECEIVING)));
+      incoming =
+          new IncomingSnapshot(id, fromDisk(() -> directory.openEmpty(SnapshotName.of(id) + SnapshotName.RECEIVING)));
     }
     IncomingSnapshot current = incoming;
     if (current == null || !current.id().equals(id) || current.position() != position) {
@@ -222,13 +223,6 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
   private void discard(String temporary, DiskFile file) {
     file.close();
     directory.delete(temporary);
-  }
-
-  private DiskFile openAnew(String name) {
-    if (directory.exists(name)) {
-      directory.delete(name);
-    }
-    return directory.open(name);
   }
 
   private String path(SnapshotId id) {

@@ -83,21 +83,13 @@ final class NioDirectory implements Directory {
 
   @Override
   public void rename(String from, String to) {
-    try {
-      Files.move(path.resolve(from), path.resolve(to), StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(() -> Files.move(path.resolve(from), path.resolve(to), StandardCopyOption.ATOMIC_MOVE,
+        StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Override
   public void delete(String name) {
-    try {
-      Files.delete(path.resolve(name));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    unchecked(() -> Files.delete(path.resolve(name)));
   }
 
   @Override
@@ -109,6 +101,18 @@ final class NioDirectory implements Directory {
   static void force(Path directory) {
     try (FileChannel channel = whenPossible(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private interface Io {
+    void run() throws IOException;
+  }
+
+  private static void unchecked(Io action) {
+    try {
+      action.run();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -126,14 +130,12 @@ final class NioDirectory implements Directory {
 
     @Override
     public void write(ByteBuffer bytes, long position) {
-      try {
+      unchecked(() -> {
         long at = position;
         while (bytes.hasRemaining()) {
           at += channel.write(bytes, at);
         }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      });
     }
 
     @Override
@@ -155,29 +157,17 @@ final class NioDirectory implements Directory {
 
     @Override
     public void truncate(long size) {
-      try {
-        channel.truncate(size);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      unchecked(() -> channel.truncate(size));
     }
 
     @Override
     public void force() {
-      try {
-        channel.force(true);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      unchecked(() -> channel.force(true));
     }
 
     @Override
     public void close() {
-      try {
-        channel.close();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      unchecked(channel::close);
     }
   }
 }
