@@ -1,7 +1,7 @@
 package io.ottla.broker.boot;
 
 import io.ottla.broker.lifecycle.DirectoryState;
-import io.ottla.broker.lifecycle.StartedDirectory;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogStore;

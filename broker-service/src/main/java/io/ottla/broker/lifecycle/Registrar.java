@@ -1,26 +1,24 @@
 package io.ottla.broker.lifecycle;
 
-import io.ottla.common.metadata.FeatureRange;
-import io.ottla.common.metadata.ReplicaLimit;
-import java.util.Collection;
-import java.util.List;
-import java.util.SortedMap;
-import java.util.UUID;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
 import io.ottla.common.config.Durability;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
+import io.ottla.common.metadata.ReplicaLimit;
 import io.ottla.common.wire.EndpointWire;
 import io.ottla.common.wire.RegisterBrokerRequest;
 import io.ottla.common.wire.RegisterBrokerResponse;
 import io.ottla.common.wire.RestartClass;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes this process a member: tries until a controller takes it, or refuses it for good. Used by the starting thread.
@@ -161,4 +159,18 @@ public final class Registrar {
         new EndpointWire(Endpoint.INTERNAL, internal.host(), internal.port()),
         new EndpointWire(Endpoint.MANAGEMENT, internal.host(), config.managementPort()));
   }
+
+  /**
+   * What one log directory proves about its logs at a start.
+   *
+   * @param id its directory id
+   * @param manifest what it remembers
+   * @param machine boot and mount it is used under now, empty when unknown
+   * @param cleanShutdownEpoch broker epoch of the clean-shutdown mark, -1 without one
+   * @param sound whether recovery found no corruption and every replica of the manifest is there
+   * @param vouches whether it has a say: not so a new one, and one that failed before and was replaced by the others
+   *     since
+   */
+  public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
+      boolean sound, boolean vouches) {}
 }

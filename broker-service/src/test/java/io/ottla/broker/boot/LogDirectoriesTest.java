@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
-import io.ottla.broker.lifecycle.StartedDirectory;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;

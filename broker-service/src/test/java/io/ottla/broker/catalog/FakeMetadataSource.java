@@ -1,5 +1,7 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

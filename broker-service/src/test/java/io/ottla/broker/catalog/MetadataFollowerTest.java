@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.catalog.FakeMetadataSource.Controller;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataReplayException;

@@ -1,5 +1,6 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;

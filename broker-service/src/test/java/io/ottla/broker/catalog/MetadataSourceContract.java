@@ -3,6 +3,8 @@ package io.ottla.broker.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.common.metadata.json.ImageSnapshot;
 import io.ottla.common.metadata.json.MetadataJson;
 import java.io.IOException;

@@ -2,16 +2,15 @@ package io.ottla.broker.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
-import java.util.UUID;
-
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
-
 import io.ottla.broker.lifecycle.DirectoryState.Registration;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.common.config.Durability;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.wire.RestartClass;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** What a start can prove, and what a directory remembers for it (M12, M13). */
 class RegistrarTest {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
-import io.ottla.broker.lifecycle.StartedDirectory;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.port.SegmentFile;

@@ -7,7 +7,7 @@ import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
-import io.ottla.broker.lifecycle.StartedDirectory;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.RecoveryReport;

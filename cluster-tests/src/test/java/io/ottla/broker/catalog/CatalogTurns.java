@@ -1,5 +1,7 @@
 package io.ottla.broker.catalog;
 
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -1,6 +1,7 @@
 package io.ottla.broker.lifecycle;
 
 import io.ottla.broker.catalog.MetadataCatalog;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

@@ -2,7 +2,7 @@ package io.ottla.cluster.restart;
 
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
-import io.ottla.broker.lifecycle.StartedDirectory;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;

@@ -1,7 +1,7 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.broker.catalog.MetadataPage;
-import io.ottla.broker.catalog.MetadataSnapshot;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.broker.runtime.BrokerTurns;
 import io.ottla.broker.runtime.LeaderFetchCalls;
 import io.ottla.common.error.ErrorCode;

@@ -1,22 +1,22 @@
 package io.ottla.sim.cluster;
 
 import io.ottla.broker.catalog.CatalogTurns;
-import io.ottla.broker.catalog.MetadataPage;
-import io.ottla.broker.catalog.MetadataSnapshot;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.lifecycle.Registrar;
+import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.broker.lifecycle.SessionTurns;
-import io.ottla.broker.lifecycle.StartedDirectory;
 import io.ottla.broker.lifecycle.StorageReport;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.RecoveryReport;
+import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.runtime.BrokerTurns;
 import io.ottla.broker.runtime.LeaderFetchCalls;
-import io.ottla.broker.partition.LogDir;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;

@@ -7,7 +7,7 @@ import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.controller.control.ControlSettings;
 import io.ottla.controller.raft.RaftConfig;
-import io.ottla.controller.runtime.SnapshotPolicy;
+import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

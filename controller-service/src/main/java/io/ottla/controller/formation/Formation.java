@@ -386,4 +386,16 @@ public final class Formation {
     byte[] bits = ByteBuffer.allocate(16).putLong(random.nextLong()).putLong(random.nextLong()).array();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
   }
+
+  /** Where a controller stands after a round. */
+  public sealed interface FormationStatus {
+    /** It belongs to a cluster, as voter or as observer. */
+    record Formed(RaftIdentity identity) implements FormationStatus {}
+
+    /** It keeps trying: the reason may go away by itself. */
+    record Waiting(String reason) implements FormationStatus {}
+
+    /** The others are another cluster than the settings name; only an operator can change that. */
+    record LeftOut(String reason) implements FormationStatus {}
+  }
 }

@@ -6,6 +6,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.raft.RaftNotice;
 import io.ottla.controller.raft.Snapshot;
+import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import io.ottla.controller.runtime.Controller.WrittenSnapshot;
 import java.util.ArrayDeque;
 import java.util.Queue;

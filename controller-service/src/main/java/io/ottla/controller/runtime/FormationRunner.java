@@ -2,8 +2,8 @@ package io.ottla.controller.runtime;
 
 import io.ottla.common.process.NodeThreads;
 import io.ottla.controller.formation.Formation;
+import io.ottla.controller.formation.Formation.FormationStatus;
 import io.ottla.controller.formation.FormationPeers;
-import io.ottla.controller.formation.FormationStatus;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.formation.PrepareAnswer;
 import io.ottla.controller.formation.Proposal;

@@ -422,4 +422,16 @@ public final class RaftDriver implements AutoCloseable {
       return core.report(clock.millis());
     }
   }
+
+  /** The part of a controller that lives on the Raft thread beside the core. */
+  interface RaftListener {
+    /** Something happened; called after the effects of the step are carried out, in order. */
+    void onNotice(RaftAccess raft, RaftNotice notice);
+
+    /** Time has passed. */
+    void onTick(RaftAccess raft);
+
+    /** Does a bounded part of the work that waits. True when there is more. */
+    boolean onIdle(RaftAccess raft);
+  }
 }

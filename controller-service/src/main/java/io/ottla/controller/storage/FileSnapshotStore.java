@@ -4,6 +4,7 @@ import io.ottla.controller.raft.Snapshot;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.SnapshotStore;
+import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -263,6 +264,45 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     synchronized (this) {
       stored.values().forEach(one -> one.file().release());
       stored.clear();
+    }
+  }
+
+  /** A snapshot that arrives in chunks, in a temporary file. For the storage thread. */
+  static final class IncomingSnapshot {
+    private final SnapshotId id;
+    private final DiskFile file;
+    private long position;
+    private long forcedTo;
+
+    IncomingSnapshot(SnapshotId id, DiskFile file) {
+      this.id = id;
+      this.file = file;
+    }
+
+    SnapshotId id() {
+      return id;
+    }
+
+    DiskFile file() {
+      return file;
+    }
+
+    /** Where the next chunk begins. */
+    long position() {
+      return position;
+    }
+
+    String temporaryName() {
+      return SnapshotName.of(id) + SnapshotName.RECEIVING;
+    }
+
+    void append(byte[] bytes) {
+      file.write(ByteBuffer.wrap(bytes), position);
+      position += bytes.length;
+      if (position - forcedTo >= SnapshotOutput.FORCE_EVERY_BYTES) {
+        file.force();
+        forcedTo = position;
+      }
     }
   }
 }

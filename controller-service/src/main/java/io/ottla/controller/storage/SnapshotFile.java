@@ -102,4 +102,18 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
       throw new IllegalStateException("every Java platform has SHA-256", e);
     }
   }
+
+  /** A file is not a whole snapshot; the message continues a sentence that begins with the file's name. */
+  static final class SnapshotDamage extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    SnapshotDamage(String found) {
+      super(found);
+    }
+
+    /** Never null, unlike {@link #getMessage}. */
+    String found() {
+      return String.valueOf(getMessage());
+    }
+  }
 }

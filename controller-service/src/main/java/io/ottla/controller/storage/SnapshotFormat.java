@@ -7,6 +7,7 @@ import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
+import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

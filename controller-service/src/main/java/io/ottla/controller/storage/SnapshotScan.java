@@ -1,6 +1,7 @@
 package io.ottla.controller.storage;
 
 import io.ottla.controller.raft.SnapshotId;
+import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;

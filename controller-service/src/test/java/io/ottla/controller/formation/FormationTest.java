@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.common.config.QuorumMember;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.RandomSource;
+import io.ottla.controller.formation.Formation.FormationStatus;
 import io.ottla.controller.raft.RaftIdentity;
 import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Voter;

@@ -17,6 +17,7 @@ import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.MemoryQuorumStateStore;
 import io.ottla.controller.raft.port.MemoryRaftLog;
 import io.ottla.controller.raft.port.MemorySnapshotStore;
+import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

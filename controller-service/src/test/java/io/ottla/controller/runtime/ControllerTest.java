@@ -26,6 +26,7 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.MemorySnapshotStore;
 import io.ottla.controller.raft.port.RaftLog;
+import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import io.ottla.controller.storage.ControllerDirectory;
 import io.ottla.controller.storage.FileRaftLog;
 import java.io.IOException;

@@ -24,6 +24,7 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterChange;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.MemorySnapshotStore;
+import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

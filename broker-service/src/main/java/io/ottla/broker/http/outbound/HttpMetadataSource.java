@@ -1,18 +1,8 @@
 package io.ottla.broker.http.outbound;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-
-import io.ottla.broker.catalog.MetadataPage;
-import io.ottla.broker.catalog.MetadataSnapshot;
 import io.ottla.broker.catalog.MetadataSource;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataSnapshot;
 import io.ottla.broker.http.outbound.ActiveController.Address;
 import io.ottla.common.config.Listener;
 import io.ottla.common.fault.NodeFaults;
@@ -21,6 +11,14 @@ import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.http.PeerStream;
 import io.ottla.common.wire.MetadataSnapshotCall;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
 /**

@@ -2,7 +2,7 @@ package io.ottla.broker.http.outbound;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.ottla.broker.catalog.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.common.wire.MetadataFetchResponse;
 import io.ottla.common.wire.WireJson;

@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.github.tomakehurst.wiremock.WireMockServer;
 import com.github.tomakehurst.wiremock.client.ResponseDefinitionBuilder;
-import io.ottla.broker.catalog.MetadataPage;
+import io.ottla.broker.catalog.MetadataSource.MetadataPage;
 import io.ottla.broker.http.outbound.ActiveController.Address;
 import io.ottla.common.config.Listener;
 import io.ottla.common.fault.NodeFaults;
