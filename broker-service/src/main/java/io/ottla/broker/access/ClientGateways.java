@@ -27,12 +27,10 @@ public final class ClientGateways {
     return new AuthorizedView(view, access, context);
   }
 
-  /** Returns the produce and fetch operations. */
   public RecordGateway records(RequestContext context) {
     return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
   }
 
-  /** Returns the consumer group operations. */
   public GroupGateway groups(RequestContext context) {
     return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
         access, context);

@@ -1,6 +1,6 @@
 package io.ottla.broker.access;
 
-import io.ottla.broker.coordinator.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.common.access.Rights;
 import io.ottla.common.security.AclOperation;
@@ -39,7 +39,6 @@ public final class MemberOwner {
     };
   }
 
-  /** Returns the settings with this owner. */
   static MemberSettings set(MemberSettings settings, Caller owner) {
     List<String> groups = owner.groups().stream().sorted().toList();
     SortedMap<String, String> properties = new TreeMap<>(settings.properties());

@@ -69,7 +69,6 @@ public sealed interface GroupCall<A> {
    * any more.
    */
   sealed interface OfMember<A> extends GroupCall<A> {
-    /** The member. */
     String member();
   }
 

@@ -108,12 +108,10 @@ public final class GroupCallJson {
     });
   }
 
-  /** The call. */
   public static GroupCall<?> readCall(JsonNode json) throws IOException {
     return MAPPER.treeToValue(json, GroupCall.class);
   }
 
-  /** The answer to a call. */
   public static <A> A readAnswer(GroupCall<A> call, JsonNode json) throws IOException {
     return MAPPER.treeToValue(json, answer(call));
   }

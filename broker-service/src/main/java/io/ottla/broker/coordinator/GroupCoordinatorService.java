@@ -4,6 +4,7 @@ import io.ottla.broker.catalog.MetadataListener;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupSettings;
+import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Now;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.process.NodeThreads;
+import io.ottla.common.security.SecurityImage;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -91,7 +93,6 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     this.tickedMs = time.get().monotonicMs();
   }
 
-  /** Starts the thread. */
   public void start() {
     thread.start();
   }
@@ -300,5 +301,17 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     news.release();
     NodeThreads.join(thread);
     partitions.values().forEach(OffsetsPartition::close);
+  }
+
+  /** Which topics a consumer may read. */
+  @FunctionalInterface
+  public interface ReadRights {
+    /**
+     * Whether it may read this one.
+     *
+     * @param image what the metadata say of rights
+     * @param consumer its settings, which say whose it is
+     */
+    boolean allow(SecurityImage image, MemberSettings consumer, String topic);
   }
 }

@@ -1,5 +1,6 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Topics;
 import io.ottla.common.metadata.ConfigResource;

@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.OffsetReset.PositionReset;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.Poll;
@@ -279,4 +280,7 @@ public final class ConsumerPoll implements AutoCloseable {
       var _ = groups.begin(new GroupCall.Deliver(request.group(), request.member(), id, List.of()));
     }
   }
+
+  /** Records of one topic; a partition can occur more than once, each time further on. */
+  public record TopicRecords(String topic, UUID topicId, List<PartitionRecords> parts) {}
 }

@@ -28,7 +28,6 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
   private static final String TIMEOUT_MS = "consumer.request.timeout.ms";
   private static final String CREATION = "creation";
 
-  /** Reads stored settings. */
   public static ConsumerSettings of(MemberSettings stored) {
     Map<String, String> properties = stored.properties();
     String offsetReset = properties.getOrDefault(OFFSET_RESET, "latest");
@@ -50,7 +49,6 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
         autoCommit, creation);
   }
 
-  /** Returns the form to store. */
   public MemberSettings toStored() {
     SortedMap<String, String> properties = new TreeMap<>(Map.of(FORMAT, format, OFFSET_RESET, offsetReset, MIN_BYTES,
         Integer.toString(minBytes), TIMEOUT_MS, Integer.toString(timeoutMs), CREATION, creation));

@@ -1,6 +1,7 @@
 package io.ottla.broker.gateway;
 
 import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.ConsumerPoll.TopicRecords;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.Position;

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param complete false while others still hold partitions that this member is to get
  */
 public record Assignment(long epoch, boolean complete, List<Part> parts) {
-  /** Copies the parts. */
   public Assignment {
     parts = List.copyOf(parts);
   }

@@ -7,6 +7,7 @@ import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
 import io.ottla.broker.group.GroupStore.AppendFailure;
+import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.Murmur2;

@@ -4,7 +4,6 @@ import java.util.List;
 
 /** A group as people want to see it. */
 public record GroupDescription(String group, State state, List<MemberDescription> members) {
-  /** Copies the members. */
   public GroupDescription {
     members = List.copyOf(members);
   }
@@ -40,7 +39,6 @@ public record GroupDescription(String group, State state, List<MemberDescription
    */
   public record MemberDescription(String id, long epoch, boolean fenced, MemberSettings settings,
       Subscription subscription, List<TopicPartition> assigned, long silentMs) {
-    /** Copies the partitions. */
     public MemberDescription {
       assigned = List.copyOf(assigned);
     }

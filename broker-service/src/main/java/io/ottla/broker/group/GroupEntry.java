@@ -15,7 +15,6 @@ sealed interface GroupEntry {
   /** When the last member went, in milliseconds since 1970. */
   record Emptied(String group, @Nullable Long atMs) implements GroupEntry {}
 
-  /** A member. */
   record OfMember(String group, String member, @Nullable MemberState state) implements GroupEntry {
     @Override
     public long metadataIndex() {

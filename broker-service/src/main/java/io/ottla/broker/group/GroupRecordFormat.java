@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.ottla.broker.group;
 
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupMemory.Kind;
+import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.ottla.broker.group;
 
+import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;
 import java.util.Map;

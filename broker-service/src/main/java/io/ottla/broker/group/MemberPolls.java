@@ -201,4 +201,7 @@ public final class MemberPolls {
     }
     return member;
   }
+
+  /** Records of one partition that a poll hands out: from one position up to another. */
+  public record Delivery(Position from, Position next) {}
 }

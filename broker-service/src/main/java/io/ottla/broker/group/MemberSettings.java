@@ -15,7 +15,6 @@ public record MemberSettings(boolean autoCommit, SortedMap<String, String> prope
   /** The property with the session timeout that the member requested. */
   public static final String SESSION_TIMEOUT_MS = "session.timeout.ms";
 
-  /** Copies the properties. */
   public MemberSettings {
     properties = Collections.unmodifiableSortedMap(new TreeMap<>(properties));
   }

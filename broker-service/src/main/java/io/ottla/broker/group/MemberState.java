@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSettings settings, Subscription subscription,
     SortedSet<TopicIdPartition> owned, SortedMap<TopicIdPartition, Position> seeks) {
-  /** Copies the partitions. */
   MemberState {
     owned = Collections.unmodifiableSortedSet(new TreeSet<>(owned));
     seeks = Collections.unmodifiableSortedMap(new TreeMap<>(seeks));

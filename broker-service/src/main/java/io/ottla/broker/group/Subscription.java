@@ -27,7 +27,6 @@ public sealed interface Subscription {
 
   /** Its share of these topics; they need not exist yet. */
   record Names(SortedSet<String> names) implements Subscription {
-    /** Copies the names. */
     public Names {
       names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
     }
@@ -38,7 +37,6 @@ public sealed interface Subscription {
 
   /** Exactly these partitions, whoever else reads them. */
   record Partitions(SortedSet<TopicPartition> partitions) implements Subscription {
-    /** Copies the partitions. */
     public Partitions {
       partitions = Collections.unmodifiableSortedSet(new TreeSet<>(partitions));
     }

@@ -7,10 +7,8 @@ import java.util.UUID;
  * The topics that groups may read, as some metadata image has them. Immutable, and compared often: best by identity.
  */
 public interface Topics {
-  /** A topic by name. */
   Optional<Topic> topic(String name);
 
-  /** A topic by id. */
   Optional<Topic> topic(UUID id);
 
   /** The names in order that a member's pattern is matched with: of topics that it may read. */

@@ -1,5 +1,6 @@
 package io.ottla.broker.coordinator;
 
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;

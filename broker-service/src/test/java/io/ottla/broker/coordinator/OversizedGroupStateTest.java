@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.broker.catalog.MetadataLog;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupMemory.Kind;
 import io.ottla.broker.group.MemberSettings;

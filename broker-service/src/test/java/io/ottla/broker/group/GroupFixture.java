@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.ottla.broker.group.GroupEntry.Emptied;
 import io.ottla.broker.group.GroupEntry.OfMember;
 import io.ottla.broker.group.GroupEntry.OfOffset;
+import io.ottla.broker.group.RecordReader.MalformedGroupRecordException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.ottla.broker.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import java.util.Map;
 import java.util.Set;

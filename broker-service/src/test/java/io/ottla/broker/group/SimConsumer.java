@@ -4,6 +4,7 @@ import io.ottla.broker.group.Answer.Accepted;
 import io.ottla.broker.group.Answer.Refused;
 import io.ottla.broker.group.Answer.Result;
 import io.ottla.broker.group.GroupSim.Leadership;
+import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.HashMap;

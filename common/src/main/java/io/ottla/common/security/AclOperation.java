@@ -2,17 +2,14 @@ package io.ottla.common.security;
 
 /** What can be done to a resource, in Kafka's words. */
 public enum AclOperation {
-  /** Every operation. */
   ALL,
   /** Read records, or be a member of a group. */
   READ,
   /** Write records. */
   WRITE,
-  /** Create it. */
   CREATE,
   /** Delete it, or records of it. */
   DELETE,
-  /** Change it. */
   ALTER,
   /** See that it exists, and what it is like. */
   DESCRIBE,

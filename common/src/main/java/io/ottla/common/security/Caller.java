@@ -13,7 +13,6 @@ public record Caller(String principal, Set<String> groups, String host) {
   /** Who has not logged in. */
   public static final String ANONYMOUS = "User:ANONYMOUS";
 
-  /** Copies the groups. */
   public Caller {
     groups = Set.copyOf(groups);
   }

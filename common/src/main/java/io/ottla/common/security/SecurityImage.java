@@ -20,12 +20,10 @@ public record SecurityImage(long changedAt, TreePMap<String, User> users, TreePM
   public static final SecurityImage EMPTY = new SecurityImage(0, TreePMap.empty(), TreePMap.empty(), TreePSet.empty(),
       TreePMap.empty());
 
-  /** A user by name. */
   public Optional<User> user(String name) {
     return Optional.ofNullable(users.get(name));
   }
 
-  /** An API key by id. */
   public Optional<ApiKey> key(String id) {
     return Optional.ofNullable(keys.get(id));
   }

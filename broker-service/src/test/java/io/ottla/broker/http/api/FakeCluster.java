@@ -2,7 +2,7 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.BatchPage;

@@ -2,13 +2,13 @@ package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.ConsumerPoll;
+import io.ottla.broker.gateway.ConsumerPoll.TopicRecords;
 import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.OffsetReset;
+import io.ottla.broker.gateway.OffsetReset.PositionReset;
 import io.ottla.broker.gateway.PartitionRecords;
-import io.ottla.broker.gateway.PositionReset;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.TopicRecords;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.Accept;
