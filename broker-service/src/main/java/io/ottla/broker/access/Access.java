@@ -2,7 +2,7 @@ package io.ottla.broker.access;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 
 /** Authorizes operations for a {@link RequestContext} against the current ACLs. Thread-safe. */
 public final class Access {
-  private final Rights rights;
+  private final AclEnforcer rights;
   private final boolean knowsCallers;
   private final Supplier<SecurityImage> image;
 
   /** @param image the lists as they are now */
   public Access(ClientSecurity settings, Supplier<SecurityImage> image, MeterRegistry meters) {
-    this.rights = new Rights(settings, operation -> denied(meters, operation).increment());
+    this.rights = new AclEnforcer(settings, operation -> denied(meters, operation).increment());
     this.knowsCallers = !settings.mechanisms().isEmpty();
     this.image = image;
     for (AclOperation operation : AclOperation.values()) {

@@ -2,7 +2,7 @@ package io.ottla.broker.access;
 
 import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
 import io.ottla.broker.group.MemberSettings;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
 import io.ottla.common.security.ResourceType;
@@ -32,7 +32,7 @@ public final class MemberOwner {
   }
 
   /** Returns a filter for the topics that a consumer's owner may read from any address. */
-  public static ReadRights readRights(Rights rights) {
+  public static ReadRights readRights(AclEnforcer rights) {
     return (image, consumer, topic) -> {
       Caller owner = rights.areLimited() ? of(consumer) : null;
       return owner == null || rights.allow(image, owner, AclOperation.READ, ResourceType.TOPIC, topic);

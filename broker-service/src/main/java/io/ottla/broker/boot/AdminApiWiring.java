@@ -12,9 +12,9 @@ import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.ApiFilter;
+import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.BaseUrl;
 import io.ottla.broker.http.api.BodyReader;
-import io.ottla.broker.http.api.ClientEntrance;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.v2.ConsumerBody;
 import io.ottla.broker.http.api.v3.Resources;
@@ -80,7 +80,8 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
 
   AdminApiWiring(ClientGateways gateways, BrokerView view, NodeConfig config) {
     bodies = new BodyReader(config.http().maxBodyBytes());
-    Function<HttpServletRequest, AuthorizedAdmin> admin = request -> gateways.admin(ClientEntrance.context(request));
+    Function<HttpServletRequest, AuthorizedAdmin> admin =
+        request -> gateways.admin(AuthenticationFilter.context(request));
     arguments.put(TopicAdmin.class, admin.andThen(TopicAdmin::new));
     arguments.put(ConfigAdmin.class, admin.andThen(ConfigAdmin::new));
     arguments.put(BrokerAdmin.class, admin.andThen(BrokerAdmin::new));
@@ -89,13 +90,13 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
     arguments.put(SecurityAdmin.PasswordChange.class,
         request -> new SecurityAdmin.PasswordChange(admin.apply(request), user(request)));
     arguments.put(GroupAdmin.class,
-        request -> new GroupAdmin(gateways, ClientEntrance.context(request), ApiFilter.memory(request)));
+        request -> new GroupAdmin(gateways, AuthenticationFilter.context(request), ApiFilter.memory(request)));
     arguments.put(Resources.class, request -> new Resources(BaseUrl.v3(request) + "/clusters", view.clusterId(),
         ClientListener.namesConfluent(request)));
-    arguments.put(RecordGateway.class, request -> gateways.records(ClientEntrance.context(request)));
-    arguments.put(GroupGateway.class, request -> gateways.groups(ClientEntrance.context(request)));
-    arguments.put(BrokerView.class, request -> gateways.view(ClientEntrance.context(request)));
-    arguments.put(RequestContext.class, ClientEntrance::context);
+    arguments.put(RecordGateway.class, request -> gateways.records(AuthenticationFilter.context(request)));
+    arguments.put(GroupGateway.class, request -> gateways.groups(AuthenticationFilter.context(request)));
+    arguments.put(BrokerView.class, request -> gateways.view(AuthenticationFilter.context(request)));
+    arguments.put(RequestContext.class, AuthenticationFilter::context);
     arguments.put(HeldMemory.class, ApiFilter::memory);
     arguments.put(ClientListener.class, ClientListener::of);
     arguments.put(BaseUrl.class, BaseUrl::of);

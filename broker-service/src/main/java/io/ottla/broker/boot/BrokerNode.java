@@ -1,6 +1,6 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.access.ForwardedRights;
+import io.ottla.broker.access.ForwardedAuthorizer;
 import io.ottla.broker.access.MemberOwner;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
@@ -35,7 +35,7 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.LiveBrokerView;
 import io.ottla.broker.runtime.ReplicaManager;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
@@ -78,7 +78,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private final Consumer<Throwable> onFatal;
   private final NodeFaults faults;
   private final MemoryBudget memory;
-  private final Rights rights;
+  private final AclEnforcer rights;
   private final BrokerSession session;
   private final ActiveController activeController = new ActiveController();
   private final ControllerClient controllers;
@@ -123,7 +123,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.onFatal = onFatal;
     this.faults = faults;
     this.memory = memory;
-    this.rights = new Rights(config.security(), _ -> {});
+    this.rights = new AclEnforcer(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);
     this.controllers = new ControllerClient(config.bootstrapServers(), config.broker().sessionMs(), clock,
         activeController, faults, server.credentials(), resilience);
@@ -187,7 +187,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
-          new ForwardedRights(rights, view()), peers)
+          new ForwardedAuthorizer(rights, view()), peers)
           .addTo(server);
       new AppliedEndpoint(catalog).addTo(server);
       HeartbeatLoop beat = new HeartbeatLoop(session, controllers, time, config.broker().heartbeatMs(),
@@ -260,7 +260,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   }
 
   /** What clients may do, as nodes decide it among themselves. */
-  public Rights rights() {
+  public AclEnforcer rights() {
     return rights;
   }
 

@@ -4,15 +4,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.Access;
 import io.ottla.broker.access.AccessTokens;
 import io.ottla.broker.access.Admission;
+import io.ottla.broker.access.Authenticator;
 import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.SecurityWarnings;
 import io.ottla.broker.access.Throttle;
 import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.GatewayFactory;
-import io.ottla.broker.http.api.ClientEntrance;
-import io.ottla.broker.http.api.Entrance;
+import io.ottla.broker.http.api.AuthenticationFilter;
+import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.Listener;
@@ -64,10 +64,11 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Logins logins(NodeConfig config, BrokerView view, SslBundles bundles, Environment environment, MeterRegistry meters) {
+  Authenticator authenticator(NodeConfig config, BrokerView view, SslBundles bundles, Environment environment,
+      MeterRegistry meters) {
     ClientSecurity settings = config.security();
     warnOfOpenListeners(config);
-    return new Logins(settings, () -> view.image().security(),
+    return new Authenticator(settings, () -> view.image().security(),
         settings.mechanisms().contains(Mechanism.BEARER)
             ? new AccessTokens(settings.issuer(), new PemBundles(bundles, environment), MonotonicClock.system()) : null,
         MonotonicClock.system(), System::currentTimeMillis, meters);
@@ -80,8 +81,8 @@ class ClientAccessWiring {
   }
 
   @Bean
-  Entrance entrance(NodeConfig config, Logins logins, Admission admission) {
-    return new ClientEntrance(config.security().mechanisms(), logins, admission,
+  RequestFilter authenticationFilter(NodeConfig config, Authenticator authenticator, Admission admission) {
+    return new AuthenticationFilter(config.security().mechanisms(), authenticator, admission,
         ClientApiWiring.byPort(config, (at, _) -> at.name()));
   }
 

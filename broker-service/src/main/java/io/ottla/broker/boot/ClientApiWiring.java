@@ -9,13 +9,13 @@ import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.AdmissionFilter;
 import io.ottla.broker.http.api.ApiFilter;
-import io.ottla.broker.http.api.ClientEntrance;
+import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.DirectHandler;
-import io.ottla.broker.http.api.Entrance;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.PerRequest;
+import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.v2.AdminController;
 import io.ottla.broker.http.api.v2.ConsumerOffsetsController;
@@ -72,7 +72,8 @@ public class ClientApiWiring {
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {
     return new StartedInterceptor(view,
-        (request, topic) -> access.require(ClientEntrance.context(request), AclOperation.DESCRIBE, ResourceType.TOPIC,
+        (request, topic) -> access.require(AuthenticationFilter.context(request), AclOperation.DESCRIBE,
+            ResourceType.TOPIC,
             topic));
   }
 
@@ -96,11 +97,12 @@ public class ClientApiWiring {
    */
   @Bean
   FilterRegistrationBean<ApiFilter> apiFilter(NodeConfig config, MemoryBudget memory,
-      ObjectProvider<Entrance> entrance, ObjectProvider<DirectHandler> direct, ObjectProvider<ErrorCounters> errors) {
+      ObjectProvider<RequestFilter> authenticationFilter, ObjectProvider<DirectHandler> direct,
+      ObjectProvider<ErrorCounters> errors) {
     SingletonSupplier<ErrorCounters> counters = SingletonSupplier.of(errors::getObject);
     FilterRegistrationBean<ApiFilter> registration = new FilterRegistrationBean<>(
         new ApiFilter(new AdmissionFilter(config.http().maxBodyBytes(), memory),
-            SingletonSupplier.of(entrance::getObject),
+            SingletonSupplier.of(authenticationFilter::getObject),
             SingletonSupplier.of(direct::getObject),
             byPort(config, (at, dialect) -> new ClientListener(dialect, config.published(at), config.namesDialect(at))),
             code -> counters.obtain().accept(code)));

@@ -44,7 +44,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   private final BrokerView view;
   private final LeaderRouter router;
-  private final LeaderNews news;
+  private final LeaderWaits news;
   private final BatchSender sender;
   private final Map<UUID, ProduceRules> rules;
   private final MonotonicClock clock;
@@ -66,7 +66,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.sender = new BatchSender(loop);
     this.view = view;
     this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
-    this.news = new LeaderNews();
+    this.news = new LeaderWaits();
     this.rules = new ConcurrentHashMap<>();
     this.batchers = new ConcurrentHashMap<>();
     this.clock = clock;

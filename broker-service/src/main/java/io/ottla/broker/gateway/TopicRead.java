@@ -42,7 +42,7 @@ final class TopicRead {
   private final TopicReadCommand command;
   private final UUID topicId;
   private final LeaderRouter router;
-  private final LeaderNews news;
+  private final LeaderWaits news;
   private final IntFunction<PartitionOffsets> offsets;
   private final HeldMemory memory;
   private final long heldBefore;
@@ -82,7 +82,7 @@ final class TopicRead {
    * @param partitions how many the topic has
    * @param offsets asks for a partition's readable range
    */
-  TopicRead(TopicReadCommand command, UUID topicId, int partitions, LeaderRouter router, LeaderNews news,
+  TopicRead(TopicReadCommand command, UUID topicId, int partitions, LeaderRouter router, LeaderWaits news,
       IntFunction<PartitionOffsets> offsets, HeldMemory memory) {
     this.command = command;
     this.topicId = topicId;

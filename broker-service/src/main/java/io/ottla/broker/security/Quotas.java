@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * What each user has used of the quotas of this broker. A user without a quota of that kind has the default one, which
- * each has for itself. Any thread.
+ * The token buckets of this broker's users. A user without a quota of some kind gets a bucket of its own at the default
+ * rate. Thread-safe.
  */
 public final class Quotas {
   /** Bytes per second of requests that write. */
@@ -26,7 +26,7 @@ public final class Quotas {
 
   private record Use(String principal, String key) {}
 
-  private final Map<Use, Allowance> allowances = new ConcurrentHashMap<>();
+  private final Map<Use, TokenBucket> buckets = new ConcurrentHashMap<>();
 
   /**
    * Uses an amount, unless the wait for it is longer than the caller would wait.
@@ -39,44 +39,43 @@ public final class Quotas {
       return 0;
     }
     Use use = new Use(caller.principal(), key);
-    Allowance allowance = allowances.get(use);
-    if (allowance == null) {
+    TokenBucket bucket = buckets.get(use);
+    if (bucket == null) {
       forget(nowMs);
-      allowance = allowances.computeIfAbsent(use, _ -> new Allowance(perSecond, nowMs));
+      bucket = buckets.computeIfAbsent(use, _ -> new TokenBucket(perSecond, nowMs));
     }
-    synchronized (allowance) {
-      return allowance.take(amount, maxWaitMs, perSecond, nowMs);
+    synchronized (bucket) {
+      return bucket.take(amount, maxWaitMs, perSecond, nowMs);
     }
   }
 
   /**
-   * Makes room when there is none: first those go whose allowance is whole, who lose nothing, then those who owe
-   * nothing, then all.
+   * Evicts buckets when there are too many: first full ones, then those that are not in debt, then all.
    */
   private void forget(long nowMs) {
-    if (allowances.size() < MOST) {
+    if (buckets.size() < MOST) {
       return;
     }
-    forget(allowance -> allowance.isWhole(nowMs));
-    if (allowances.size() >= MOST) {
-      forget(allowance -> !allowance.isOwed());
+    forget(bucket -> bucket.isFull(nowMs));
+    if (buckets.size() >= MOST) {
+      forget(bucket -> !bucket.isInDebt());
     }
-    if (allowances.size() >= MOST) {
-      allowances.clear();
+    if (buckets.size() >= MOST) {
+      buckets.clear();
     }
   }
 
-  private void forget(Predicate<Allowance> which) {
-    allowances.values().removeIf(allowance -> {
-      synchronized (allowance) {
-        return which.test(allowance);
+  private void forget(Predicate<TokenBucket> which) {
+    buckets.values().removeIf(bucket -> {
+      synchronized (bucket) {
+        return which.test(bucket);
       }
     });
   }
 
   /** How many uses are remembered. */
   int remembered() {
-    return allowances.size();
+    return buckets.size();
   }
 
   /** What a user may use per second, null when there is no limit. */

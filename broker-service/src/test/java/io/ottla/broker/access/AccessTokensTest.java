@@ -99,9 +99,9 @@ class AccessTokensTest {
     }
   }
 
-  private Logins logins() {
+  private Authenticator authenticator() {
     ClientSecurity security = NodeSettings.read(settings).security();
-    return new Logins(security, () -> image, new AccessTokens(security.issuer(), bundles, () -> elapsedMs),
+    return new Authenticator(security, () -> image, new AccessTokens(security.issuer(), bundles, () -> elapsedMs),
         () -> elapsedMs, () -> NOW_SECONDS * 1_000 + elapsedMs, new SimpleMeterRegistry());
   }
 
@@ -121,20 +121,20 @@ class AccessTokensTest {
     return Base64URL.encode(JSONObjectUtils.toJSONString(members));
   }
 
-  private static Caller caller(Logins logins, String token) {
-    return logins.authenticate(new Credentials.Bearer(token), HOST, new Object()).caller();
+  private static Caller caller(Authenticator authenticator, String token) {
+    return authenticator.authenticate(new Credentials.Bearer(token), HOST, new Object()).caller();
   }
 
-  private static void assertFails(Logins logins, String token, ErrorCode code) {
-    assertThatThrownBy(() -> caller(logins, token)).isInstanceOfSatisfying(OttlaException.class,
+  private static void assertFails(Authenticator authenticator, String token, ErrorCode code) {
+    assertThatThrownBy(() -> caller(authenticator, token)).isInstanceOfSatisfying(OttlaException.class,
         e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(code));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "'typ':'JWT'", "'typ':'at+jwt'", "'typ':'application/at+jwt'", "'alg':'Ed25519'"})
   void accessTokensAreAccepted(String header) throws Exception {
-    try (Logins logins = logins()) {
-      assertThat(caller(logins, token(header, "'typ':'Bearer'")).principal()).isEqualTo("User:alice");
+    try (Authenticator authenticator = authenticator()) {
+      assertThat(caller(authenticator, token(header, "'typ':'Bearer'")).principal()).isEqualTo("User:alice");
     }
   }
 
@@ -156,8 +156,8 @@ class AccessTokensTest {
       """)
   void theAuditLogHasTheReasonForEachRejectedToken(String header, String claims, String reason) throws Exception {
     String token = token(header, claims);
-    try (Logins logins = logins(); AuditLines audit = new AuditLines()) {
-      assertFails(logins, token, ErrorCode.AUTHENTICATION_FAILED);
+    try (Authenticator authenticator = authenticator(); AuditLines audit = new AuditLines()) {
+      assertFails(authenticator, token, ErrorCode.AUTHENTICATION_FAILED);
       assertThat(audit.of("login_refused")).singleElement().asString().contains(reason).doesNotContain(token);
     }
   }
@@ -166,9 +166,9 @@ class AccessTokensTest {
   void aTokenSignedWithAnotherKeyOrMalformedIsRejected() throws Exception {
     key = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
     String forged = token("", "");
-    try (Logins logins = logins()) {
+    try (Authenticator authenticator = authenticator()) {
       for (String token : List.of(forged, forged.substring(0, forged.length() - 10), "opaque", "a.b.c", "")) {
-        assertFails(logins, token, ErrorCode.AUTHENTICATION_FAILED);
+        assertFails(authenticator, token, ErrorCode.AUTHENTICATION_FAILED);
       }
     }
   }
@@ -178,21 +178,21 @@ class AccessTokensTest {
     String published = keySet;
     keySet = "";
     String token = token("", "");
-    try (Logins logins = logins()) {
-      IntStream.range(0, 10).forEach(_ -> assertFails(logins, token, ErrorCode.BUSY));
+    try (Authenticator authenticator = authenticator()) {
+      IntStream.range(0, 10).forEach(_ -> assertFails(authenticator, token, ErrorCode.BUSY));
       assertThat(fetches).hasSize(2);
       keySet = published;
       elapsedMs += 2_000;
-      assertThat(caller(logins, token).principal()).isEqualTo("User:alice");
+      assertThat(caller(authenticator, token).principal()).isEqualTo("User:alice");
     }
   }
 
   @Test
   void unknownKeysCauseTwoFetchesPerWindow() throws Exception {
-    try (Logins logins = logins()) {
+    try (Authenticator authenticator = authenticator()) {
       for (int window = 1; window <= 2; window++) {
         for (int i = 0; i < 10; i++) {
-          assertFails(logins, token("'kid':'unknown-" + i + "'", ""), ErrorCode.AUTHENTICATION_FAILED);
+          assertFails(authenticator, token("'kid':'unknown-" + i + "'", ""), ErrorCode.AUTHENTICATION_FAILED);
         }
         assertThat(fetches).hasSize(2 * window);
         elapsedMs += 30_000;
@@ -202,17 +202,17 @@ class AccessTokensTest {
 
   @Test
   void duringAnOutageKnownKeysWorkAndANewKeyIsRetriable() throws Exception {
-    try (Logins logins = logins()) {
-      caller(logins, token("", ""));
+    try (Authenticator authenticator = authenticator()) {
+      caller(authenticator, token("", ""));
       String ofOldKey = token("", "'jti':'2'");
       rotateKey("two");
       String published = keySet;
       keySet = "<html>";
-      assertFails(logins, token("'kid':'two'", ""), ErrorCode.BUSY);
-      assertThat(caller(logins, ofOldKey).principal()).isEqualTo("User:alice");
+      assertFails(authenticator, token("'kid':'two'", ""), ErrorCode.BUSY);
+      assertThat(caller(authenticator, ofOldKey).principal()).isEqualTo("User:alice");
       keySet = published;
       elapsedMs += 30_000;
-      assertThat(caller(logins, token("'kid':'two'", "")).principal()).isEqualTo("User:alice");
+      assertThat(caller(authenticator, token("'kid':'two'", "")).principal()).isEqualTo("User:alice");
     }
   }
 
@@ -227,8 +227,8 @@ class AccessTokensTest {
   void aClaimIsFoundByNameOrByPath(String setting, String claims, String group) throws Exception {
     settings.put("sasl.oauthbearer.groups.claim.name", setting);
     settings.put("sasl.oauthbearer.sub.claim.name", "kubernetes.io.serviceaccount.name");
-    try (Logins logins = logins()) {
-      Caller caller = caller(logins, token("", claims + ",'kubernetes.io':{'serviceaccount':{'name':'cart'}}"));
+    try (Authenticator authenticator = authenticator()) {
+      Caller caller = caller(authenticator, token("", claims + ",'kubernetes.io':{'serviceaccount':{'name':'cart'}}"));
       assertThat(caller.principal()).isEqualTo("User:cart");
       assertThat(caller.groups()).containsExactly(group);
     }
@@ -239,19 +239,19 @@ class AccessTokensTest {
     List<String> groups = IntStream.range(0, 200).mapToObj(i -> "'" + new UUID(1, i) + "'").toList();
     String token = token("", "'groups':" + groups);
     assertThat(token).hasSizeGreaterThan(10_000);
-    try (Logins logins = logins()) {
-      assertThat(caller(logins, token).groups()).hasSize(200);
+    try (Authenticator authenticator = authenticator()) {
+      assertThat(caller(authenticator, token).groups()).hasSize(200);
     }
   }
 
   @Test
   void aCachedTokenIsRejectedWhenItsUserIsDisabled() throws Exception {
     String token = token("", "");
-    try (Logins logins = logins()) {
-      caller(logins, token);
+    try (Authenticator authenticator = authenticator()) {
+      caller(authenticator, token);
       image = new SecurityImage(1, image.users().plus("alice", new User("alice", "v", false)), image.keys(),
           image.acls(), image.quotas());
-      assertFails(logins, token, ErrorCode.AUTHENTICATION_FAILED);
+      assertFails(authenticator, token, ErrorCode.AUTHENTICATION_FAILED);
     }
   }
 
@@ -268,20 +268,20 @@ class AccessTokensTest {
     Path tokenFile = Files.writeString(directory.resolve("token"), "first\n");
     settings.put("sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:" + https.getAddress().getPort() + "/keys");
     settings.put("sasl.oauthbearer.jwks.endpoint.token.file", tokenFile.toString());
-    try (Logins withoutCa = logins()) {
+    try (Authenticator withoutCa = authenticator()) {
       assertFails(withoutCa, token("", ""), ErrorCode.BUSY);
     }
 
     settings.put("sasl.oauthbearer.jwks.endpoint.ssl.bundle", "issuer");
-    assertThatThrownBy(this::logins).isInstanceOf(ConfigException.class)
+    assertThatThrownBy(this::authenticator).isInstanceOf(ConfigException.class)
         .hasMessageContaining("spring.ssl.bundle.pem.issuer.truststore.certificate");
     bundles.registerBundle("issuer", SslBundle
         .of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificate(directory.resolve("tls.crt").toString()))));
-    try (Logins logins = logins()) {
-      caller(logins, token("", ""));
+    try (Authenticator authenticator = authenticator()) {
+      caller(authenticator, token("", ""));
       Files.writeString(tokenFile, "second\n");
       rotateKey("two");
-      caller(logins, token("'kid':'two'", ""));
+      caller(authenticator, token("'kid':'two'", ""));
     }
     assertThat(fetches).containsExactly("Bearer first", "Bearer second");
   }

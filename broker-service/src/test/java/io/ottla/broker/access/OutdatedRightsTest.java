@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -34,7 +34,7 @@ class OutdatedRightsTest {
   private static final GroupCall<?> DESCRIBES = new GroupCall.DescribeGroup("ga");
 
   private final List<AclOperation> denied = new ArrayList<>();
-  private final Rights rights = new Rights(
+  private final AclEnforcer rights = new AclEnforcer(
       NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
           "127.0.0.1:1", "listeners", "CLIENT://127.0.0.1:1,INTERNAL://127.0.0.1:2", "authentication.mechanisms",
           "basic", "super.users", "User:admin", "authorizer", "acl")).security(),
@@ -43,7 +43,7 @@ class OutdatedRightsTest {
   private final UUID topic = log.create("orders", 1, 1);
   private MetadataImage known = log.image();
   private boolean cutOff;
-  private final ForwardedRights forwarded = new ForwardedRights(rights, new MetadataLogView(1, log) {
+  private final ForwardedAuthorizer forwarded = new ForwardedAuthorizer(rights, new MetadataLogView(1, log) {
     @Override
     public MetadataImage image() {
       return known;

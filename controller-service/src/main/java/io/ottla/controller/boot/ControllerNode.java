@@ -1,6 +1,6 @@
 package io.ottla.controller.boot;
 
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.QuorumMember;
@@ -133,7 +133,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   public static ControllerNode start(NodeConfig config, InternalServer server, RuntimeObserver observer,
       MonotonicClock clock, FatalHandler fatal, NodeFaults faults) {
     ControllerNode node = new ControllerNode(config, server.credentials(), observer, clock, fatal, faults);
-    ControllerRoutes.addTo(server, node, clock, new Rights(config.security(), _ -> {}));
+    ControllerRoutes.addTo(server, node, clock, new AclEnforcer(config.security(), _ -> {}));
     node.starter.start();
     return node;
   }

@@ -3,7 +3,7 @@ package io.ottla.controller.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.NodeSettings;
 import io.ottla.common.error.ErrorCode;
@@ -64,7 +64,7 @@ final class QuorumRequestsTest {
 
   private Controller serving() throws Exception {
     Controller controller = hand.leader(3);
-    ControllerRoutes.addTo(server, new Host(controller), () -> 0, new Rights(OPEN, _ -> {}));
+    ControllerRoutes.addTo(server, new Host(controller), () -> 0, new AclEnforcer(OPEN, _ -> {}));
     return controller;
   }
 

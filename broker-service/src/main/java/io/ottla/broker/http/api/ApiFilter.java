@@ -42,24 +42,25 @@ public final class ApiFilter implements Filter {
       + "frame-ancestors 'none'";
 
   private final AdmissionFilter admission;
-  private final Supplier<Entrance> entrance;
+  private final Supplier<RequestFilter> authenticationFilter;
   private final Supplier<DirectHandler> direct;
   private final IntFunction<ClientListener> listeners;
   private final IntConsumer errors;
   private volatile boolean stopping;
 
   /**
-   * @param entrance lets clients in, but for those that only ask whether the broker is well
+   * @param authenticationFilter authenticates all requests except health probes
    * @param direct is asked before everything that stands behind this filter
    * @param listeners by their ports
    * @param errors counts each {@code error_code} that a client is told
    */
-  public ApiFilter(AdmissionFilter admission, Supplier<Entrance> entrance, Supplier<DirectHandler> direct,
+  public ApiFilter(AdmissionFilter admission, Supplier<RequestFilter> authenticationFilter,
+      Supplier<DirectHandler> direct,
       IntFunction<ClientListener> listeners, IntConsumer errors) {
     this.listeners = listeners;
     this.errors = errors;
     this.admission = admission;
-    this.entrance = entrance;
+    this.authenticationFilter = authenticationFilter;
     this.direct = direct;
   }
 
@@ -121,7 +122,7 @@ public final class ApiFilter implements Filter {
       chain.doFilter(served, response);
       return;
     }
-    entrance.get().enter(served, response, () -> {
+    authenticationFilter.get().enter(served, response, () -> {
       request.setAttribute(DISPATCHED, true);
       if (!direct.get().handle(served, response)) {
         chain.doFilter(served, response);

@@ -45,7 +45,7 @@ public final class ErrorAdvice {
   @ExceptionHandler
   void rejected(OttlaException failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     boolean unhosted = failure.code() == ErrorCode.UNKNOWN_TOPIC && ApiPath.isV3(request.getRequestURI());
-    ClientEntrance.refuse(request, response, unhosted ? PathParameters.unhosted() : failure);
+    AuthenticationFilter.refuse(request, response, unhosted ? PathParameters.unhosted() : failure);
   }
 
   /** Reports the violation of the alphabetically first field, so that a body always gets the same response. */

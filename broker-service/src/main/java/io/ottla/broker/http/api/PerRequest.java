@@ -15,6 +15,6 @@ public final class PerRequest<T> {
 
   /** Returns the gateway that acts for the client of this request. */
   public T of(HttpServletRequest request) {
-    return bind.apply(ClientEntrance.context(request));
+    return bind.apply(AuthenticationFilter.context(request));
   }
 }

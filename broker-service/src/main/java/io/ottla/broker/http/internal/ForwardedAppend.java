@@ -1,6 +1,6 @@
 package io.ottla.broker.http.internal;
 
-import io.ottla.broker.access.ForwardedRights;
+import io.ottla.broker.access.ForwardedAuthorizer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.PartitionService;
@@ -68,7 +68,7 @@ final class ForwardedAppend {
   }
 
   /** Appends if the clients may write; the answer follows when the acks are there. Waits for no other node. */
-  void serve(PartitionService partitions, ForwardedRights rights, HeldMemory held) {
+  void serve(PartitionService partitions, ForwardedAuthorizer rights, HeldMemory held) {
     boolean allowed = true;
     for (ForwardAppendRequest.Item item : header.items()) {
       allowed &= rights.allowNow(header.clients(), AclOperation.WRITE, item.topicId());

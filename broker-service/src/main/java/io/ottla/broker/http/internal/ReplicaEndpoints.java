@@ -1,7 +1,7 @@
 package io.ottla.broker.http.internal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.broker.access.ForwardedRights;
+import io.ottla.broker.access.ForwardedAuthorizer;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.coordinator.GroupCallJson;
 import io.ottla.broker.coordinator.GroupCalls;
@@ -59,7 +59,7 @@ public final class ReplicaEndpoints {
   private final BrokerSession session;
   private final int maxBodyBytes;
   private final MemoryBudget memory;
-  private final ForwardedRights rights;
+  private final ForwardedAuthorizer rights;
   private final StreamLoop streams;
 
   /**
@@ -70,7 +70,7 @@ public final class ReplicaEndpoints {
    * @param streams reads what other brokers ask
    */
   public ReplicaEndpoints(ReplicaManager replicas, GroupCalls groups, BrokerSession session, int maxBodyBytes,
-      MemoryBudget memory, ForwardedRights rights, StreamLoop streams) {
+      MemoryBudget memory, ForwardedAuthorizer rights, StreamLoop streams) {
     this.rights = rights;
     this.streams = streams;
     this.replicas = replicas;

@@ -55,7 +55,7 @@ final class AdmissionFilterTest {
   private void send(Runnable handler, Supplier<MockHttpServletRequest> requests,
       List<MockHttpServletResponse> responses) {
     ApiFilter filter =
-        new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), () -> (_, _, way) -> way.go(),
+        new ApiFilter(new AdmissionFilter(1_000_000, MemoryBudget.unlimited()), () -> (_, _, chain) -> chain.proceed(),
             () -> (_, _) -> {
               handler.run();
               return true;

@@ -2,7 +2,7 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.access.MemberOwner;
 import io.ottla.broker.boot.TestCertificate;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;
@@ -54,7 +54,7 @@ final class ClosedServer implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(Map.of("ssl.bundle.client", "web", "authentication.mechanisms",
         "basic", "authorizer", "acl", "super.users", "User:admin"));
     settings.putAll(more);
-    cluster = new FakeCluster(MemberOwner.readRights(new Rights(ApiServer.config(settings).security(), _ -> {})));
+    cluster = new FakeCluster(MemberOwner.readRights(new AclEnforcer(ApiServer.config(settings).security(), _ -> {})));
     reset();
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--spring.ssl.bundle.pem.web.keystore.certificate=" + directory.resolve("tls.crt"));

@@ -2,7 +2,7 @@ package io.ottla.controller.http.inbound;
 
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.Role;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -43,9 +43,9 @@ final class ClusterEndpoints {
 
   private final ControllerHost host;
   private final MonotonicClock clock;
-  private final Rights rights;
+  private final AclEnforcer rights;
 
-  ClusterEndpoints(ControllerHost host, MonotonicClock clock, Rights rights) {
+  ClusterEndpoints(ControllerHost host, MonotonicClock clock, AclEnforcer rights) {
     this.rights = rights;
     this.host = host;
     this.clock = clock;

@@ -1,6 +1,6 @@
 package io.ottla.controller.http.inbound;
 
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.InternalExchange;
@@ -41,7 +41,7 @@ public final class ControllerRoutes {
   }
 
   /** @param rights authorizes the clients on whose behalf brokers send admin requests */
-  public static void addTo(InternalServer server, ControllerHost host, MonotonicClock clock, Rights rights) {
+  public static void addTo(InternalServer server, ControllerHost host, MonotonicClock clock, AclEnforcer rights) {
     ControllerRoutes routes = new ControllerRoutes(host, server);
     new RaftEndpoints(host).addTo(routes);
     new ClusterEndpoints(host, clock, rights).addTo(routes);

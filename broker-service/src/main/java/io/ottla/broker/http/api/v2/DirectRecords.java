@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.Accept;
-import io.ottla.broker.http.api.ClientEntrance;
+import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.QueryParameters;
@@ -79,7 +79,7 @@ public final class DirectRecords implements DirectHandler {
     if (!read) {
       Accept.requireJson(request);
     }
-    RecordGateway records = gateways.records(ClientEntrance.context(request));
+    RecordGateway records = gateways.records(AuthenticationFilter.context(request));
     if (partition == null && read) {
       topicReads.read(records, topic, request, response);
     } else if (partition == null) {

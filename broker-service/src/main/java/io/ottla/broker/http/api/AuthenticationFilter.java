@@ -2,8 +2,8 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.Authentication;
+import io.ottla.broker.access.Authenticator;
 import io.ottla.broker.access.Credentials;
-import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.RequestUsage;
 import io.ottla.broker.admission.UserLimits.TooManyConnectionsException;
@@ -24,17 +24,17 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP adapter of {@link Logins} and {@link Admission}. It authenticates and admits a request before its body is
- * read.
+ * The HTTP adapter of {@link Authenticator} and {@link Admission}. It authenticates and admits a request before its
+ * body is read.
  */
-public final class ClientEntrance implements Entrance {
+public final class AuthenticationFilter implements RequestFilter {
   /** Request attribute with this object, for responses that need its authentication challenges. */
-  private static final String ENTRANCE = "io.ottla.entrance";
+  private static final String FILTER = "io.ottla.authentication";
   /** Request attribute with the {@link RequestContext}. */
   private static final String CONTEXT = "io.ottla.context";
 
   private final Set<Mechanism> mechanisms;
-  private final Logins logins;
+  private final Authenticator authenticator;
   private final Admission admission;
   private final IntFunction<String> listeners;
 
@@ -42,20 +42,21 @@ public final class ClientEntrance implements Entrance {
    * @param mechanisms the enabled authentication mechanisms
    * @param listeners returns the name of the listener on a port
    */
-  public ClientEntrance(Set<Mechanism> mechanisms, Logins logins, Admission admission, IntFunction<String> listeners) {
+  public AuthenticationFilter(Set<Mechanism> mechanisms, Authenticator authenticator, Admission admission,
+      IntFunction<String> listeners) {
     this.listeners = listeners;
     this.mechanisms = mechanisms;
-    this.logins = logins;
+    this.authenticator = authenticator;
     this.admission = admission;
   }
 
   @Override
-  public void enter(HttpServletRequest request, HttpServletResponse response, Way way)
+  public void enter(HttpServletRequest request, HttpServletResponse response, Chain chain)
       throws IOException, ServletException {
-    request.setAttribute(ENTRANCE, this);
+    request.setAttribute(FILTER, this);
     RequestContext context;
     try {
-      Authentication authentication = logins.authenticate(credentials(request), request.getRemoteAddr(),
+      Authentication authentication = authenticator.authenticate(credentials(request), request.getRemoteAddr(),
           request.getServletConnection());
       context = admission.admit(authentication, listeners.apply(request.getLocalPort()), HttpTransport.of(request));
     } catch (OttlaException e) {
@@ -64,7 +65,7 @@ public final class ClientEntrance implements Entrance {
     }
     request.setAttribute(CONTEXT, context);
     try (RequestUsage usage = context.usage()) {
-      way.go();
+      chain.proceed();
       if (usage.chargesResponse()) {
         response.flushBuffer();
       }
@@ -123,9 +124,10 @@ public final class ClientEntrance implements Entrance {
   static void refuse(HttpServletRequest request, HttpServletResponse response, OttlaException refusal)
       throws IOException {
     if (refusal.code() == ErrorCode.AUTHENTICATION_FAILED
-        && request.getAttribute(ENTRANCE) instanceof ClientEntrance entrance) {
-      entrance.mechanisms.stream().filter(mechanism -> mechanism != Mechanism.MTLS).forEach(mechanism -> response
-          .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
+        && request.getAttribute(FILTER) instanceof AuthenticationFilter authenticationFilter) {
+      authenticationFilter.mechanisms.stream().filter(mechanism -> mechanism != Mechanism.MTLS)
+          .forEach(mechanism -> response
+              .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
     }
     if (refusal instanceof TooManyConnectionsException) {
       response.setHeader("Connection", "close");

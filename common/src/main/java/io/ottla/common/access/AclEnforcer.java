@@ -31,20 +31,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides by the access control lists what clients may do, and notes what it denies. It is asked by the broker that a
- * client talks to, and again on the node where it happens: the first may not know yet of a right that was taken away.
- * Any thread.
+ * Enforces ACLs and audits denials. Both the broker that a client is connected to and the node that executes the
+ * request call it, because the first may not have applied a revocation yet. Thread-safe.
  */
-public final class Rights {
+public final class AclEnforcer {
   private final ClientSecurity settings;
   private final Consumer<AclOperation> onDenied;
   private volatile Made made;
 
-  /** The authorizer for the lists as they were last, made anew only when they change. */
+  /** The cached authorizer, which is rebuilt only when the ACLs change. */
   private record Made(long changedAt, Authorizer authorizer) {}
 
-  /** @param onDenied told of everything that is denied */
-  public Rights(ClientSecurity settings, Consumer<AclOperation> onDenied) {
+  /** @param onDenied is called for each denial */
+  public AclEnforcer(ClientSecurity settings, Consumer<AclOperation> onDenied) {
     this.settings = settings;
     this.onDenied = onDenied;
     this.made = make(SecurityImage.EMPTY);
@@ -64,7 +63,7 @@ public final class Rights {
     return known.authorizer;
   }
 
-  /** Whether lists decide; else everybody may do everything. */
+  /** Returns whether ACLs are enabled; otherwise every client has full access. */
   public boolean areLimited() {
     return settings.authorizer() == ClientSecurity.Authorizer.ACL;
   }
@@ -87,15 +86,14 @@ public final class Rights {
     return clients.isEmpty() ? null : clients;
   }
 
-  /** Whether a client may do this. */
   public boolean allow(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
     return !areLimited() || of(lists).decide(client, operation, type, name).allowed();
   }
 
   /**
-   * Goes on only if a client may do this.
+   * Returns only if the ACLs allow the operation.
    *
-   * @throws OttlaException NOT_AUTHORIZED; the same for what does not exist
+   * @throws OttlaException NOT_AUTHORIZED; whether the resource exists or not
    */
   public void require(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
     if (!areLimited()) {
@@ -110,7 +108,7 @@ public final class Rights {
     }
   }
 
-  /** As the other form, for what an administrator asks for. */
+  /** Returns only if the ACLs allow an administrative request. */
   public void require(SecurityImage lists, Caller client, AdminRequest<?> request) {
     switch (request) {
       case CreateTopicRequest create -> {

@@ -9,8 +9,8 @@ import static org.mockito.Mockito.when;
 
 import io.ottla.broker.access.Admission;
 import io.ottla.broker.access.Authentication;
+import io.ottla.broker.access.Authenticator;
 import io.ottla.broker.access.Credentials;
-import io.ottla.broker.access.Logins;
 import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.access.RequestUsage;
 import io.ottla.common.security.Caller;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
-class ClientEntranceTest {
+class AuthenticationFilterTest {
   @Test
   void aRequestIsChargedEvenIfItsClientDisconnects() {
     MockHttpServletRequest request = new MockHttpServletRequest("GET", "/topics/t/records");
@@ -29,9 +29,10 @@ class ClientEntranceTest {
     when(admission.admit(any(), any(), any())).thenReturn(new RequestContext(
         new Authentication(Caller.user("alice", "127.0.0.1"), true, () -> true), "CLIENT", HttpTransport.of(request),
         usage));
-    ClientEntrance entrance = new ClientEntrance(Set.of(), mock(Logins.class), admission, _ -> "CLIENT");
+    AuthenticationFilter authenticationFilter =
+        new AuthenticationFilter(Set.of(), mock(Authenticator.class), admission, _ -> "CLIENT");
 
-    assertThatThrownBy(() -> entrance.enter(request, new MockHttpServletResponse(), () -> {
+    assertThatThrownBy(() -> authenticationFilter.enter(request, new MockHttpServletResponse(), () -> {
       throw new IOException("Broken pipe");
     })).hasMessage("Broken pipe");
 
@@ -40,14 +41,14 @@ class ClientEntranceTest {
 
   @Test
   void theAuthorizationHeaderIsParsedIntoCredentials() {
-    assertThat(ClientEntrance.parse("basic YWxpY2U6YTpi")).isEqualTo(new Credentials.Password("alice", "a:b"));
-    assertThat(ClientEntrance.parse("Bearer  k1.secret ")).isEqualTo(new Credentials.Bearer("k1.secret"));
-    assertThat(ClientEntrance.parse("Basic !")).isInstanceOf(Credentials.Malformed.class);
+    assertThat(AuthenticationFilter.parse("basic YWxpY2U6YTpi")).isEqualTo(new Credentials.Password("alice", "a:b"));
+    assertThat(AuthenticationFilter.parse("Bearer  k1.secret ")).isEqualTo(new Credentials.Bearer("k1.secret"));
+    assertThat(AuthenticationFilter.parse("Basic !")).isInstanceOf(Credentials.Malformed.class);
   }
 
   @Test
   void anUnknownSchemeDoesNotReachTheLog() {
-    assertThat(ClientEntrance.parse("x".repeat(4_000) + " y")).isEqualTo(
+    assertThat(AuthenticationFilter.parse("x".repeat(4_000) + " y")).isEqualTo(
         new Credentials.Malformed("other", "The scheme of the Authorization header must be Basic or Bearer."));
   }
 }

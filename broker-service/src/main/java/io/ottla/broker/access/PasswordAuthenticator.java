@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * password get the same response, except on a connection that had already authenticated with the correct password.
  * Thread-safe.
  */
-final class PasswordLogins implements AutoCloseable {
+final class PasswordAuthenticator implements AutoCloseable {
   static final String WRONG = "The user name and password, or the API key and secret, are not valid.";
   private static final int MAX_VERIFIED = 10_000;
 
@@ -37,7 +37,7 @@ final class PasswordLogins implements AutoCloseable {
   /** The address is included because a proxy sends the requests of many clients over one connection. */
   private record Accepted(ByteBuffer fingerprint, String host) {}
 
-  PasswordLogins(Passwords passwords, MonotonicClock clock) {
+  PasswordAuthenticator(Passwords passwords, MonotonicClock clock) {
     this.passwords = passwords;
     this.clock = clock;
   }

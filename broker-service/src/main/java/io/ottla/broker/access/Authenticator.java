@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Authenticates requests. Every request carries its credentials, so a verified credential is cached by its HMAC until
  * it expires or its user or API key changes. Thread-safe; callers may block.
  */
-public final class Logins implements AutoCloseable {
+public final class Authenticator implements AutoCloseable {
   private static final long CACHE_BYTES = 8L << 20;
   private static final int MAX_NAME = 256;
   private static final String BASIC = name(Mechanism.BASIC);
@@ -45,7 +45,7 @@ public final class Logins implements AutoCloseable {
   private final @Nullable AccessTokens tokens;
   private final LongSupplier wallClock;
   private final MeterRegistry meters;
-  private final PasswordLogins passwords;
+  private final PasswordAuthenticator passwords;
   private final CertificateNames certificateNames;
   private final Mac hmac = newHmac();
   private final LoginCache cache = new LoginCache(CACHE_BYTES);
@@ -68,13 +68,13 @@ public final class Logins implements AutoCloseable {
    * @param tokens verifies access tokens; null if no issuer is configured
    * @param wallClock milliseconds since the epoch
    */
-  public Logins(ClientSecurity settings, Supplier<SecurityImage> image, @Nullable AccessTokens tokens,
+  public Authenticator(ClientSecurity settings, Supplier<SecurityImage> image, @Nullable AccessTokens tokens,
       MonotonicClock clock, LongSupplier wallClock, MeterRegistry meters) {
     this.settings = settings;
     this.certificateNames = settings.certificateNames();
     this.image = image;
     this.tokens = tokens;
-    this.passwords = new PasswordLogins(new Passwords(Runtime.getRuntime().availableProcessors()), clock);
+    this.passwords = new PasswordAuthenticator(new Passwords(Runtime.getRuntime().availableProcessors()), clock);
     this.wallClock = wallClock;
     this.meters = meters;
     settings.mechanisms().forEach(mechanism -> {
@@ -211,18 +211,18 @@ public final class Logins implements AutoCloseable {
 
   private Login apiKey(ApiKey key, String secret) {
     if (!key.matches(secret)) {
-      throw new RejectedCredentials(PasswordLogins.WRONG, key.id(), "wrong secret for the API key");
+      throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "wrong secret for the API key");
     }
     Login login = image.get().user(key.user()).filter(User::enabled).map(user -> Login.of(user, key)).orElseThrow(
-        () -> new RejectedCredentials(PasswordLogins.WRONG, key.id(), "user " + key.user() + " is disabled"));
+        () -> new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "user " + key.user() + " is disabled"));
     if (!isValid(login)) {
-      throw new RejectedCredentials(PasswordLogins.WRONG, key.id(), "the API key has expired");
+      throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "the API key has expired");
     }
     return login;
   }
 
   private Counter counter(String mechanism, boolean success) {
-    return Counter.builder("ottla.auth").description("Logins that were checked, without those known from before")
+    return Counter.builder("ottla.auth").description("Authentication attempts, without those answered from the cache")
         .tag("mechanism", mechanism).tag("result", success ? "success" : "failure").register(meters);
   }
 

@@ -1,24 +1,23 @@
 package io.ottla.broker.security;
 
 /**
- * How much of something may be used: it grows evenly with time, up to one second's worth. Whoever uses more than is
- * there owes it, though no more than is paid back in ten seconds, and the next has to wait until then. Not safe for
- * several threads.
+ * A token bucket that refills at the quota rate and holds up to one second of tokens. The balance may go negative by up
+ * to ten seconds of quota; later requests wait until it is back at zero. Not thread-safe.
  */
-final class Allowance {
+final class TokenBucket {
   private static final long LONGEST_MS = 10_000;
   private static final long SECOND_MS = 1_000;
 
   private double left;
   private long atMs;
 
-  Allowance(double perSecond, long nowMs) {
+  TokenBucket(double perSecond, long nowMs) {
     left = perSecond;
     atMs = nowMs;
   }
 
   /**
-   * Takes an amount, unless what is owed already takes longer to pay back than the taker waits.
+   * Takes tokens, unless the debt takes longer to repay than the caller may wait.
    *
    * @return how long to wait before the use
    */
@@ -32,13 +31,12 @@ final class Allowance {
     return waitMs;
   }
 
-  /** Whether all is there again, as if there had never been a use. */
-  boolean isWhole(long nowMs) {
+  /** Returns whether the bucket has certainly refilled, so that evicting it loses nothing. */
+  boolean isFull(long nowMs) {
     return nowMs - atMs >= LONGEST_MS + SECOND_MS;
   }
 
-  /** Whether more was used than was there. */
-  boolean isOwed() {
+  boolean isInDebt() {
     return left < 0;
   }
 }

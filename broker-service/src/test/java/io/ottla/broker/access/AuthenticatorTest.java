@@ -28,13 +28,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class LoginsTest {
+class AuthenticatorTest {
   private static final String PASSWORD = "correct horse";
   private static final String HOST = "127.0.0.2";
 
   private SecurityImage image = SecurityImage.EMPTY;
   private long nowMs;
-  private final Logins logins = new Logins(
+  private final Authenticator authenticator = new Authenticator(
       NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1", "controller.quorum.bootstrap.servers",
           "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms", "basic,mtls",
           "ssl.principal.mapping.rules", "RULE:CN=(.*)/$1/")).security(),
@@ -47,7 +47,7 @@ class LoginsTest {
 
   @AfterEach
   void close() {
-    logins.close();
+    authenticator.close();
   }
 
   /** One hash round keeps the tests fast. */
@@ -70,7 +70,7 @@ class LoginsTest {
 
   private String attempt(String password, String host, Object connection) {
     try {
-      return logins.authenticate(basic("alice", password), host, connection).caller().principal();
+      return authenticator.authenticate(basic("alice", password), host, connection).caller().principal();
     } catch (OttlaException e) {
       return e.code() + " " + e.getMessage();
     }
@@ -97,7 +97,7 @@ class LoginsTest {
   void authenticatedConnectionsAndRequestsContinueDuringBackOff() {
     Object first = new Object();
     Object second = new Object();
-    Authentication request = logins.authenticate(basic("alice", PASSWORD), HOST, first);
+    Authentication request = authenticator.authenticate(basic("alice", PASSWORD), HOST, first);
     assertThat(attempt(PASSWORD, HOST, second)).isEqualTo("User:alice");
     guessUntilBackOff();
     request.revalidate();
@@ -128,7 +128,7 @@ class LoginsTest {
   void guessesThatFindTheQueueFullCountAgainstACachedPassword() throws Exception {
     ExecutorService threads = Executors.newSingleThreadExecutor();
     User alice = alice(PASSWORD, true);
-    try (PasswordLogins passwords = new PasswordLogins(new Passwords(threads), () -> nowMs)) {
+    try (PasswordAuthenticator passwords = new PasswordAuthenticator(new Passwords(threads), () -> nowMs)) {
       passwords.verify("alice", alice, PASSWORD, fingerprint(0), HOST, new Object());
       threads.shutdown(); // rejects tasks, as a full queue does
       for (int guess = 0; guess < 4; guess++) {
@@ -141,7 +141,7 @@ class LoginsTest {
 
   @Test
   void aRequestWithAnApiKeySurvivesAPasswordChangeButNotADisabledUser() throws Exception {
-    Authentication byKey = logins.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
+    Authentication byKey = authenticator.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
     put(alice("another password", true));
     byKey.revalidate();
     put(alice("another password", false));
@@ -150,8 +150,8 @@ class LoginsTest {
 
   @Test
   void revalidationFailsAfterAPasswordChangesOrAKeyExpires() throws Exception {
-    Authentication byPassword = logins.authenticate(basic("alice", PASSWORD), HOST, new Object());
-    Authentication byKey = logins.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
+    Authentication byPassword = authenticator.authenticate(basic("alice", PASSWORD), HOST, new Object());
+    Authentication byKey = authenticator.authenticate(new Credentials.Bearer("k1.secret"), HOST, new Object());
     assertThat(byPassword.byPassword()).isTrue();
     assertThat(byKey.byPassword()).isFalse();
     nowMs = 1_000_000;
@@ -165,21 +165,21 @@ class LoginsTest {
   void aCertificateIsAuditedOnceAndRejectedWhileItsUserIsDisabled() throws Exception {
     X509Certificate certificate = TestCertificate.of("alice").certificate();
     try (AuditLines audit = new AuditLines()) {
-      Authentication request = logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object());
+      Authentication request = authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object());
       nowMs += 5_000;
-      logins.authenticate(new Credentials.Certificate(certificate), "127.0.0.3", new Object());
+      authenticator.authenticate(new Credentials.Certificate(certificate), "127.0.0.3", new Object());
       assertThat(audit.of("login")).containsExactly(
           "event=login principal=\"User:alice\" source=127.0.0.2 mechanism=mtls");
       assertThatThrownBy(
-          () -> logins.authenticate(basic("CN=alice", certificate.getSerialNumber().toString()), HOST, this))
+          () -> authenticator.authenticate(basic("CN=alice", certificate.getSerialNumber().toString()), HOST, this))
           .as("a password does not match the cached certificate").hasMessageContaining("not valid");
 
       put(alice(PASSWORD, false));
       assertThatThrownBy(request::revalidate).isInstanceOf(OttlaException.class);
-      assertThatThrownBy(() -> logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object()))
+      assertThatThrownBy(() -> authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object()))
           .hasMessage("User alice is disabled.");
       put(alice(PASSWORD, true));
-      assertThat(logins.authenticate(new Credentials.Certificate(certificate), HOST, new Object()).byPassword())
+      assertThat(authenticator.authenticate(new Credentials.Certificate(certificate), HOST, new Object()).byPassword())
           .isFalse();
     }
   }
@@ -188,7 +188,8 @@ class LoginsTest {
   void malformedCredentialsAreAudited() {
     try (AuditLines audit = new AuditLines()) {
       assertThatThrownBy(
-          () -> logins.authenticate(new Credentials.Malformed("other", "unknown scheme"), "127.0.0.4", new Object()))
+          () -> authenticator.authenticate(new Credentials.Malformed("other", "unknown scheme"), "127.0.0.4",
+              new Object()))
           .isInstanceOf(OttlaException.class);
       assertThat(audit.of("login_refused")).singleElement().asString().contains("mechanism=other");
     }
@@ -196,14 +197,14 @@ class LoginsTest {
 
   @Test
   void theCacheDistinguishesWhereTheNameEndsAndThePasswordStarts() {
-    logins.authenticate(basic("alice", PASSWORD), HOST, new Object());
-    assertThatThrownBy(() -> logins.authenticate(basic("alic", "e" + PASSWORD), HOST, new Object()))
+    authenticator.authenticate(basic("alice", PASSWORD), HOST, new Object());
+    assertThatThrownBy(() -> authenticator.authenticate(basic("alic", "e" + PASSWORD), HOST, new Object()))
         .hasMessageContaining("not valid");
   }
 
   @Test
   void aVeryLongUserNameIsRejected() {
-    assertThatThrownBy(() -> logins.authenticate(basic("x".repeat(257), PASSWORD), HOST, new Object()))
+    assertThatThrownBy(() -> authenticator.authenticate(basic("x".repeat(257), PASSWORD), HOST, new Object()))
         .hasMessageContaining("longer than 256");
   }
 

@@ -3,7 +3,7 @@ package io.ottla.broker.access;
 import io.ottla.broker.access.AuthorizedGroups.Action;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.runtime.BrokerView;
-import io.ottla.common.access.Rights;
+import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.AclOperation;
@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * an older broker. The sender may know an ACL that this broker has not applied yet, so this class blocks to catch up
  * with the metadata before it denies anything. Thread-safe.
  */
-public final class ForwardedRights {
+public final class ForwardedAuthorizer {
   private static final Duration PATIENCE = Duration.ofMillis(200);
 
-  private final Rights rights;
+  private final AclEnforcer rights;
   private final BrokerView view;
 
-  public ForwardedRights(Rights rights, BrokerView view) {
+  public ForwardedAuthorizer(AclEnforcer rights, BrokerView view) {
     this.rights = rights;
     this.view = view;
   }

@@ -1,27 +1,27 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.partition.PartitionService;
+import io.ottla.broker.partition.ReadPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.ottla.broker.partition.PartitionService;
-import io.ottla.broker.partition.ReadPosition;
-
 /**
- * Waits for news of partitions, one at a leader for all readers that stand at the same offsets. A reader whose wait
- * ended elsewhere comes back soon and finds the old one here, so that quiet leaders are not asked again and again. Also
- * knows which leaders do not answer. Any thread.
+ * Coalesces long polls: all consumers at the same offsets share one wait at a leader. A consumer whose poll ended for
+ * another reason joins the outstanding wait again, so idle leaders get few requests. The class also tracks unresponsive
+ * leaders. Thread-safe.
  */
-final class LeaderNews {
+final class LeaderWaits {
   private final Map<Wait, CompletableFuture<Boolean>> waits = new ConcurrentHashMap<>();
 
   private final Map<Integer, CompletableFuture<?>> unanswered = new ConcurrentHashMap<>();
 
   private record Wait(int leader, UUID topicId, List<ReadPosition> ends) {}
 
-  /** Completes when the leader has news, or at the latest after that time. */
+  /** Completes when the leader has new records, or after the timeout. */
   CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
       long maxWaitMs) {
     Wait wait = new Wait(leader, topicId, ends);
@@ -45,7 +45,7 @@ final class LeaderNews {
     unanswered.put(leader, answer);
   }
 
-  /** Whether a leader owes an answer for long. */
+  /** Returns whether a response of this leader is overdue. */
   boolean isSlow(int leader) {
     CompletableFuture<?> answer = unanswered.get(leader);
     return answer != null && (!answer.isDone() || !unanswered.remove(leader, answer));
