@@ -104,6 +104,17 @@ final class ArchitectureTest {
       .haveNameMatching(".*[.](BrokerView|MetadataImage|AuthorizedAdmin|AdminGateway|Access|HttpServletRequest)");
 
   @ArchTest
+  static final ArchRule ADMISSION_CONTROL_KNOWS_NO_PROTOCOL = classes().that()
+      .resideInAPackage("io.ottla.broker.admission..")
+      .should().onlyDependOnClassesThat().resideInAnyPackage("java.lang..", "java.util..", "org.jspecify..",
+          "io.ottla.common.error..", "io.ottla.common.memory..", "io.ottla.common.security..", "io.ottla.common.time..",
+          "io.ottla.broker.admission..");
+
+  @ArchTest
+  static final ArchRule TOMCAT_IS_USED_ONLY_THROUGH_ITS_PACKAGE_IN_COMMON = noClasses().should().dependOnClassesThat()
+      .resideInAnyPackage("org.apache.catalina..", "org.apache.coyote..", "org.apache.tomcat..");
+
+  @ArchTest
   static final ArchRule NOBODY_KNOWS_BOOT = noClasses().that().resideOutsideOfPackage("io.ottla.broker.boot..").should()
       .dependOnClassesThat().resideInAPackage("io.ottla.broker.boot..");
 

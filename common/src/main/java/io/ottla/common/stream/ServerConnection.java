@@ -6,19 +6,13 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.EventLoop;
-import jakarta.servlet.http.WebConnection;
+import io.ottla.common.tomcat.UpgradedSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import org.apache.coyote.http11.upgrade.InternalHttpUpgradeHandler;
-import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
-import org.apache.tomcat.util.net.NioChannel;
-import org.apache.tomcat.util.net.SSLSupport;
-import org.apache.tomcat.util.net.SecureNioChannel;
-import org.apache.tomcat.util.net.SocketEvent;
-import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,9 +21,8 @@ import org.slf4j.LoggerFactory;
  * The server side of a peer's connection. The {@link StreamLoop} reads it. Short calls run in the {@link EventLoop},
  * and others on virtual threads. The thread that completes a call writes the response through Tomcat.
  */
-public final class ServerConnection
+public final class ServerConnection extends UpgradedSocket
     implements
-      InternalHttpUpgradeHandler,
       FrameReader.Receiver,
       FrameWriter.Output,
       StreamLoop.Reading {
@@ -47,11 +40,9 @@ public final class ServerConnection
   private final Map<Long, HeldMemory> incoming = new ConcurrentHashMap<>();
   private @Nullable StreamServer server;
   private @Nullable CertifiedNode caller;
-  private @Nullable SocketWrapperBase<?> socket;
   private volatile long heardMs = nowMs();
   private volatile long stuckSinceMs;
   private volatile long endMs = Long.MAX_VALUE;
-  private volatile boolean isSecure;
   private volatile boolean isOver;
 
   /** Made by the container. */
@@ -73,55 +64,24 @@ public final class ServerConnection
     return Objects.requireNonNull(server);
   }
 
-  private SocketWrapperBase<?> socket() {
-    return Objects.requireNonNull(socket);
+  @Override
+  protected void opened(SocketChannel channel) throws IOException {
+    expandBuffers(FrameWriter.BUFFER_BYTES);
+    server().loop().serve(channel, this);
   }
 
   @Override
-  public void setSocketWrapper(SocketWrapperBase<?> wrapper) {
-    socket = wrapper;
-  }
-
-  /** Otherwise the container would use two of its threads and four system calls for each message that comes. */
-  @Override
-  public boolean hasAsyncIO() {
-    return true;
-  }
-
-  @Override
-  public void init(WebConnection connection) {
-    try {
-      NioChannel channel = (NioChannel) socket().getSocket();
-      isSecure = channel instanceof SecureNioChannel;
-      socket().getSocketBufferHandler().expand(FrameWriter.BUFFER_BYTES); // else a system call for every 8 KiB
-      server().loop().serve(channel.getIOChannel(), this);
-    } catch (IOException e) {
-      close();
-    }
-  }
-
-  @Override
-  public SocketState upgradeDispatch(SocketEvent event) {
-    try {
-      if (event != SocketEvent.OPEN_WRITE) {
-        return close();
-      }
-      if (!isStuck()) {
-        writer.flush();
-      }
-      return SocketState.ASYNC_IO;
-    } catch (IOException e) {
-      LOG.debug("event=stream_ended reason=\"{}\"", e.getMessage());
-      return close();
+  protected void drained() throws IOException {
+    if (!isStuck()) {
+      writer.flush();
     }
   }
 
   @Override
   public boolean read(ByteBuffer buffer) {
     try {
-      int most = socket().getSocketBufferHandler().getReadBuffer().capacity();
       for (int turn = 0; turn < MAX_READS; turn++) {
-        int bytes = socket().read(false, buffer.clear());
+        int bytes = readSocket(buffer.clear());
         if (bytes < 0) {
           throw new IOException("closed by the peer");
         }
@@ -129,8 +89,8 @@ public final class ServerConnection
           heardMs = nowMs();
           reader.read(buffer.flip());
         }
-        if (bytes == 0 || (bytes < most && !isSecure)) {
-          return false; // of TLS there may be more that the socket does not tell of
+        if (isDrainedBy(bytes)) {
+          return false;
         }
       }
       return true;
@@ -141,7 +101,7 @@ public final class ServerConnection
         LOG.error("event=stream_failed", e);
       }
     }
-    close();
+    closeSocket();
     return false;
   }
 
@@ -192,60 +152,52 @@ public final class ServerConnection
       writer.queued(server().loop().eventLoop());
     } else {
       answer.gone();
-      close();
+      closeSocket();
     }
   }
 
   @Override
   public void write(ByteBuffer bytes) throws IOException {
-    // The container takes all of it and keeps what the socket does not.
-    if (stuckSinceMs == 0 && socket().isReadyForWrite()) {
-      socket().write(false, bytes);
+    if (stuckSinceMs == 0 && writeSocket(bytes)) {
       isStuck();
     }
   }
 
   /** Whether the socket takes no more; then the container says when it does. */
   private boolean isStuck() throws IOException {
-    boolean left = socket().flush(false);
+    boolean left = !flushSocket();
     if (!left) {
       stuckSinceMs = 0;
     } else {
       stuckSinceMs = stuckSinceMs == 0 ? nowMs() : stuckSinceMs;
-      socket().registerWriteInterest();
+      notifyWhenDrained(); // last, because the notification clears stuckSinceMs
     }
     return left;
   }
 
   @Override
   public void failed(IOException reason) {
-    close();
-  }
-
-  /** The loop watches over it: the container forgets connections that it does not read. */
-  @Override
-  public void timeoutAsync(long now) {
+    closeSocket();
   }
 
   @Override
   public boolean expire(long nowMs, long idleSinceMs) {
     long stuck = stuckSinceMs;
     if ((stuck != 0 && stuck < nowMs - STUCK_MS) || heardMs < nowMs - IDLE_MS || nowMs > endMs) {
-      close();
+      closeSocket();
     }
     return isOver;
   }
 
   @Override
   public void close(@Nullable Throwable cause) {
-    close();
+    closeSocket();
   }
 
-  private SocketState close() {
+  @Override
+  protected void closeSocket() {
     isOver = true;
-    socket().close();
-    destroy();
-    return SocketState.CLOSED;
+    super.closeSocket();
   }
 
   @Override
@@ -253,13 +205,5 @@ public final class ServerConnection
     isOver = true;
     queue.close();
     incoming.values().forEach(HeldMemory::close);
-  }
-
-  @Override
-  public void setSslSupport(SSLSupport support) {
-  }
-
-  @Override
-  public void pause() {
   }
 }

@@ -57,13 +57,13 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection && connection.isEncrypted();
   }
 
-  /** How long the line and the headers of a request may take from their first byte on. */
+  /** Limits the time from the first byte of a request to the end of its headers. */
   public void setHeadTimeout(int ms) {
     headTimeoutMs = ms;
   }
 
   /**
-   * Whether the client has not closed its connection, as far as can be told. On the thread that handles the request.
+   * Returns false if the client is known to have disconnected. Only the request's thread may call this method.
    */
   public static boolean isConnected(ServletRequest request) {
     return !(request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) || connection.isConnected();
@@ -85,34 +85,31 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     }
   }
 
-  /** How long the client may send nothing of this request's body from now on. */
+  /** Sets the idle timeout for the rest of the request's body. */
   public static void setReadTimeout(ServletRequest request, int ms) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.setReadTimeout(ms);
     }
   }
 
-  /**
-   * Nothing more comes from the client, also for a thread that waits for it now. The answer can still be written. Any
-   * thread.
-   */
+  /** Ends the input, also for a blocked reader. The response can still be written. Thread-safe. */
   public static void endInput(ServletRequest request) {
     if (request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection) {
       connection.endInput();
     }
   }
 
-  /** Bytes of the body that have come. */
+  /** Returns the bytes of the request body that have been read. */
   public static long bytesRead(ServletRequest request) {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection ? connection.bytesRead() : 0;
   }
 
-  /** Bytes of the answer's body so far. */
+  /** Returns the bytes of the response body that have been written. */
   public static long bytesWritten(ServletRequest request) {
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection ? connection.bytesWritten() : 0;
   }
 
-  /** The stream for a body that may be long, and whose length is set. */
+  /** Returns the stream for a response body that may be long. Content-Length must be set. */
   public static OutputStream bulkOutput(HttpServletRequest request, ServletResponse response) throws IOException {
     OutputStream tomcat = response.getOutputStream();
     return request.getAttribute(CONNECTION) instanceof AnyHostProcessor connection
@@ -137,7 +134,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       http = protocol;
     }
 
-    /** Called whenever something has come. What a request waits for after its head is not counted here. */
+    /** Tomcat calls this whenever data arrives. The deadline applies only until the headers are complete. */
     @Override
     public SocketState service(SocketWrapperBase<?> socket) throws IOException {
       if (request.getStartTimeNanos() != NOT_BEGUN) {
@@ -155,10 +152,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return state;
     }
 
-    /**
-     * Tomcat asks for it between reading a head and forgetting the Content-Length that stands beside a
-     * Transfer-Encoding.
-     */
+    /** Tomcat calls this after parsing the headers, before it drops a conflicting Content-Length. */
     @Override
     protected ErrorState getErrorState() {
       int stage = request.getRequestProcessor().getStage();
@@ -169,10 +163,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return super.getErrorState();
     }
 
-    /**
-     * Only a read tells the end of a connection from silence. What the client has sent already stays for the next
-     * request.
-     */
+    /** Only a read distinguishes a closed connection from an idle one. A byte that it gets is pushed back. */
     private boolean isConnected() {
       SocketWrapperBase<?> socket = getSocketWrapper();
       if (socket == null) {
@@ -237,9 +228,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       }
     }
 
-    /**
-     * Has Tomcat check the name with letters in place of the underscores, then puts the real one where Tomcat put that.
-     */
+    /** Lets Tomcat validate the name with letters in place of the underscores, then restores the real name. */
     @Override
     protected void parseHost(MessageBytes host) {
       request.setAttribute(CONNECTION, this);

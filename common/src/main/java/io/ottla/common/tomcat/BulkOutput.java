@@ -8,12 +8,11 @@ import java.nio.channels.WritableByteChannel;
 import java.util.function.IntConsumer;
 
 /**
- * A long body of an announced length. Tomcat would write it in pieces of 8 KiB, each with a system call and a wake-up
- * of the client, so what the socket takes at once goes there directly. Waiting for the client, and failing, stay with
- * Tomcat. One thread.
+ * Writes a long body of known length directly to the socket. Tomcat would write it in pieces of 8 KiB, each with a
+ * system call and a wake-up of the client. Tomcat still handles blocking and failures. Not thread-safe.
  */
 final class BulkOutput extends FilterOutputStream {
-  /** What Tomcat gets when the socket is full; it returns when there is room again. */
+  /** When the socket is full, Tomcat gets this many bytes and blocks until it can write them. */
   private static final int WAITING_BYTES = 1024;
 
   private final WritableByteChannel socket;
@@ -34,7 +33,7 @@ final class BulkOutput extends FilterOutputStream {
   public void write(byte[] bytes, int from, int length) throws IOException {
     ByteBuffer rest = ByteBuffer.wrap(bytes, from, length);
     while (rest.hasRemaining()) {
-      out.flush(); // the head, and whatever else Tomcat holds, comes first
+      out.flush(); // the headers and any bytes that Tomcat has buffered go first
       bypassed.accept(offer(rest));
       int waiting = Math.min(rest.remaining(), WAITING_BYTES);
       out.write(bytes, rest.position(), waiting);

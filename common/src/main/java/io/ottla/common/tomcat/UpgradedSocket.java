@@ -24,8 +24,8 @@ public abstract class UpgradedSocket implements InternalHttpUpgradeHandler {
   /** Called once after the upgrade. The channel is only for registration with a selector. */
   protected abstract void opened(SocketChannel channel) throws IOException;
 
-  /** Called when the socket accepts data again after {@link #flushSocket} has returned false. */
-  protected abstract void writable() throws IOException;
+  /** Called when the socket accepts data again after {@link #notifyWhenDrained}. */
+  protected abstract void drained() throws IOException;
 
   private SocketWrapperBase<?> socket() {
     return Objects.requireNonNull(socket);
@@ -58,11 +58,12 @@ public abstract class UpgradedSocket implements InternalHttpUpgradeHandler {
 
   /** Sends the buffered bytes, and returns whether the socket took all of them. */
   protected final boolean flushSocket() throws IOException {
-    boolean remaining = socket().flush(false);
-    if (remaining) {
-      socket().registerWriteInterest();
-    }
-    return !remaining;
+    return !socket().flush(false);
+  }
+
+  /** Requests a call of {@link #drained}, which another thread may make before this method returns. */
+  protected final void notifyWhenDrained() {
+    socket().registerWriteInterest();
   }
 
   /** Closes the socket and calls {@link #destroy}. */
@@ -84,7 +85,7 @@ public abstract class UpgradedSocket implements InternalHttpUpgradeHandler {
   public final SocketState upgradeDispatch(SocketEvent event) {
     try {
       if (event == SocketEvent.OPEN_WRITE) {
-        writable();
+        drained();
         return SocketState.ASYNC_IO;
       }
     } catch (IOException e) {
