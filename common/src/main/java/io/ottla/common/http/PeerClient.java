@@ -13,6 +13,7 @@ import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -334,5 +335,43 @@ public final class PeerClient implements AutoCloseable {
   /** A provider of event loops for one class of traffic; the caller disposes it. */
   public static LoopResources loops(String trafficClass, int threads) {
     return LoopResources.create("ottla-" + trafficClass, threads, true);
+  }
+
+  /**
+   * A body that is put together on the heap while it comes in, so that the network's own buffers are free again at
+   * once. One thread at a time.
+   */
+  static final class ResponseBody {
+    private static final int MIN_BYTES = 256;
+
+    private final HeldMemory memory;
+    private byte[] bytes;
+    private int length;
+
+    /** @param announced the length, or 0 when it is unknown */
+    ResponseBody(long announced, HeldMemory memory) {
+      this.memory = memory;
+      memory.add(announced);
+      this.bytes = new byte[Math.toIntExact(announced)];
+    }
+
+    void add(DataBuffer piece) {
+      try {
+        int more = piece.readableByteCount();
+        if (bytes.length - length < more) {
+          int larger = Math.max(Math.addExact(length, more), Math.max(MIN_BYTES, 2 * bytes.length));
+          memory.add((long) larger - bytes.length);
+          bytes = Arrays.copyOf(bytes, larger);
+        }
+        piece.read(bytes, length, more);
+        length += more;
+      } finally {
+        DataBufferUtils.release(piece);
+      }
+    }
+
+    byte[] whole() {
+      return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+    }
   }
 }

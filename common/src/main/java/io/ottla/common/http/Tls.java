@@ -3,8 +3,11 @@ package io.ottla.common.http;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.tomcat.TomcatListener;
@@ -26,6 +29,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSessionContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.NoSuchSslBundleException;
@@ -207,5 +212,53 @@ public final class Tls implements MeterBinder {
   private static String password(SslBundle bundle) {
     return Objects.requireNonNullElse(bundle.getKey().getPassword(),
         Objects.requireNonNullElse(bundle.getStores().getKeyStorePassword(), ""));
+  }
+
+  /**
+   * Computes handshakes on threads of their own. On the event loop, which is Netty's way, the first ones of a process
+   * would hold up calls to all other peers, heartbeats too.
+   */
+  static final class OffLoopSslContext extends SslContext {
+    private final SslContext context;
+
+    OffLoopSslContext(SslContext context) {
+      this.context = context;
+    }
+
+    @Override
+    protected SslHandler newHandler(ByteBufAllocator buffers, String host, int port, boolean startTls) {
+      return context.newHandler(buffers, host, port, task -> Thread.ofVirtual().name("tls-handshake").start(task));
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator buffers) {
+      return context.newEngine(buffers);
+    }
+
+    @Override
+    public SSLEngine newEngine(ByteBufAllocator buffers, String host, int port) {
+      return context.newEngine(buffers, host, port);
+    }
+
+    @Override
+    public boolean isClient() {
+      return context.isClient();
+    }
+
+    @Override
+    public List<String> cipherSuites() {
+      return context.cipherSuites();
+    }
+
+    @Override
+    @SuppressWarnings("deprecation") // there is no other
+    public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
+      return context.applicationProtocolNegotiator();
+    }
+
+    @Override
+    public SSLSessionContext sessionContext() {
+      return context.sessionContext();
+    }
   }
 }

@@ -1,11 +1,11 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.http.RefusalTracker;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
+import io.ottla.common.process.RefusalTracker;
 import io.ottla.common.wire.RestartClass;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
-package io.ottla.common.http;
+package io.ottla.common.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.ottla.common.process.ProcessWatcher;
+import io.ottla.common.http.InternalServer;
 import io.ottla.common.time.MonotonicClock;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.process;
 
 /**
  * Decides from attempts to connect whether a process has ended, and when to make the next attempt; see

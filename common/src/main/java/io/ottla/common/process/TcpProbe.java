@@ -1,4 +1,4 @@
-package io.ottla.common.http;
+package io.ottla.common.process;
 
 import java.io.IOException;
 import java.net.ConnectException;

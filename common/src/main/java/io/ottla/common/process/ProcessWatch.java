@@ -1,6 +1,5 @@
-package io.ottla.common.http;
+package io.ottla.common.process;
 
-import io.ottla.common.process.ProcessWatcher;
 import io.ottla.common.time.MonotonicClock;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,8 +1,8 @@
-package io.ottla.common.http;
+package io.ottla.common.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.http.RefusalTracker.Verdict;
+import io.ottla.common.process.RefusalTracker.Verdict;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
