@@ -1,9 +1,7 @@
 package io.ottla.broker.boot;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.broker.access.Access;
-import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -14,7 +12,6 @@ import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.CrossOriginFilter;
 import io.ottla.broker.http.api.DirectHandler;
 import io.ottla.broker.http.api.ErrorAdvice;
-import io.ottla.broker.http.api.PerRequest;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.http.api.v2.AdminController;
@@ -35,7 +32,6 @@ import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ResourceType;
-import io.ottla.common.time.MonotonicClock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -60,15 +56,8 @@ import org.springframework.util.function.SingletonSupplier;
 @Import({ClientFilterWiring.class, ClientApiMvc.class, ClientAccessWiring.class, ClientApiDocumentation.class,
     AdminApiWiring.class, ErrorAdvice.class, MetadataController.class, AdminController.class, ProduceController.class,
     RecordsController.class, TopicRecordsController.class, DirectRecords.class, ConsumersController.class,
-    ConsumerOffsetsController.class, ConsumerRecordsController.class})
+    ConsumerOffsetsController.class, ConsumerRecordsController.class, ProduceRecordsController.class})
 public class ClientApiWiring {
-  @Bean
-  ProduceRecordsController produceRecordsController(ClientGateways cluster, BrokerView view, NodeConfig config,
-      ObjectMapper json, MemoryBudget memory) {
-    return new ProduceRecordsController(new PerRequest<>(cluster::records), view, config.http(), json, memory,
-        MonotonicClock.system());
-  }
-
   @Bean
   StartedInterceptor startedInterceptor(BrokerView view, Access access) {
     return new StartedInterceptor(view,

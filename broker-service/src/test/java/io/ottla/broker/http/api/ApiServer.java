@@ -157,8 +157,8 @@ final class ApiServer {
     if (request.uri().getPort() != port()) {
       return response;
     }
-    assertThat(document().differences(response)).as("differences from the OpenAPI document (description.yaml and the "
-        + "records it describes)").isEmpty();
+    assertThat(document().differences(response)).as("differences from the OpenAPI document (annotations of the "
+        + "controllers)").isEmpty();
     return response;
   }
 

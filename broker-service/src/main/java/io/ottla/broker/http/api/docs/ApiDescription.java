@@ -96,7 +96,6 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
   @Override
   public void customise(OpenAPI api) {
     Components components = api.getComponents();
-    DescriptionFile.merge(api, docs);
     RecordSchemas.declare(components);
     Arrays.stream(ResponseHeader.values()).forEach(header -> header.declare(components));
     Examples local = examples.get();

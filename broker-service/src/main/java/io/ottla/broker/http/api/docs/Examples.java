@@ -28,9 +28,11 @@ record Examples(String clusterId, List<Integer> brokers) {
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
   private static final String COLLECTION = "Collection";
 
+  /** A link or a resource name that starts with a slash is relative to the example cluster. */
   static JsonNode parse(String json) {
     try {
-      return JSON.readTree(json);
+      return JSON.readTree(json.replaceAll("'(self|related)':'/", "'$1':'http://localhost:8081/v3/clusters/c1/")
+          .replace("'resource_name':'/", "'resource_name':'crn:///kafka=c1/"));
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("This example is not valid JSON: " + json, e);
     }

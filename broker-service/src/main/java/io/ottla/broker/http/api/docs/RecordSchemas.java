@@ -65,6 +65,8 @@ public final class RecordSchemas {
   record ProducedHeader(String key, @Nullable String value, @Schema(allowableValues = {"base64", "text"},
       defaultValue = "base64", description = "The encoding of `value`.") String valueEncoding){}
 
+  @ApiDoc(example = "{'offsets':[{'partition':0,'offset':42,'error_code':null,'error':null}],"
+      + "'key_schema_id':null,'value_schema_id':null}")
   public record ProduceResponse(
       @Schema(description = "One entry per record, in the order of the request.") List<ProduceResult> offsets,
       @Schema(description = "Always null.") @Nullable Integer keySchemaId,

@@ -5,6 +5,7 @@ import io.ottla.broker.admin.BrokerLoad;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -38,7 +39,7 @@ public final class BrokersController {
   private static final String RACK = "Null if no rack is set.";
 
   @Operation(operationId = "listBrokerResources", summary = "List the brokers that are not fenced")
-  @ApiResponse(responseCode = "200", description = "Sorted by id.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by id.")
   @GetMapping
   Collection<BrokerResource> list(BrokerAdmin brokers, Resources at) {
     return at.list("KafkaBrokerList", "/brokers", brokers.list().stream().filter(one -> !one.fenced()).toList(),
@@ -46,12 +47,16 @@ public final class BrokersController {
   }
 
   @Operation(operationId = "describeBroker", summary = "Describe a broker, even if it is fenced")
-  @ApiResponse(responseCode = "200", description = "The broker and its client address.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The broker and its client address.")
   @GetMapping("/{broker}")
   BrokerResource describe(BrokerAdmin brokers, Resources at, @PathVariable String broker) {
     return resource(at, brokers.describe(PathParameters.broker(broker)));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaBroker','metadata':{'self':'/brokers/101','resource_name':'/broker=101'},'cluster_id':'c1',
+      'broker_id':101,'host':'localhost','port':8081,'rack':null,'configs':{'related':'/brokers/101/configs'},
+      'partition_replicas':{'related':'/brokers/101/partition-replicas'}}""")
   record BrokerResource(String kind, Metadata metadata, String clusterId, int brokerId,
       @Schema(description = HOST) @Nullable String host, @Schema(description = PORT) @Nullable Integer port,
       @Schema(description = RACK) @Nullable String rack, Link configs, Link partitionReplicas) {}
@@ -65,7 +70,7 @@ public final class BrokersController {
   }
 
   @Operation(operationId = "listBrokerReplicas", summary = "List the replicas on a broker")
-  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.")
   @GetMapping("/{broker}/partition-replicas")
   Collection<ReplicaResource> replicas(BrokerAdmin brokers, TopicAdmin topics, Resources at,
       @PathVariable String broker) {
@@ -83,14 +88,14 @@ public final class BrokersController {
   }
 
   @Operation(operationId = "listBrokerStates", summary = "List the status of all registered brokers")
-  @ApiResponse(responseCode = "200", description = "Sorted by id, with fenced brokers.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by id, with fenced brokers.")
   @GetMapping("/-/status")
   Collection<BrokerStatusResource> statuses(BrokerAdmin brokers, Resources at) {
     return at.list("KafkaBrokerStatusList", "/brokers/-/status", brokers.statuses(), one -> resource(at, one));
   }
 
   @Operation(operationId = "describeBrokerState", summary = "Get the status of a broker")
-  @ApiResponse(responseCode = "200", description = "The broker's state and load.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The broker's state and load.")
   @GetMapping("/{broker}/status")
   BrokerStatusResource status(BrokerAdmin brokers, Resources at, @PathVariable String broker) {
     return resource(at, brokers.status(PathParameters.broker(broker)));
@@ -103,6 +108,10 @@ public final class BrokersController {
     FENCED
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaBrokerStatus','metadata':{'self':'/brokers/101/status','resource_name':'/broker=101/status'},
+      'cluster_id':'c1','broker_id':101,'host':'localhost','port':8081,'rack':null,'state':'ACTIVE',
+      'decommission':null,'replicas':18,'leaders':6,'in_sync':18}""")
   record BrokerStatusResource(String kind, Metadata metadata, String clusterId, int brokerId,
       @Schema(description = HOST) @Nullable String host, @Schema(description = PORT) @Nullable Integer port,
       @Schema(description = RACK) @Nullable String rack,

@@ -2,6 +2,7 @@ package io.ottla.broker.http.api.v3.brokers;
 
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -29,14 +30,14 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ClustersController {
 
   @Operation(operationId = "listClusters", summary = "List clusters")
-  @ApiResponse(responseCode = "200", description = "One element: this cluster.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "One element: this cluster.")
   @GetMapping
   Collection<ClusterResource> list(BrokerAdmin brokers, Resources at) {
     return Collection.of("KafkaClusterList", at.root(), List.of(describe(brokers, at)));
   }
 
   @Operation(operationId = "describeCluster", summary = "Describe the cluster")
-  @ApiResponse(responseCode = "200", description = "The cluster.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The cluster.")
   @GetMapping("/{cluster}")
   ClusterResource describe(BrokerAdmin brokers, Resources at) {
     Link controller = brokers.list().stream().filter(BrokerRegistration::active).findFirst()
@@ -46,12 +47,18 @@ public final class ClustersController {
         at.link("/topics/-/partitions/-/reassignment"));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaCluster','metadata':{'self':'http://localhost:8081/v3/clusters/c1',
+      'resource_name':'crn:///kafka=c1'},'cluster_id':'c1','controller':{'related':'/brokers/101'},
+      'acls':{'related':'/acls'},'brokers':{'related':'/brokers'},'broker_configs':{'related':'/broker-configs'},
+      'consumer_groups':{'related':'/consumer-groups'},'topics':{'related':'/topics'},
+      'partition_reassignments':{'related':'/topics/-/partitions/-/reassignment'}}""")
   record ClusterResource(String kind, Metadata metadata, String clusterId,
       @Schema(description = "An active broker, or null. Any broker accepts admin requests.") @Nullable Link controller,
       Link acls, Link brokers, Link brokerConfigs, Link consumerGroups, Link topics, Link partitionReassignments) {}
 
   @Operation(operationId = "listFeatures", summary = "Get the metadata level and the levels that each node supports")
-  @ApiResponse(responseCode = "200", description = "One element.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "One element.")
   @GetMapping("/{cluster}/features")
   Collection<FeatureResource> features(BrokerAdmin brokers, Resources at) {
     return at.list("KafkaFeatureList", "/features", List.of(brokers.features()), one -> resource(at, one));
@@ -59,8 +66,8 @@ public final class ClustersController {
 
   @Operation(operationId = "upgradeFeatures", summary = "Raise the metadata level",
       description = "Afterwards, older versions cannot join the cluster. Returns 409 while a node lacks the level.")
-  @ApiResponse(responseCode = "200", description = "The level was raised, or with `validate_only` could be.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The level was raised, or with `validate_only` could be.")
+  @ApiDoc(example = "{'validate_only':true}")
   @PostMapping("/{cluster}/features:upgrade")
   FeatureResource upgrade(BrokerAdmin brokers, Resources at, @RequestBody UpgradeFeaturesRequest body) {
     return resource(at, brokers.upgradeFeatures(body.level(), Boolean.TRUE.equals(body.validateOnly())));
@@ -70,6 +77,10 @@ public final class ClustersController {
       @Schema(description = "The default is the highest level that this broker supports.") @Nullable Integer level,
       @Schema(description = "Only checks the request.", defaultValue = "false") @Nullable Boolean validateOnly) {}
 
+  @ApiDoc(example = """
+      {'kind':'KafkaFeature','metadata':{'self':'/features','resource_name':'/feature=metadata.level'},
+      'cluster_id':'c1','name':'metadata.level','level':2,'newest_level':2,'nodes':[{'node_id':101,'role':'broker',
+      'min_level':1,'max_level':2}]}""")
   record FeatureResource(String kind, Metadata metadata, String clusterId, String name, int level,
       @Schema(description = "The highest level of all nodes in common; 0 if a controller is down.") int newestLevel,
       List<FeatureNode> nodes) {}

@@ -7,6 +7,7 @@ import io.ottla.broker.admin.BrokerLoad.Decommission;
 import io.ottla.broker.admin.BrokerLoad.RestartCost;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.metadata.BrokerRegistration;
@@ -34,8 +35,7 @@ public final class MaintenanceController {
       description = """
           A rolling restart calls this before each broker and waits while `is_safe` is false. In that case, a \
           partition would avoidably lose its leader or fall below `min.insync.replicas`.""")
-  @ApiResponse(responseCode = "200", description = "Whether the restart is safe, and the affected partitions.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Whether the restart is safe, and the affected partitions.")
   @GetMapping("/restart-check")
   RestartCheckResource restartCheck(BrokerAdmin brokers, Resources at, @PathVariable String broker)
       throws InterruptedException {
@@ -48,6 +48,11 @@ public final class MaintenanceController {
         avoidable == 0, avoidable, costs.size() - avoidable, listed);
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaBrokerRestartCheck','metadata':{'self':'/brokers/102/restart-check',
+      'resource_name':'/broker=102/restart-check'},'cluster_id':'c1','broker_id':102,'is_safe':false,
+      'avoidable_count':1,'unavoidable_count':0,'partitions':[{'topic_name':'orders','partition_id':0,
+      'loss':'MIN_ISR','is_avoidable':true,'replicas_in_sync':1,'min_isr':2}]}""")
   record RestartCheckResource(String kind, Metadata metadata, String clusterId, int brokerId,
       @Schema(description = "Whether the broker can be restarted now without an avoidable loss.") boolean isSafe,
       @Schema(description = "Partitions that should wait until more replicas are in sync.") int avoidableCount,
@@ -70,7 +75,7 @@ public final class MaintenanceController {
       description = """
           The broker is unregistered when it holds no replicas and its process has stopped. Returns 400 if a topic has \
           more replicas than there are other brokers in service.""")
-  @ApiResponse(responseCode = "202", useReturnTypeSchema = true,
+  @ApiResponse(responseCode = "202",
       description = "The broker gets no new partitions, and its replicas are reassigned to other brokers.")
   @PostMapping("/decommission")
   @ResponseStatus(HttpStatus.ACCEPTED)
@@ -80,8 +85,7 @@ public final class MaintenanceController {
 
   @Operation(operationId = "describeDecommission", summary = "Get the progress of a broker's decommissioning",
       description = "Returns 404 if the broker is not being decommissioned or has been removed.")
-  @ApiResponse(responseCode = "200", description = "The remaining and the blocked replicas.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The remaining and the blocked replicas.")
   @GetMapping("/decommission")
   DecommissionResource progress(BrokerAdmin brokers, Resources at, @PathVariable String broker) {
     return resource(at, brokers.describeDecommission(PathParameters.broker(broker)));
@@ -104,6 +108,10 @@ public final class MaintenanceController {
     brokers.unregister(PathParameters.broker(broker));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaBrokerDecommission','metadata':{'self':'/brokers/103/decommission',
+      'resource_name':'/broker=103/decommission'},'cluster_id':'c1','broker_id':103,'state':'DRAINING',
+      'replicas_left':12,'replicas_moving':12,'blocked':[],'message':'12 replicas are to move to other brokers.'}""")
   record DecommissionResource(String kind, Metadata metadata, String clusterId, int brokerId, DecommissionState state,
       @Schema(description = "The partitions that the broker still holds.") int replicasLeft,
       @Schema(description = "The number of these that are being reassigned now.") int replicasMoving,

@@ -4,6 +4,7 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
@@ -36,14 +37,14 @@ import org.springframework.web.bind.annotation.RestController;
 public final class BrokerConfigsController {
 
   @Operation(operationId = "listClusterConfigs", summary = "List the cluster-wide settings")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping("/broker-configs")
   Collection<ClusterConfigResource> list(ConfigAdmin configs, Resources at) {
     return at.list("KafkaClusterConfigList", "/broker-configs", configs.ofCluster(), entry -> resource(at, entry));
   }
 
   @Operation(operationId = "describeClusterConfig", summary = "Describe a cluster-wide setting")
-  @ApiResponse(responseCode = "200", description = "The effective value and its source.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The effective value and its source.")
   @GetMapping("/broker-configs/{name}")
   ClusterConfigResource describe(ConfigAdmin configs, Resources at,
       @Parameter(example = "log.retention.ms") @PathVariable String name) {
@@ -53,6 +54,7 @@ public final class BrokerConfigsController {
   @Operation(operationId = "setClusterConfig", summary = "Change a cluster-wide setting",
       description = "Settings with `is_read_only` cannot change while the cluster runs.")
   @ApiResponse(responseCode = "204", description = "The setting was changed.")
+  @ApiDoc(example = "{'value':'86400000'}")
   @PutMapping("/broker-configs/{name}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void set(ConfigAdmin configs, @Parameter(example = "log.retention.ms") @PathVariable String name,
@@ -72,6 +74,7 @@ public final class BrokerConfigsController {
   @Operation(operationId = "alterClusterConfigs", summary = "Change several cluster-wide settings",
       description = "Applies all changes or none. Other settings keep their values.")
   @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.")
+  @ApiDoc(example = "{'data':[{'name':'num.partitions','value':3},{'name':'log.retention.ms','operation':'DELETE'}]}")
   @PostMapping("/broker-configs:alter")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void alter(ConfigAdmin configs, @Valid @RequestBody ConfigRequests.AlterConfigs body) {
@@ -79,7 +82,7 @@ public final class BrokerConfigsController {
   }
 
   @Operation(operationId = "listBrokerConfigs", summary = "List the effective settings of a broker")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping("/brokers/{broker}/configs")
   Collection<BrokerConfigResource> listOfBroker(ConfigAdmin configs, Resources at, @PathVariable String broker) {
     int id = PathParameters.broker(broker);
@@ -88,7 +91,7 @@ public final class BrokerConfigsController {
   }
 
   @Operation(operationId = "describeBrokerConfig", summary = "Describe a setting of a broker")
-  @ApiResponse(responseCode = "200", description = "The effective value and its source.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The effective value and its source.")
   @GetMapping("/brokers/{broker}/configs/{name}")
   BrokerConfigResource describeOfBroker(ConfigAdmin configs, Resources at, @PathVariable String broker,
       @Parameter(example = "node.id") @PathVariable String name) {
@@ -97,7 +100,7 @@ public final class BrokerConfigsController {
   }
 
   @Operation(operationId = "listAllBrokerConfigs", summary = "List the settings of all brokers")
-  @ApiResponse(responseCode = "200", description = "The effective settings of each broker.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The effective settings of each broker.")
   @GetMapping("/brokers/-/configs")
   Collection<BrokerConfigResource> listOfBrokers(ConfigAdmin configs, Resources at) {
     List<BrokerConfigResource> all = new ArrayList<>();
@@ -118,10 +121,21 @@ public final class BrokerConfigsController {
     configs.alterBroker(PathParameters.broker(broker), List.of());
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaClusterConfig','metadata':{'self':'/broker-configs/num.partitions',
+      'resource_name':'/config=num.partitions'},'cluster_id':'c1','config_type':'BROKER','name':'num.partitions',
+      'value':'6','is_default':false,'is_read_only':true,'is_sensitive':false,
+      'source':'DYNAMIC_DEFAULT_BROKER_CONFIG','synonyms':[{'name':'num.partitions','value':'6',
+      'source':'DYNAMIC_DEFAULT_BROKER_CONFIG'}]}""")
   record ClusterConfigResource(String kind, Metadata metadata, String clusterId, String configType, String name,
       String value, boolean isDefault, boolean isReadOnly, boolean isSensitive, ConfigSource source,
       List<ConfigSynonym> synonyms) {}
 
+  @ApiDoc(example = """
+      {'kind':'KafkaBrokerConfig','metadata':{'self':'/brokers/101/configs/node.id',
+      'resource_name':'/broker=101/config=node.id'},'cluster_id':'c1','broker_id':101,'name':'node.id',
+      'value':'101','is_default':false,'is_read_only':true,'is_sensitive':false,'source':'STATIC_BROKER_CONFIG',
+      'synonyms':[{'name':'node.id','value':'101','source':'STATIC_BROKER_CONFIG'}]}""")
   record BrokerConfigResource(String kind, Metadata metadata, String clusterId, int brokerId, String name,
       String value, boolean isDefault, boolean isReadOnly, boolean isSensitive, ConfigSource source,
       List<ConfigSynonym> synonyms) {}

@@ -7,12 +7,14 @@ import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.ConfigEntry;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.broker.http.api.v3.configs.ConfigSynonym.ConfigSource;
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -37,7 +39,7 @@ public final class TopicConfigsController {
   private static final String WILDCARD = "-";
 
   @Operation(operationId = "listTopicConfigs", summary = "List the effective settings of a topic")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping("/{topic}/configs")
   Collection<TopicConfigResource> list(ConfigAdmin configs, Resources at, @PathVariable String topic) {
     return at.list("KafkaTopicConfigList", "/topics/" + topic + "/configs", configs.ofTopic(topic),
@@ -45,7 +47,7 @@ public final class TopicConfigsController {
   }
 
   @Operation(operationId = "describeTopicConfig", summary = "Describe a setting of a topic")
-  @ApiResponse(responseCode = "200", description = "The effective value and its source.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The effective value and its source.")
   @GetMapping("/{topic}/configs/{name}")
   TopicConfigResource describe(ConfigAdmin configs, Resources at, @PathVariable String topic,
       @PathVariable String name) {
@@ -53,8 +55,8 @@ public final class TopicConfigsController {
   }
 
   @Operation(operationId = "setTopicConfig", summary = "Change a setting of a topic")
-  @ApiResponse(responseCode = "204", description = "The setting was changed.",
-      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @ApiResponse(responseCode = "204", description = "The setting was changed.")
+  @ApiDoc(headers = ResponseHeader.WARNING, example = "{'value':'86400000'}")
   @PutMapping("/{topic}/configs/{name}")
   ResponseEntity<Void> set(ConfigAdmin configs, @PathVariable String topic, @PathVariable String name,
       @Valid @RequestBody ConfigRequests.SetConfig body) {
@@ -70,8 +72,12 @@ public final class TopicConfigsController {
 
   @Operation(operationId = "alterTopicConfigs", summary = "Change several settings of a topic",
       description = "Applies all changes or none. Other settings keep their values.")
-  @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.",
-      headers = @Header(name = "Warning", ref = "#/components/headers/Warning"))
+  @ApiResponse(responseCode = "204", description = "The settings were changed, or with `validate_only` could be.")
+  @ApiDoc(headers = ResponseHeader.WARNING, examples = {
+      @ExampleObject(name = "set", summary = "Set one, reset another", value = """
+          {'data':[{'name':'retention.ms','value':'86400000'},{'name':'cleanup.policy','operation':'DELETE'}]}"""),
+      @ExampleObject(name = "checked", summary = "Validate only",
+          value = "{'data':[{'name':'min.insync.replicas','value':1}],'validate_only':true}")})
   @PostMapping("/{topic}/configs:alter")
   ResponseEntity<Void> alter(ConfigAdmin configs, @PathVariable String topic,
       @Valid @RequestBody ConfigRequests.AlterConfigs body) {
@@ -84,7 +90,7 @@ public final class TopicConfigsController {
 
   /** The wildcard is also a legal topic name, and a topic of that name takes precedence. */
   @Operation(operationId = "listAllTopicConfigs", summary = "List the settings of all topics")
-  @ApiResponse(responseCode = "200", useReturnTypeSchema = true,
+  @ApiResponse(responseCode = "200",
       description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.")
   @GetMapping("/-/configs")
   Collection<TopicConfigResource> listAll(ConfigAdmin configs, TopicAdmin topics, Resources at) {
@@ -93,6 +99,12 @@ public final class TopicConfigsController {
         one -> resource(at, one.getKey(), one.getValue()));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaTopicConfig','metadata':{'self':'/topics/orders/configs/retention.ms',
+      'resource_name':'/topic=orders/config=retention.ms'},'cluster_id':'c1','topic_name':'orders',
+      'name':'retention.ms','value':'604800000','is_default':true,'is_read_only':false,'is_sensitive':false,
+      'source':'DEFAULT_CONFIG','synonyms':[{'name':'log.retention.ms','value':'604800000',
+      'source':'DEFAULT_CONFIG'}]}""")
   record TopicConfigResource(String kind, Metadata metadata, String clusterId, String topicName, String name,
       String value, boolean isDefault, boolean isReadOnly, boolean isSensitive, ConfigSource source,
       List<ConfigSynonym> synonyms,

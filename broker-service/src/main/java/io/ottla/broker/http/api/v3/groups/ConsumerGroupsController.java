@@ -5,6 +5,8 @@ import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.State;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -36,19 +38,25 @@ public final class ConsumerGroupsController {
 
   @Operation(operationId = "listConsumerGroups", summary = "List consumer groups",
       description = "The list is never partial: if a coordinator is unavailable, the request returns 503.")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping
   Collection<ConsumerGroupResource> list(GroupAdmin groups, Resources at) {
     return at.list("KafkaConsumerGroupList", "/consumer-groups", groups.list(), one -> resource(groups, at, one));
   }
 
   @Operation(operationId = "describeConsumerGroup", summary = "Describe a consumer group")
-  @ApiResponse(responseCode = "200", description = "The group.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The group.")
   @GetMapping("/{group}")
   ConsumerGroupResource describe(GroupAdmin groups, Resources at, @PathVariable String group) {
     return resource(groups, at, groups.describe(group).summary());
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumerGroup','metadata':{'self':'/consumer-groups/readers',
+      'resource_name':'/consumer-group=readers'},'cluster_id':'c1','consumer_group_id':'readers','is_simple':false,
+      'partition_assignor':'uniform','state':'STABLE','type':'CONSUMER','is_mixed_consumer_group':false,
+      'coordinator':{'related':'/brokers/101'},'consumers':{'related':'/consumer-groups/readers/consumers'},
+      'lag_summary':{'related':'/consumer-groups/readers/lag-summary'}}""")
   record ConsumerGroupResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       @Schema(description = "The group has only offsets, or only manually assigned consumers.") boolean isSimple,
       @Schema(description = "The assignment strategy; empty if partitions are not shared.") String partitionAssignor,
@@ -67,7 +75,7 @@ public final class ConsumerGroupsController {
 
   @Operation(operationId = "deleteConsumerGroup", summary = "Delete a consumer group with its offsets")
   @ApiResponse(responseCode = "204", description = "The group was deleted.")
-  @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @DeleteMapping("/{group}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void delete(GroupAdmin groups, @PathVariable String group) {
@@ -75,7 +83,7 @@ public final class ConsumerGroupsController {
   }
 
   @Operation(operationId = "describeConsumerGroupOffsets", summary = "Get the commits and start positions of a group")
-  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.")
   @GetMapping("/{group}/offsets")
   ConsumerGroupOffsetsResource offsets(GroupAdmin groups, Resources at, @PathVariable String group) {
     return new ConsumerGroupOffsetsResource("KafkaConsumerGroupOffsets", metadata(at, group, "/offsets", "/offsets"),
@@ -84,6 +92,10 @@ public final class ConsumerGroupsController {
             one.partition().partition(), one.position().offset(), one.metadata(), one.start())));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumerGroupOffsets','metadata':{'self':'/consumer-groups/readers/offsets',
+      'resource_name':'/consumer-group=readers/offsets'},'cluster_id':'c1','consumer_group_id':'readers',
+      'offsets':[{'topic_name':'orders','partition_id':0,'offset':40,'commit_metadata':'','is_start':false}]}""")
   record ConsumerGroupOffsetsResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       List<ConsumerGroupOffsetResource> offsets) {}
 
@@ -97,7 +109,8 @@ public final class ConsumerGroupsController {
       description = "Partitions that the request does not name keep their offsets. The request is rejected while "
           + "consumers share the group's partitions.")
   @ApiResponse(responseCode = "204", description = "The offsets are stored.")
-  @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT, example = """
+      {'offsets':[{'topic_name':'orders','partition_id':0,'offset':40}]}""")
   @PutMapping("/{group}/offsets")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void setOffsets(GroupAdmin groups, @PathVariable String group, @Valid @RequestBody GroupRequests.SetOffsets body) {
@@ -107,7 +120,7 @@ public final class ConsumerGroupsController {
   @Operation(operationId = "deleteConsumerGroupOffsets", summary = "Delete a group's offsets in one topic",
       description = "The request is rejected while a consumer of the group reads the topic.")
   @ApiResponse(responseCode = "204", description = "The group has no offsets in the topic.")
-  @ApiResponse(responseCode = "409", ref = "#/components/responses/ConsumerConflict")
+  @ApiDoc(errors = ErrorResponse.CONSUMER_CONFLICT)
   @DeleteMapping("/{group}/offsets/{topic}")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void deleteOffsets(GroupAdmin groups, @PathVariable String group, @PathVariable String topic) {

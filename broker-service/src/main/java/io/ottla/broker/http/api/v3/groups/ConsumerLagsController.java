@@ -11,6 +11,7 @@ import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -40,7 +41,7 @@ public final class ConsumerLagsController {
   private static final String NO_POSITION = "Null if the group has no commit and no start position.";
 
   @Operation(operationId = "listLags", summary = "List the lag of a group in each partition")
-  @ApiResponse(responseCode = "200", useReturnTypeSchema = true,
+  @ApiResponse(responseCode = "200",
       description = "Each partition that has a consumer, a commit or a start position, sorted by topic and number.")
   @GetMapping("/lags")
   Collection<ConsumerLagResource> list(GroupAdmin groups, Resources at, @PathVariable String group) {
@@ -50,7 +51,7 @@ public final class ConsumerLagsController {
 
   @Operation(operationId = "describeLag", summary = "Get the lag of a group in one partition",
       description = "Returns 404 if the partition has no consumer, commit or start position.")
-  @ApiResponse(responseCode = "200", description = "The lag.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The lag.")
   @GetMapping("/lags/{topic}/partitions/{partition}")
   ConsumerLagResource describe(GroupAdmin groups, Resources at, @PathVariable String group, @PathVariable String topic,
       @PathVariable String partition) {
@@ -60,6 +61,11 @@ public final class ConsumerLagsController {
             .exception("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumerLag','metadata':{'self':'/consumer-groups/readers/lags/orders/partitions/0',
+      'resource_name':'/consumer-group=readers/lag=orders/partition=0'},'cluster_id':'c1',
+      'consumer_group_id':'readers','topic_name':'orders','partition_id':0,'current_offset':40,'log_end_offset':43,
+      'lag':3,'consumer_id':'reader-1','instance_id':null,'client_id':'reader-1'}""")
   record ConsumerLagResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       String topicName, int partitionId,
       @Schema(description = "The commit, or else the start position, or else null.") @Nullable Long currentOffset,
@@ -81,8 +87,7 @@ public final class ConsumerLagsController {
   /** Confluent's schema allows no nulls. In that dialect, a link without a target leads to the collection. */
   @Operation(operationId = "describeLagSummary", summary = "Get the total lag of a group",
       description = "Returns 503 while a partition has no leader, because the sum is unknown then.")
-  @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.")
   @GetMapping("/lag-summary")
   ConsumerGroupLagSummaryResource summary(GroupAdmin groups, Resources at, @PathVariable String group) {
     List<Lag> lags = requireLeaders(inDialect(at, groups.lags(group, _ -> true)));
@@ -103,14 +108,20 @@ public final class ConsumerLagsController {
         where.map(one -> at.link("/topics" + partitionPath(one))).orElse(noNulls ? at.link("/topics") : null));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumerGroupLagSummary','metadata':{'self':'/consumer-groups/readers/lag-summary',
+      'resource_name':'/consumer-group=readers/lag-summary'},'cluster_id':'c1','consumer_group_id':'readers',
+      'max_lag_consumer_id':'reader-1','max_lag_instance_id':null,'max_lag_client_id':'reader-1',
+      'max_lag_topic_name':'orders','max_lag_partition_id':0,'max_lag':3,'total_lag':3,
+      'max_lag_consumer':{'related':'/consumer-groups/readers/consumers/reader-1'},
+      'max_lag_partition':{'related':'/topics/orders/partitions/0'}}""")
   record ConsumerGroupLagSummaryResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       @Schema(description = "The consumer of the partition with the largest lag, or empty.") String maxLagConsumerId,
       @Schema(description = "Always null.") @Nullable String maxLagInstanceId, String maxLagClientId,
       @Schema(description = NO_POSITION) @Nullable String maxLagTopicName,
       @Schema(description = NO_POSITION) @Nullable Integer maxLagPartitionId,
       @Schema(description = NO_POSITION) @Nullable Long maxLag,
-      @Schema(
-          description = "Null while an assigned partition has no commit or start position.") @Nullable Long totalLag,
+      @Schema(description = "Null if an assigned partition has no commit or start position.") @Nullable Long totalLag,
       @Nullable Link maxLagConsumer, @Nullable Link maxLagPartition) {}
 
   /**

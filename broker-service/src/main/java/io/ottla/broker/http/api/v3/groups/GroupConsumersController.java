@@ -9,6 +9,7 @@ import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -31,7 +32,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class GroupConsumersController {
 
   @Operation(operationId = "listGroupConsumers", summary = "List the consumers of a group")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping
   Collection<ConsumerResource> list(GroupAdmin groups, Resources at, @PathVariable String group) {
     return at.list("KafkaConsumerList", path(group) + "/consumers", groups.describe(group).members(),
@@ -39,7 +40,7 @@ public final class GroupConsumersController {
   }
 
   @Operation(operationId = "describeGroupConsumer", summary = "Describe a consumer of a group")
-  @ApiResponse(responseCode = "200", description = "The consumer.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The consumer.")
   @GetMapping("/{consumer}")
   ConsumerResource describe(GroupAdmin groups, Resources at, @PathVariable String group,
       @PathVariable String consumer) {
@@ -47,7 +48,7 @@ public final class GroupConsumersController {
   }
 
   @Operation(operationId = "listConsumerAssignments", summary = "List the partitions assigned to a consumer")
-  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by topic and partition.")
   @GetMapping("/{consumer}/assignments")
   Collection<ConsumerAssignmentResource> assignments(GroupAdmin groups, Resources at, @PathVariable String group,
       @PathVariable String consumer) {
@@ -57,7 +58,7 @@ public final class GroupConsumersController {
 
   @Operation(operationId = "describeConsumerAssignment", summary = "Describe a partition assigned to a consumer",
       description = "Returns 404 if the partition is not assigned to the consumer.")
-  @ApiResponse(responseCode = "200", description = "The assignment.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The assignment.")
   @GetMapping("/{consumer}/assignments/{topic}/partitions/{partition}")
   ConsumerAssignmentResource assignment(GroupAdmin groups, Resources at, @PathVariable String group,
       @PathVariable String consumer, @PathVariable String topic, @PathVariable String partition) {
@@ -68,9 +69,21 @@ public final class GroupConsumersController {
     return resource(at, group, consumer, wanted);
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumer','metadata':{'self':'/consumer-groups/readers/consumers/reader-1',
+      'resource_name':'/consumer-group=readers/consumer=reader-1'},'cluster_id':'c1','consumer_group_id':'readers',
+      'consumer_id':'reader-1','instance_id':null,'client_id':'reader-1',
+      'assignments':{'related':'/consumer-groups/readers/consumers/reader-1/assignments'}}""")
   record ConsumerResource(String kind, Metadata metadata, String clusterId, String consumerGroupId, String consumerId,
       @Schema(description = "Always null.") @Nullable String instanceId, String clientId, Link assignments) {}
 
+  @ApiDoc(example = """
+      {'kind':'KafkaConsumerAssignment',
+      'metadata':{'self':'/consumer-groups/readers/consumers/reader-1/assignments/orders/partitions/0',
+      'resource_name':'/consumer-group=readers/consumer=reader-1/assignment=orders/partition=0'},'cluster_id':'c1',
+      'consumer_group_id':'readers','consumer_id':'reader-1','topic_name':'orders','partition_id':0,
+      'partition':{'related':'/topics/orders/partitions/0'},
+      'lag':{'related':'/consumer-groups/readers/lags/orders/partitions/0'}}""")
   record ConsumerAssignmentResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       String consumerId, String topicName, int partitionId, Link partition, Link lag) {}
 

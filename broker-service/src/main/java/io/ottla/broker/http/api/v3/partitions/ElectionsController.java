@@ -3,12 +3,14 @@ package io.ottla.broker.http.api.v3.partitions;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.partitions.PartitionRequests.Elect;
 import io.ottla.broker.http.api.v3.partitions.ReassignmentsController.PartitionFailure;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.wire.ElectLeadersResponse;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
@@ -29,14 +31,20 @@ public final class ElectionsController {
 
   @Operation(operationId = "electLeaders", summary = "Elect leaders in all topics",
       description = "An UNCLEAN election needs the name of a topic and is rejected here.")
-  @ApiResponse(responseCode = "200", description = RESULTS, useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = RESULTS)
+  @ApiDoc(example = "{'election_type':'PREFERRED'}")
   @PostMapping("/-/partitions/-/leader:elect")
   ElectionResults inCluster(TopicAdmin topics, @Valid @RequestBody(required = false) @Nullable Elect body) {
     return results(topics.elect(Elect.typeOf(body), null));
   }
 
   @Operation(operationId = "electTopicLeaders", summary = "Elect leaders in a topic")
-  @ApiResponse(responseCode = "200", description = RESULTS, useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = RESULTS)
+  @ApiDoc(examples = {
+      @ExampleObject(name = "preferred", summary = "The first replica, if it is in sync",
+          value = "{'election_type':'PREFERRED'}"),
+      @ExampleObject(name = "unclean", summary = "Any replica, if there is no leader",
+          value = "{'election_type':'UNCLEAN'}")})
   @PostMapping("/{topic}/partitions/-/leader:elect")
   ElectionResults inTopic(TopicAdmin topics, @PathVariable String topic,
       @Valid @RequestBody(required = false) @Nullable Elect body) {
@@ -44,14 +52,21 @@ public final class ElectionsController {
   }
 
   @Operation(operationId = "electLeader", summary = "Elect the leader of a partition")
-  @ApiResponse(responseCode = "200", useReturnTypeSchema = true,
+  @ApiResponse(responseCode = "200",
       description = "The partition has the requested leader. `elected` is empty if it had that leader before.")
+  @ApiDoc(examples = {
+      @ExampleObject(name = "preferred", summary = "The first replica, if it is in sync",
+          value = "{'election_type':'PREFERRED'}"),
+      @ExampleObject(name = "unclean", summary = "Any replica, if there is no leader",
+          value = "{'election_type':'UNCLEAN'}")})
   @PostMapping("/{topic}/partitions/{partition}/leader:elect")
   ElectionResults inPartition(TopicAdmin topics, @PathVariable String topic, @PathVariable String partition,
       @Valid @RequestBody(required = false) @Nullable Elect body) {
     return results(topics.elect(Elect.typeOf(body), topic, PathParameters.partition(partition)));
   }
 
+  @ApiDoc(example = """
+      {'elected':[{'topic_name':'orders','partition_id':0,'leader_id':101,'is_unclean':false}],'failures':[]}""")
   record ElectionResults(List<Elected> elected, List<PartitionFailure> failures) {}
 
   /** @param isUnclean whether the election may have lost committed records */

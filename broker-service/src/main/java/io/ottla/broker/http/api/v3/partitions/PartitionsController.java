@@ -8,6 +8,7 @@ import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -16,6 +17,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.PartitionState;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -37,7 +39,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class PartitionsController {
 
   @Operation(operationId = "listPartitionResources", summary = "List the partitions of a topic")
-  @ApiResponse(responseCode = "200", description = "Sorted by number.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by number.")
   @GetMapping
   Collection<PartitionResource> list(TopicAdmin topics, Resources at, @PathVariable String topic) {
     List<PartitionState> states = topics.describe(topic).partitions();
@@ -46,7 +48,7 @@ public final class PartitionsController {
   }
 
   @Operation(operationId = "describePartitionResource", summary = "Describe a partition")
-  @ApiResponse(responseCode = "200", description = "The partition.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The partition.")
   @GetMapping("/{partition}")
   PartitionResource describe(TopicAdmin topics, Resources at, @PathVariable String topic,
       @PathVariable String partition) {
@@ -54,6 +56,12 @@ public final class PartitionsController {
     return resource(at, topic, number, topics.describe(topic, number));
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaPartition','metadata':{'self':'/topics/orders/partitions/0',
+      'resource_name':'/topic=orders/partition=0'},'cluster_id':'c1','topic_name':'orders','partition_id':0,
+      'leader':{'related':'/topics/orders/partitions/0/replicas/101'},
+      'replicas':{'related':'/topics/orders/partitions/0/replicas'},
+      'reassignment':{'related':'/topics/orders/partitions/-/reassignment'}}""")
   record PartitionResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
       @Schema(description = "Absent if there is no leader.") @JsonInclude(NON_NULL) @Nullable Link leader,
       Link replicas, Link reassignment) {}
@@ -68,8 +76,7 @@ public final class PartitionsController {
   }
 
   @Operation(operationId = "partitionOffsetResource", summary = "Get the readable offset range of a partition")
-  @ApiResponse(responseCode = "200", description = "The first offset, and the offset that the next record will get.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The first offset, and the offset that the next record will get.")
   @GetMapping("/{partition}/offset")
   PartitionOffsetsResource offset(TopicAdmin topics, RecordGateway records, Resources at, @PathVariable String topic,
       @PathVariable String partition) {
@@ -81,11 +88,18 @@ public final class PartitionsController {
         at.clusterId(), topic, number, range.beginning(), range.end());
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaPartitionWithOffsets','metadata':{'self':'/topics/orders/partitions/0/offset',
+      'resource_name':'/topic=orders/partition=0'},'cluster_id':'c1','topic_name':'orders','partition_id':0,
+      'earliest_offset':0,'latest_offset':43}""")
   record PartitionOffsetsResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
       long earliestOffset, long latestOffset) {}
 
   @Operation(operationId = "deleteRecords", summary = "Delete the oldest records of a partition")
-  @ApiResponse(responseCode = "200", description = "The earlier records were deleted.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The earlier records were deleted.")
+  @ApiDoc(examples = {
+      @ExampleObject(name = "some", summary = "Before an offset", value = "{'before_offset':1}"),
+      @ExampleObject(name = "all", summary = "All records", value = "{'before_offset':-1}")})
   @PostMapping("/{partition}/records:delete")
   DeletedRecordsResource deleteRecords(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.DeleteRecords body) {
@@ -102,12 +116,12 @@ public final class PartitionsController {
     }
   }
 
+  @ApiDoc(example = "{'log_start_offset':1}")
   record DeletedRecordsResource(
       @Schema(description = "The first offset that is still readable.") long logStartOffset) {}
 
   @Operation(operationId = "listReplicas", summary = "List the replicas of a partition")
-  @ApiResponse(responseCode = "200", description = "In assignment order, with the preferred leader first.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "In assignment order, with the preferred leader first.")
   @GetMapping("/{partition}/replicas")
   Collection<ReplicaResource> replicas(TopicAdmin topics, Resources at, @PathVariable String topic,
       @PathVariable String partition) {
@@ -118,7 +132,7 @@ public final class PartitionsController {
   }
 
   @Operation(operationId = "describeReplica", summary = "Describe a replica of a partition")
-  @ApiResponse(responseCode = "200", description = "The replica.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The replica.")
   @GetMapping("/{partition}/replicas/{broker}")
   ReplicaResource replica(TopicAdmin topics, Resources at, @PathVariable String topic, @PathVariable String partition,
       @PathVariable String broker) {

@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3.partitions;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -11,6 +12,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.HttpError;
 import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -36,15 +38,19 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ReassignmentsController {
 
   @Operation(operationId = "listReassignments", summary = "List the reassignments in progress")
-  @ApiResponse(responseCode = "200", description = "`status` explains what each waits for.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "`status` explains what each waits for.")
   @GetMapping("/-/partitions/-/reassignment")
   Collection<ReassignmentResource> listAll(TopicAdmin topics, Resources at) {
     return collection(at, "-", topics.reassignments());
   }
 
   @Operation(operationId = "reassignPartitions", summary = "Start or cancel the reassignment of several partitions")
-  @ApiResponse(responseCode = "207", description = "Each partition succeeds or fails independently.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "207", description = "Each partition succeeds or fails independently.")
+  @ApiDoc(examples = {
+      @ExampleObject(name = "move", summary = "Reassign",
+          value = "{'reassignments':[{'topic_name':'orders','partition_id':0,'replicas':[101,102,103]}]}"),
+      @ExampleObject(name = "cancel", summary = "Cancel",
+          value = "{'reassignments':[{'topic_name':'orders','partition_id':0,'replicas':null}]}")})
   @PostMapping("/-/partitions/-/reassignment")
   @ResponseStatus(HttpStatus.MULTI_STATUS)
   ReassignmentResults reassignMany(TopicAdmin topics, @Valid @RequestBody PartitionRequests.ReassignMany body) {
@@ -62,6 +68,9 @@ public final class ReassignmentsController {
     return new ReassignmentResults(successes, failures);
   }
 
+  @ApiDoc(example = """
+      {'successes':[{'topic_name':'orders','partition_id':0}],'failures':[{'topic_name':'orders','partition_id':9,
+      'error_code':40402,'message':'Partition 9 of topic orders does not exist; it has 6.'}]}""")
   record ReassignmentResults(List<Success> successes, List<PartitionFailure> failures) {}
 
   /** A reassignment that was started, completed immediately, or cancelled. */
@@ -71,7 +80,7 @@ public final class ReassignmentsController {
   record PartitionFailure(String topicName, int partitionId, int errorCode, String message) {}
 
   @Operation(operationId = "listTopicReassignments", summary = "List the reassignments in progress in a topic")
-  @ApiResponse(responseCode = "200", description = "Sorted by partition.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by partition.")
   @GetMapping("/{topic}/partitions/-/reassignment")
   Collection<ReassignmentResource> list(TopicAdmin topics, Resources at, @PathVariable String topic) {
     return collection(at, topic, topics.reassignments(topic));
@@ -79,7 +88,7 @@ public final class ReassignmentsController {
 
   @Operation(operationId = "describeReassignment", summary = "Describe the reassignment of a partition",
       description = "Returns 404 if no reassignment is in progress, and therefore as soon as it is complete.")
-  @ApiResponse(responseCode = "200", description = "`status` explains what it waits for.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "`status` explains what it waits for.")
   @GetMapping("/{topic}/partitions/{partition}/reassignment")
   ReassignmentResource describe(TopicAdmin topics, Resources at, @PathVariable String topic,
       @PathVariable String partition) {
@@ -97,6 +106,7 @@ public final class ReassignmentsController {
   @ApiResponse(responseCode = "200", description = "The reassignment is complete.", useReturnTypeSchema = true)
   @ApiResponse(responseCode = "202", useReturnTypeSchema = true,
       description = "The new brokers copy the partition. When all are in sync, the old replicas are removed.")
+  @ApiDoc(example = "{'replicas':[103,102,101]}")
   @PostMapping("/{topic}/partitions/{partition}/reassignment")
   ResponseEntity<ReassignmentResource> reassign(TopicAdmin topics, Resources at, @PathVariable String topic,
       @PathVariable String partition, @Valid @RequestBody PartitionRequests.Reassign body) {
@@ -115,6 +125,12 @@ public final class ReassignmentsController {
     topics.reassign(topic, PathParameters.partition(partition), null);
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaReassignment','metadata':{'self':'/topics/orders/partitions/0/reassignment',
+      'resource_name':'/topic=orders/partition=0/reassignment'},'cluster_id':'c1','topic_name':'orders',
+      'partition_id':0,'adding_replicas':[103],'removing_replicas':[101],
+      'replicas':{'related':'/topics/orders/partitions/0/replicas'},'target_replicas':[102,103],
+      'status':'Brokers [103] are catching up.'}""")
   record ReassignmentResource(String kind, Metadata metadata, String clusterId, String topicName, int partitionId,
       List<Integer> addingReplicas, List<Integer> removingReplicas, Link replicas,
       @Schema(description = "The final brokers, with the preferred leader first.") List<Integer> targetReplicas,

@@ -10,14 +10,22 @@ import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.JsonBodyResolver;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.MediaTypes;
-import io.ottla.broker.http.api.PerRequest;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.NodeConfig.HttpLimits;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.time.MonotonicClock;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayInputStream;
@@ -27,64 +35,71 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.springframework.http.ResponseEntity;
+import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Writes records in the v3 dialect. */
+/** Produces records, as a stream or as a batch. Both routes parse their bodies by hand, for speed. */
+@Tag(name = "Records")
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics/{topic}", produces = MediaTypes.JSON)
 public final class ProduceRecordsController {
   private static final int MAX_ID = 80;
 
-  private final PerRequest<RecordGateway> records;
   private final BrokerView view;
   private final HttpLimits limits;
   private final BodyReader bodies;
   private final RecordStream.Services services;
 
-  /**
-   * Writes to {@code records}, within the limits.
-   *
-   * @param memory what the batches of streams are taken from
-   */
-  public ProduceRecordsController(PerRequest<RecordGateway> records, BrokerView view, HttpLimits limits,
-      ObjectMapper json,
-      MemoryBudget memory, MonotonicClock clock) {
-    this.records = records;
+  /** @param memory the budget for the batches of streams */
+  ProduceRecordsController(BrokerView view, NodeConfig config, ObjectMapper json, MemoryBudget memory) {
     this.view = view;
-    this.limits = limits;
+    this.limits = config.http();
     this.bodies = new BodyReader(limits.maxBodyBytes());
-    this.services = new RecordStream.Services(json, memory, clock, limits.maxRecords());
+    this.services = new RecordStream.Services(json, memory, MonotonicClock.system(), limits.maxRecords());
   }
 
-  /** Writes records that come one after the other, and reports each as soon as it is written. */
+  @Operation(operationId = "produceRecords", summary = "Produce a stream of records", description = """
+      The body is a sequence of JSON objects, not an array. The broker reports each record in order, as soon as it is \
+      written. A client that sends `Transfer-Encoding: chunked` may keep the request open and wait for a report before \
+      it sends the next record. The error of a single record appears in its report, with status 200. `-` in place of \
+      the cluster id means this cluster.""")
+  @ApiResponse(responseCode = "200", description = "One report for each record, in order.",
+      content = @Content(schema = @Schema(implementation = ProduceSchemas.ProduceReport.class),
+          examples = @ExampleObject("""
+              {'error_code':200,'cluster_id':'c1','topic_name':'orders','partition_id':0,'offset':42,
+              'timestamp':'2026-02-05T19:14:42Z','key':{'type':'BINARY','size':3},
+              'value':{'type':'STRING','size':5}}""")))
+  @ApiDoc(body = ProduceSchemas.ProduceRecordRequest.class, examples = {
+      @ExampleObject(name = "json", summary = "JSON",
+          value = "{'key':{'type':'STRING','data':'user-7'},'value':{'type':'JSON','data':{'amount':12}}}"),
+      @ExampleObject(name = "everything", summary = "All fields of a record", value = """
+          {'partition_id':0,'key':{'type':'BINARY','data':'Zm9v'},'value':{'type':'STRING','data':'hello'},
+          'timestamp':'2026-02-05T19:14:42Z','headers':[{'name':'trace','value':'YWJj'}]}""")})
   @PostMapping("/records")
-  public void stream(@PathVariable String cluster, @PathVariable String topic, HttpServletRequest request,
-      HttpServletResponse response)
-      throws IOException, InterruptedException {
-    records.of(request).admitProduce();
+  void stream(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request,
+      HttpServletResponse response) throws IOException, InterruptedException {
+    records.admitProduce();
     JsonBodyResolver.requireJson(request);
     boolean chunked = request.getHeader("Transfer-Encoding") != null;
     if (!chunked && request.getContentLengthLong() <= 0) {
       throw ErrorCode.EMPTY_BODY.exception("The request body is empty.");
     }
-    AccessCheck check = chunked ? records.of(request).openStream(topic) : AccessCheck.NONE;
+    AccessCheck check = chunked ? records.openStream(topic) : AccessCheck.NONE;
     InputStream body = chunked ? BodyReader.open(request) : whole(request);
     response.setContentType(MediaTypes.JSON);
     if (chunked && request.getHeader("Expect") == null) {
       response.flushBuffer(); // the client may wait for this before it sends a record
     }
-    new RecordStream(request, response.getOutputStream(), producer(topic, request), check, services,
-        ApiFilter.memory(request))
-        .run(new DocumentReader(body, limits.maxBodyBytes(), ApiFilter.memory(request)));
+    new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
+        .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
   }
 
   /**
-   * A client that announces how much it sends may read nothing before it has sent all of it, so no report must hold it
-   * up.
+   * A client that sends Content-Length may not read until it has sent the whole body, so reports must not block it.
    */
   private InputStream whole(HttpServletRequest request) throws IOException {
     byte[] body = bodies.readBytes(request);
@@ -92,11 +107,17 @@ public final class ProduceRecordsController {
     return new ByteArrayInputStream(body);
   }
 
-  /** Writes a batch. */
+  @Operation(operationId = "produceBatch", summary = "Produce a batch of records",
+      description = "Each entry succeeds or fails independently. The status is 207 in either case.")
+  @ApiResponse(responseCode = "207", description = "The result for each entry.")
+  @ApiDoc(body = ProduceSchemas.ProduceBatchRequest.class, example = """
+      {'entries':[{'id':'1','value':{'type':'STRING','data':'hello'}},
+      {'id':'2','value':{'type':'BINARY','data':'!'}}]}""")
   @PostMapping("/records:batch")
-  public ResponseEntity<BatchReport> batch(@PathVariable String cluster, @PathVariable String topic,
-      HttpServletRequest request) throws IOException {
-    records.of(request).admitProduce();
+  @ResponseStatus(HttpStatus.MULTI_STATUS)
+  BatchReport batch(RecordGateway records, HeldMemory memory, @PathVariable String topic, HttpServletRequest request)
+      throws IOException {
+    records.admitProduce();
     JsonBodyResolver.requireJson(request);
     byte[] body = bodies.read(request);
     List<RecordDocument> documents = JsonInput.read(body, json -> entries(json, body));
@@ -109,7 +130,7 @@ public final class ProduceRecordsController {
     }
     List<RecordReport.Written> successes = new ArrayList<>();
     List<RecordReport.Failed> failures = new ArrayList<>();
-    for (RecordReport report : producer(topic, request).write(documents, ApiFilter.memory(request))) {
+    for (RecordReport report : producer(records, topic).write(documents, memory)) {
       switch (report) {
         case RecordReport.Written written -> successes.add(written);
         case RecordReport.Failed failed -> {
@@ -118,8 +139,14 @@ public final class ProduceRecordsController {
         }
       }
     }
-    return ResponseEntity.status(207).body(new BatchReport(successes, failures));
+    return new BatchReport(successes, failures);
   }
+
+  @ApiDoc(example = """
+      {'successes':[{'id':'1','cluster_id':'c1','topic_name':'orders','partition_id':0,'offset':42,
+      'timestamp':'2026-02-05T19:14:42Z','value':{'type':'STRING','size':5}}],'failures':[{'id':'2','error_code':400,
+      'message':'Bad Request: data="!" is not a valid base64 string.','outcome':'refused'}]}""")
+  record BatchReport(List<RecordReport.Written> successes, List<RecordReport.Failed> failures) {}
 
   private List<RecordDocument> entries(JsonParser json, byte[] body) throws IOException {
     JsonToken first = json.nextToken();
@@ -149,7 +176,7 @@ public final class ProduceRecordsController {
     return ErrorCode.INVALID_PRODUCE_BATCH.exception(message);
   }
 
-  private DocumentProducer producer(String topic, HttpServletRequest request) {
-    return new DocumentProducer(records.of(request), view.clusterId(), topic, limits.produceTimeoutMs());
+  private DocumentProducer producer(RecordGateway records, String topic) {
+    return new DocumentProducer(records, view.clusterId(), topic, limits.produceTimeoutMs());
   }
 }

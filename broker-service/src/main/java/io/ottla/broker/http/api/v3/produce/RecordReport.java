@@ -6,32 +6,26 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.swagger.v3.oas.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** What became of a record. */
+// @formatter:off: one component after the other, each with its annotations
+/** The result for one produced record. */
 sealed interface RecordReport {
   /**
-   * It is written.
-   *
-   * @param id of an entry of a batch
-   * @param errorCode 200 where reports follow one another
-   * @param timestamp null when the record was written by an earlier attempt and is gone already
+   * @param id the name of a batch entry
+   * @param timestamp null if an earlier attempt wrote the record and it has been deleted since
    */
   @Schema(name = "WrittenRecord")
   record Written(@JsonInclude(NON_NULL) @Nullable String id,
-      @Schema(
-          description = "200; absent in a batch.") @JsonInclude(NON_NULL) @Nullable Integer errorCode,
+      @Schema(description = "200; absent in a batch.") @JsonInclude(NON_NULL) @Nullable Integer errorCode,
       String clusterId, String topicName, int partitionId, long offset, @Nullable String timestamp,
-      @Schema(
-          description = "Absent when the record has none.") @JsonInclude(NON_NULL) @Nullable Size key,
-      @Schema(
-          description = "Absent when the record has none.") @JsonInclude(NON_NULL) @Nullable Size value)
-      implements
-        RecordReport {}
+      @Schema(description = "Absent if the record has no key.") @JsonInclude(NON_NULL) @Nullable Size key,
+      @Schema(description = "Absent if the record has no value.") @JsonInclude(NON_NULL) @Nullable Size value)
+      implements RecordReport {}
 
-  /** Bytes of a key or a value. */
+  /** The size of a key or a value in bytes. */
   @Schema(name = "WrittenSize")
   record Size(String type, int size) {}
 
-  /** It is refused, or nobody knows. */
+  /** A record that was rejected, or whose outcome is unknown. */
   @Schema(name = "FailedRecord")
   record Failed(@JsonInclude(NON_NULL) @Nullable String id, int errorCode, String message,
       @Schema(ref = "#/components/schemas/Outcome") String outcome) implements RecordReport {}

@@ -1,4 +1,4 @@
-/** Writing records in the v3 dialect: one after the other on an open request, or many at once. */
+/** The v3 routes that produce records, as a stream on an open request or as a batch. */
 @NullMarked
 package io.ottla.broker.http.api.v3.produce;
 

@@ -3,6 +3,8 @@ package io.ottla.broker.http.api.v3.security;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
@@ -40,6 +42,12 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
 public final class AclsController {
+  private static final String EXAMPLE = """
+      {'kind':'KafkaAcl','metadata':{'self':'/acls?resource_type=TOPIC&resource_name=orders&pattern_type=LITERAL\
+      &principal=User%3Aalice&host=*&operation=READ&permission=ALLOW','resource_name':'/acl?resource_type=TOPIC\
+      &resource_name=orders&pattern_type=LITERAL&principal=User%3Aalice&host=*&operation=READ&permission=ALLOW'},
+      'cluster_id':'c1','resource_type':'TOPIC','resource_name':'orders','pattern_type':'LITERAL',
+      'principal':'User:alice','host':'*','operation':'READ','permission':'ALLOW'}""";
 
   /** One warning for all ACLs keeps the response headers bounded. The broker's log names each ACL. */
   @Operation(operationId = "listAcls", summary = "List ACLs")
@@ -60,8 +68,10 @@ public final class AclsController {
   }
 
   @Operation(operationId = "createAcl", summary = "Create an ACL")
-  @ApiResponse(responseCode = "201", description = "The ACL applies on every broker.",
-      headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @ApiResponse(responseCode = "201", description = "The ACL applies on every broker.")
+  @ApiDoc(headers = ResponseHeader.LOCATION, example = """
+      {'resource_type':'TOPIC','resource_name':'orders','pattern_type':'LITERAL','principal':'User:alice',
+      'host':'*','operation':'READ','permission':'ALLOW'}""")
   @PostMapping("/acls")
   ResponseEntity<Void> create(SecurityAdmin security, Resources at,
       @Valid @RequestBody SecurityRequests.CreateAcl body) {
@@ -71,7 +81,7 @@ public final class AclsController {
 
   @Operation(operationId = "deleteAcls", summary = "Delete the matching ACLs",
       description = "`resource_type`, `pattern_type`, `operation` and `permission` are required. `ANY` matches all.")
-  @ApiResponse(responseCode = "200", description = "The deleted ACLs.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The deleted ACLs.")
   @AclQuery.Documented
   @DeleteMapping("/acls")
   DeletedAcls delete(SecurityAdmin security, Resources at,
@@ -82,15 +92,20 @@ public final class AclsController {
 
   @Operation(operationId = "createAcls", summary = "Create several ACLs", description = "Creates all ACLs or none.")
   @ApiResponse(responseCode = "201", description = "The ACLs apply on every broker.")
+  @ApiDoc(example = """
+      {'data':[{'resource_type':'GROUP','resource_name':'readers','pattern_type':'PREFIXED',
+      'principal':'User:alice','host':'*','operation':'READ','permission':'ALLOW'}]}""")
   @PostMapping("/acls:batch")
   @ResponseStatus(HttpStatus.CREATED)
   void createAll(SecurityAdmin security, @Valid @RequestBody SecurityRequests.CreateAcls body) {
     security.createAcls(body.data().stream().map(SecurityRequests.CreateAcl::toAcl).toList());
   }
 
+  @ApiDoc(example = EXAMPLE)
   record AclResource(String kind, Metadata metadata, String clusterId, ResourceType resourceType, String resourceName,
       PatternType patternType, String principal, String host, AclOperation operation, Permission permission) {}
 
+  @ApiDoc(example = "{'data':[" + EXAMPLE + "]}")
   record DeletedAcls(List<AclResource> data) {}
 
   private static AclResource resource(Resources at, Acl acl) {

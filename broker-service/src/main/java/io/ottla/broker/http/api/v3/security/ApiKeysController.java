@@ -3,12 +3,13 @@ package io.ottla.broker.http.api.v3.security;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.security.ApiKey;
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
@@ -35,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class ApiKeysController {
 
   @Operation(operationId = "listApiKeys", summary = "List API keys")
-  @ApiResponse(responseCode = "200", description = "Sorted by id, without secrets.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by id, without secrets.")
   @GetMapping
   Collection<ApiKeyResource> list(SecurityView security, Resources at) {
     return at.list("KafkaApiKeyList", "/api-keys", security.keys(), key -> resource(at, key, null));
@@ -44,8 +45,9 @@ public final class ApiKeysController {
   @Operation(operationId = "createApiKey", summary = "Create an API key", description = """
       The key has the permissions of its user. Send `key_id` and `secret` as Basic credentials, or send \
       `Authorization: Bearer KEY_ID.SECRET`.""")
-  @ApiResponse(responseCode = "201", description = "The key. Only this response contains the secret.",
-      useReturnTypeSchema = true, headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @ApiResponse(responseCode = "201", description = "The key. Only this response contains the secret.")
+  @ApiDoc(headers = ResponseHeader.LOCATION, example = """
+      {'user_name':'alice','description':'nightly import','lifetime_ms':7776000000}""")
   @PostMapping
   ResponseEntity<ApiKeyResource> create(SecurityAdmin security, Resources at,
       @Valid @RequestBody SecurityRequests.CreateApiKey body) {
@@ -56,7 +58,7 @@ public final class ApiKeysController {
   }
 
   @Operation(operationId = "describeApiKey", summary = "Describe an API key")
-  @ApiResponse(responseCode = "200", description = "The key, without its secret.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The key, without its secret.")
   @GetMapping("/{key}")
   ApiKeyResource describe(SecurityView security, Resources at, @PathVariable String key) {
     return resource(at, security.key(key), null);
@@ -70,6 +72,11 @@ public final class ApiKeysController {
     security.deleteKey(key);
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaApiKey','metadata':{'self':'/api-keys/5f1d9a20c4e83b77',
+      'resource_name':'/api-key=5f1d9a20c4e83b77'},'cluster_id':'c1','key_id':'5f1d9a20c4e83b77',
+      'user_name':'alice','description':'nightly import','created_at':'2026-02-05T19:14:42Z',
+      'expires_at':'2026-05-06T19:14:42Z','secret':null}""")
   record ApiKeyResource(String kind, Metadata metadata, String clusterId, String keyId, String userName,
       String description, String createdAt,
       @Schema(description = "Null if the key never expires.") @Nullable String expiresAt,

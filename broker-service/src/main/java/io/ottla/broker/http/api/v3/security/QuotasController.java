@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3.security;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
@@ -27,7 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class QuotasController {
 
   @Operation(operationId = "listQuotas", summary = "List quotas")
-  @ApiResponse(responseCode = "200", description = "Sorted by user and name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by user and name.")
   @GetMapping("/quotas")
   Collection<QuotaResource> list(SecurityView security, Resources at) {
     return at.list("KafkaQuotaList", "/quotas", security.quotas(), quota -> {
@@ -37,12 +38,18 @@ public final class QuotasController {
     });
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaQuota','metadata':{'self':'/quotas','resource_name':'/user=alice/quota=producer_byte_rate'},
+      'cluster_id':'c1','user_name':'alice','name':'producer_byte_rate','value':1048576.0}""")
   record QuotaResource(String kind, Metadata metadata, String clusterId,
       @Schema(description = SecurityRequests.DEFAULT_USER) String userName, String name, double value) {}
 
   @Operation(operationId = "alterQuotas", summary = "Set and remove quotas",
       description = "Applies all changes or none. Other quotas keep their values.")
   @ApiResponse(responseCode = "204", description = "The quotas apply on every broker.")
+  @ApiDoc(example = """
+      {'data':[{'user_name':'alice','name':'producer_byte_rate','value':1048576},{'user_name':'alice',
+      'name':'request_rate','value':null}]}""")
   @PostMapping("/quotas:alter")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void alter(SecurityAdmin security, @Valid @RequestBody SecurityRequests.AlterQuotas body) {

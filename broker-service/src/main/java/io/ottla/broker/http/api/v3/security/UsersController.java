@@ -3,12 +3,13 @@ package io.ottla.broker.http.api.v3.security;
 import io.ottla.broker.admin.SecurityAdmin;
 import io.ottla.broker.admin.SecurityView;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
+import io.ottla.broker.http.api.docs.ResponseHeader;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.security.User;
 import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.validation.Valid;
@@ -33,15 +34,15 @@ import org.springframework.web.bind.annotation.RestController;
 public final class UsersController {
 
   @Operation(operationId = "listUsers", summary = "List the users that authenticate with a password")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping
   Collection<UserResource> list(SecurityView security, Resources at) {
     return at.list("KafkaUserList", "/users", security.users(), user -> resource(at, user));
   }
 
   @Operation(operationId = "createUser", summary = "Create a user", description = "ACLs define the user's permissions.")
-  @ApiResponse(responseCode = "201", description = "Every broker accepts the user.", useReturnTypeSchema = true,
-      headers = @Header(name = "Location", ref = "#/components/headers/Location"))
+  @ApiResponse(responseCode = "201", description = "Every broker accepts the user.")
+  @ApiDoc(headers = ResponseHeader.LOCATION, example = "{'user_name':'carol','password':'a phrase of some words'}")
   @PostMapping
   ResponseEntity<UserResource> create(SecurityAdmin security, Resources at,
       @Valid @RequestBody SecurityRequests.CreateUser body) {
@@ -50,15 +51,15 @@ public final class UsersController {
   }
 
   @Operation(operationId = "describeUser", summary = "Describe a user")
-  @ApiResponse(responseCode = "200", description = "The user, without the password.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The user, without the password.")
   @GetMapping("/{user}")
   UserResource describe(SecurityView security, Resources at, @PathVariable String user) {
     return resource(at, security.user(user));
   }
 
   @Operation(operationId = "changeUser", summary = "Enable or disable a user")
-  @ApiResponse(responseCode = "200", description = "The change applies on every broker, also to the user's API keys.",
-      useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The change applies on every broker, also to the user's API keys.")
+  @ApiDoc(example = "{'is_enabled':true}")
   @PatchMapping("/{user}")
   UserResource enable(SecurityAdmin security, Resources at, @PathVariable String user,
       @Valid @RequestBody SecurityRequests.ChangeUser body) {
@@ -77,12 +78,16 @@ public final class UsersController {
   /** @param change bound to the user in the path */
   @Operation(operationId = "setPassword", summary = "Change the password of a user")
   @ApiResponse(responseCode = "204", description = "The old password is no longer accepted.")
+  @ApiDoc(example = "{'password':'another phrase of words'}")
   @PutMapping("/{user}/password")
   @ResponseStatus(HttpStatus.NO_CONTENT)
   void setPassword(SecurityAdmin.PasswordChange change, @Valid @RequestBody SecurityRequests.SetPassword body) {
     change.set(body.password());
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaUser','metadata':{'self':'/users/alice','resource_name':'/user=alice'},'cluster_id':'c1',
+      'user_name':'alice','is_enabled':true}""")
   record UserResource(String kind, Metadata metadata, String clusterId, String userName, boolean isEnabled) {}
 
   private static UserResource resource(Resources at, User user) {

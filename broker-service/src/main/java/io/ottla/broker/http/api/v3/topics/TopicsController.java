@@ -3,6 +3,7 @@ package io.ottla.broker.http.api.v3.topics;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
+import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Link;
@@ -12,6 +13,7 @@ import io.ottla.common.wire.CreateTopicRequest;
 import io.ottla.common.wire.CreateTopicResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.validation.Valid;
 import java.net.URI;
@@ -34,7 +36,7 @@ import org.springframework.web.bind.annotation.RestController;
 public final class TopicsController {
 
   @Operation(operationId = "listTopicResources", tags = "Topics", summary = "List topics")
-  @ApiResponse(responseCode = "200", description = "Sorted by name.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "Sorted by name.")
   @GetMapping
   Collection<TopicResource> list(TopicAdmin topics, Resources at) {
     return at.list("KafkaTopicList", "/topics", topics.list(), one -> resource(at, one, topics.isInternal(one)));
@@ -48,6 +50,15 @@ public final class TopicsController {
   @ApiResponse(responseCode = "201", description = "The topic was created.", useReturnTypeSchema = true, headers = {
       @Header(name = "Location", ref = "#/components/headers/Location"),
       @Header(name = "Warning", ref = "#/components/headers/Warning")})
+  @ApiDoc(examples = {
+      @ExampleObject(name = "counts", summary = "Three partitions",
+          value = "{'topic_name':'orders','partitions_count':3}"),
+      @ExampleObject(name = "everything", summary = "With settings", value = """
+          {'topic_name':'payments','partitions_count':3,'replication_factor':-1,'configs':[{'name':'retention.ms',
+          'value':86400000}],'validate_only':true}"""),
+      @ExampleObject(name = "assigned", summary = "With a manual assignment", value = """
+          {'topic_name':'placed','replicas_assignments':{'0':[101,102,103],'1':[102,103,101]},
+          'validate_only':true}""")})
   @PostMapping
   ResponseEntity<TopicResource> create(TopicAdmin topics, Resources at, @Valid @RequestBody TopicRequests.Create body) {
     CreateTopicRequest request = body.toCommand();
@@ -58,7 +69,7 @@ public final class TopicsController {
   }
 
   @Operation(operationId = "describeTopicResource", tags = "Topics", summary = "Describe a topic")
-  @ApiResponse(responseCode = "200", description = "The topic.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The topic.")
   @GetMapping("/{topic}")
   TopicResource describe(TopicAdmin topics, Resources at, @PathVariable String topic) {
     TopicImage found = topics.describe(topic);
@@ -67,7 +78,8 @@ public final class TopicsController {
 
   @Operation(operationId = "growTopic", tags = "Topics", summary = "Add partitions to a topic",
       description = "The count can only increase. Afterwards, a key may map to a different partition.")
-  @ApiResponse(responseCode = "200", description = "The topic after the change.", useReturnTypeSchema = true)
+  @ApiResponse(responseCode = "200", description = "The topic after the change.")
+  @ApiDoc(example = "{'partitions_count':6}")
   @PatchMapping("/{topic}")
   TopicResource grow(TopicAdmin topics, Resources at, @PathVariable String topic,
       @Valid @RequestBody TopicRequests.Grow body) {
@@ -83,6 +95,11 @@ public final class TopicsController {
     topics.delete(topic);
   }
 
+  @ApiDoc(example = """
+      {'kind':'KafkaTopic','metadata':{'self':'/topics/orders','resource_name':'/topic=orders'},'cluster_id':'c1',
+      'topic_name':'orders','is_internal':false,'replication_factor':3,'partitions_count':6,
+      'partitions':{'related':'/topics/orders/partitions'},'configs':{'related':'/topics/orders/configs'},
+      'partition_reassignments':{'related':'/topics/orders/partitions/-/reassignment'},'authorized_operations':[]}""")
   record TopicResource(String kind, Metadata metadata, String clusterId, String topicName, boolean isInternal,
       int replicationFactor, int partitionsCount, Link partitions, Link configs, Link partitionReassignments,
       List<String> authorizedOperations) {}
