@@ -11,11 +11,10 @@ import io.ottla.common.security.ResourceType;
 import io.ottla.common.wire.AdminRequest;
 import io.ottla.common.wire.AdminResponse;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * The cluster's metadata as the admin operations of one request use it. Each change is authorized and written to the
- * audit log. Protocol adapters only pass this object to the classes of {@code broker.admin}.
+ * audit log. Protocol adapters pass this object to the classes of {@code broker.admin}.
  */
 public final class AuthorizedAdmin {
   private final AdminGateway admin;
@@ -58,9 +57,9 @@ public final class AuthorizedAdmin {
     return image().topic(name).orElseThrow(() -> ErrorCode.UNKNOWN_TOPIC.exception("Topic " + name + " not found."));
   }
 
-  /** Returns the topics that the caller may describe, sorted by name. */
-  public List<TopicImage> visibleTopics() {
-    return image().topics().stream().filter(topic -> allows(AclOperation.DESCRIBE, topic.name())).toList();
+  /** Returns the metadata with only the topics that the caller may describe. */
+  public MetadataImage visibleImage() {
+    return access.isLimited() ? image().showing(topic -> allows(AclOperation.DESCRIBE, topic)) : image();
   }
 
   /** Returns the unfiltered metadata. An operation authorizes its caller before it reveals any of it. */

@@ -22,11 +22,7 @@ public final class ClientGateways {
     this.gateways = gateways;
   }
 
-  /** Returns the metadata with only the topics that the caller may describe. */
-  public BrokerView view(RequestContext context) {
-    return new AuthorizedView(view, access, context);
-  }
-
+  /** Returns the produce and fetch operations. */
   public RecordGateway records(RequestContext context) {
     return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
   }

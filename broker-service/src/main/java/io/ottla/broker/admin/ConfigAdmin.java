@@ -42,7 +42,7 @@ public final class ConfigAdmin {
    * The list creates an element when it is read, because the settings of thousands of topics would not fit in the heap.
    */
   public List<Map.Entry<String, ConfigEntry>> ofTopics(Predicate<String> selected) {
-    List<TopicImage> topics = cluster.visibleTopics().stream()
+    List<TopicImage> topics = cluster.visibleImage().topics().stream()
         .filter(topic -> selected.test(topic.name()) && cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic.name()))
         .toList();
     MetadataImage image = cluster.image();
@@ -60,6 +60,13 @@ public final class ConfigAdmin {
         return topics.size() * names.size();
       }
     };
+  }
+
+  /** Returns the effective values of a topic's settings, or none if the caller lacks DESCRIBE_CONFIGS. */
+  public SortedMap<String, String> valuesIfAllowed(TopicImage topic) {
+    return cluster.allows(AclOperation.DESCRIBE_CONFIGS, topic.name())
+        ? cluster.image().effectiveTopicConfigs(topic.id())
+        : new TreeMap<>();
   }
 
   public List<ConfigEntry> ofCluster() {

@@ -17,6 +17,7 @@ import io.ottla.common.wire.ReassignPartitionsRequest.Target;
 import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,13 @@ public final class TopicAdmin {
 
   /** Returns the topics that the caller may describe, sorted by name. */
   public List<TopicImage> list() {
-    return cluster.visibleTopics();
+    return cluster.visibleImage().topics();
+  }
+
+  /** Returns a topic, or nothing if it does not exist. */
+  public Optional<TopicImage> find(String topic) {
+    cluster.requireOnTopic(AclOperation.DESCRIBE, topic);
+    return cluster.image().topic(topic);
   }
 
   public TopicImage describe(String topic) {

@@ -95,7 +95,6 @@ class AdminApiWiring implements HandlerMethodArgumentResolver {
         ClientListener.namesConfluent(request)));
     arguments.put(RecordGateway.class, request -> gateways.records(AuthenticationFilter.context(request)));
     arguments.put(GroupGateway.class, request -> gateways.groups(AuthenticationFilter.context(request)));
-    arguments.put(BrokerView.class, request -> gateways.view(AuthenticationFilter.context(request)));
     arguments.put(RequestContext.class, AuthenticationFilter::context);
     arguments.put(HeldMemory.class, ApiFilter::memory);
     arguments.put(ClientListener.class, ClientListener::of);

@@ -26,11 +26,6 @@ public final class PathParameters {
     }
   }
 
-  /** Returns the error for an unknown topic in a path. */
-  public static OttlaException unknownTopic(String topic) {
-    return ErrorCode.UNKNOWN_TOPIC.exception("Topic " + topic + " not found.");
-  }
-
   /** Returns the error for an unknown partition in a path. */
   public static OttlaException unknownPartition(String partition) {
     ErrorCode code = partition.startsWith("-") ? ErrorCode.NEGATIVE_PARTITION : ErrorCode.UNKNOWN_PARTITION;

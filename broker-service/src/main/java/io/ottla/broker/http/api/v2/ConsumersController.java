@@ -188,7 +188,7 @@ public final class ConsumersController {
           settings, assignment);
     }
     List<String> warnings = new ArrayList<>();
-    SubscriptionCheck.warning(subscription, gateways.view(context).image()).ifPresent(warnings::add);
+    SubscriptionCheck.warning(subscription, gateways.admin(context).visibleImage()).ifPresent(warnings::add);
     List<String> unplaced = assignment.parts().stream().filter(part -> part.position() == null)
         .map(part -> part.topic() + "-" + part.id().partition()).toList();
     if (settings.offsetReset().equals("latest") && !unplaced.isEmpty()) {

@@ -2,8 +2,9 @@ package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import io.ottla.broker.access.Access;
-import io.ottla.broker.access.RequestContext;
+import io.ottla.broker.admin.BrokerAdmin;
+import io.ottla.broker.admin.ConfigAdmin;
+import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.gateway.OffsetLookup;
 import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
@@ -12,14 +13,10 @@ import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
-import io.ottla.broker.runtime.BrokerView;
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.security.AclOperation;
-import io.ottla.common.security.ResourceType;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;
 import io.swagger.v3.oas.annotations.media.Content;
@@ -28,7 +25,6 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -47,12 +43,6 @@ public final class MetadataController {
   private static final String PARTITION_EXAMPLE =
       "{'partition':0,'leader':101,'replicas':[{'broker':101,'leader':true,'in_sync':true}]}";
 
-  private final Access access;
-
-  MetadataController(Access access) {
-    this.access = access;
-  }
-
   @Operation(operationId = "root", summary = "Check that the API responds")
   @ApiResponse(responseCode = "200", description = "An empty object, or `bridge_version` in the `strimzi` dialect.")
   @GetMapping("/")
@@ -63,8 +53,8 @@ public final class MetadataController {
   @Operation(operationId = "listBrokers", summary = "List the IDs of the brokers in service")
   @ApiResponse(responseCode = "200", description = "Sorted by ID.")
   @GetMapping("/brokers")
-  BrokersView brokers(BrokerView view) {
-    return new BrokersView(view.image().brokers().values().stream().filter(broker -> !broker.fenced())
+  BrokersView brokers(BrokerAdmin brokers) {
+    return new BrokersView(brokers.list().stream().filter(broker -> !broker.fenced())
         .map(BrokerRegistration::brokerId).toList());
   }
 
@@ -72,28 +62,23 @@ public final class MetadataController {
   @ApiResponse(responseCode = "200", description = "Sorted by name, without internal topics.",
       useReturnTypeSchema = true, content = @Content(examples = @ExampleObject("[\"orders\"]")))
   @GetMapping("/topics")
-  List<String> topics(BrokerView view) {
-    MetadataImage image = view.image();
-    String internal = image.offsetsTopic().map(TopicImage::name).orElse(null);
-    return image.topicIdsByName().keySet().stream().filter(name -> !name.equals(internal)).toList();
+  List<String> topics(TopicAdmin topics) {
+    return topics.list().stream().filter(topic -> !topics.isInternal(topic)).map(TopicImage::name).toList();
   }
 
   @Operation(operationId = "describeTopic", summary = "Describe a topic with its partitions and effective settings")
   @ApiResponse(responseCode = "200", description = "The topic.")
   @GetMapping("/topics/{topic}")
-  TopicView topic(BrokerView view, RequestContext context, @PathVariable String topic) {
-    MetadataImage image = view.image();
-    TopicImage found = image.topic(topic).orElseThrow(PathParameters::unhosted);
-    boolean showsConfigs = access.allows(context, AclOperation.DESCRIBE_CONFIGS, ResourceType.TOPIC, topic);
-    return new TopicView(topic, showsConfigs ? image.effectiveTopicConfigs(found.id()) : Collections.emptySortedMap(),
-        partitions(found));
+  TopicView topic(TopicAdmin topics, ConfigAdmin configs, @PathVariable String topic) {
+    TopicImage found = topics.find(topic).orElseThrow(PathParameters::unhosted);
+    return new TopicView(topic, configs.valuesIfAllowed(found), partitions(found));
   }
 
   @Operation(operationId = "listPartitions", summary = "List the partitions of a topic")
   @ApiResponse(responseCode = "200", description = "Sorted by number.")
   @GetMapping("/topics/{topic}/partitions")
-  List<PartitionView> partitions(BrokerView view, @PathVariable String topic) {
-    return partitions(requireTopic(view, topic));
+  List<PartitionView> partitions(TopicAdmin topics, @PathVariable String topic) {
+    return partitions(topics.describe(topic));
   }
 
   private static List<PartitionView> partitions(TopicImage topic) {
@@ -105,9 +90,9 @@ public final class MetadataController {
   @Operation(operationId = "describePartition", summary = "Describe a partition")
   @ApiResponse(responseCode = "200", description = "The partition.")
   @GetMapping("/topics/{topic}/partitions/{partition}")
-  PartitionView partition(BrokerView view, @PathVariable String topic, @PathVariable String partition) {
+  PartitionView partition(TopicAdmin topics, @PathVariable String topic, @PathVariable String partition) {
     int number = PathParameters.partition(partition);
-    return PartitionView.of(number, requireTopic(view, topic).partition(number)
+    return PartitionView.of(number, topics.describe(topic).partition(number)
         .orElseThrow(() -> PathParameters.unknownPartition(Integer.toString(number))));
   }
 
@@ -116,19 +101,15 @@ public final class MetadataController {
       + "also has the `offset` and `timestamp` of the first record at or after that time.")
   @ApiResponse(responseCode = "200", description = "From the log start to the offset of the next record.")
   @GetMapping("/topics/{topic}/partitions/{partition}/offsets")
-  OffsetsView offsets(BrokerView view, RecordGateway records, @PathVariable String topic,
+  OffsetsView offsets(TopicAdmin topics, RecordGateway records, @PathVariable String topic,
       @PathVariable String partition, @RequestParam(required = false) @Nullable String timestamp) {
-    int number = partition(view, topic, partition).partition();
+    int number = partition(topics, topic, partition).partition();
     if (timestamp == null) {
       PartitionOffsets range = records.offsets(topic, number);
       return new OffsetsView(range.beginning(), range.end(), null, null);
     }
     OffsetLookup found = records.offsetAt(topic, number, QueryParameters.timestamp(timestamp));
     return new OffsetsView(found.range().beginning(), found.range().end(), found.offset(), found.timestamp());
-  }
-
-  private static TopicImage requireTopic(BrokerView view, String topic) {
-    return view.image().topic(topic).orElseThrow(() -> PathParameters.unknownTopic(topic));
   }
 
   @ApiDoc(example = "{'brokers':[101,102,103]}")
