@@ -15,7 +15,7 @@ import java.util.Set;
 @AnalyzeClasses(packages = "io.ottla.broker", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
   private static final String[] CORES = {"io.ottla.broker.log..", "io.ottla.broker.replica..",
-      "io.ottla.broker.group..", "io.ottla.broker.security.."};
+      "io.ottla.broker.group..", "io.ottla.broker.security.quota.."};
 
   private static final Set<String> IMPURE_CALLS = Set.of("java.lang.System.nanoTime",
       "java.lang.System.currentTimeMillis", "java.lang.System.getenv", "java.lang.System.getProperty",
@@ -32,7 +32,8 @@ final class ArchitectureTest {
           "java.util.function", "java.util.stream", "java.util.zip", "java.io", "java.nio", "java.nio.channels",
           "java.nio.charset", "java.time", "org.jspecify..", "org.slf4j..", "org.pcollections..", "com.google.re2j",
           "io.ottla.common..",
-          "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.group..", "io.ottla.broker.security..")
+          "io.ottla.broker.log..", "io.ottla.broker.replica..", "io.ottla.broker.group..",
+          "io.ottla.broker.security.quota..")
       .allowEmptyShould(true);
 
   @ArchTest
@@ -79,7 +80,7 @@ final class ArchitectureTest {
 
   @ArchTest
   static final ArchRule THE_APPLICATION_LAYER_DOES_NOT_DEPEND_ON_HTTP = noClasses().that()
-      .resideInAnyPackage("io.ottla.broker.access..", "io.ottla.broker.security..", "io.ottla.broker.gateway..")
+      .resideInAnyPackage("io.ottla.broker.security..", "io.ottla.broker.gateway..")
       .should().dependOnClassesThat()
       .resideInAnyPackage("jakarta.servlet..", "org.apache.catalina..", "org.apache.coyote..", "org.apache.tomcat..",
           "org.springframework.web.servlet..", "org.springframework.web.context..", "io.ottla.broker.http..",

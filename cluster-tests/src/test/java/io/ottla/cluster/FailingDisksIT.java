@@ -11,7 +11,7 @@ import io.ottla.cluster.kit.TopicOutcome;
 import io.ottla.cluster.kit.Waiting;
 import io.ottla.cluster.kit.WriteOutcome;
 import io.ottla.common.fault.StorageFaults;
-import io.ottla.common.wire.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;

@@ -1,14 +1,14 @@
 package io.ottla.broker.admin;
 
-import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.security.AclOperation;
-import io.ottla.common.wire.DecommissionBrokerRequest;
-import io.ottla.common.wire.UnregisterBrokerRequest;
-import io.ottla.common.wire.UpdateFeaturesRequest;
-import io.ottla.common.wire.UpdateFeaturesResponse;
+import io.ottla.common.wire.admin.DecommissionBrokerRequest;
+import io.ottla.common.wire.admin.UnregisterBrokerRequest;
+import io.ottla.common.wire.admin.UpdateFeaturesRequest;
+import io.ottla.common.wire.admin.UpdateFeaturesResponse;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

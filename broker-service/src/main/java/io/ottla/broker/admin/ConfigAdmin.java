@@ -1,6 +1,6 @@
 package io.ottla.broker.admin;
 
-import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataImage;
@@ -10,9 +10,9 @@ import io.ottla.common.metadata.settings.ConfigKey;
 import io.ottla.common.metadata.settings.ConfigValue;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.security.AclOperation;
-import io.ottla.common.wire.AlterClusterConfigsRequest;
-import io.ottla.common.wire.AlterTopicConfigsRequest;
-import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.ottla.broker.admin;
 
-import io.ottla.broker.access.AuthorizedAdmin;
-import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.coordinator.GroupCall;
 import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.group.GroupCoordinator;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.OffsetCommit;
 import io.ottla.broker.group.TopicPartition;
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.RequestContext;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.metadata.PartitionState;

@@ -1,15 +1,15 @@
 package io.ottla.broker.admin;
 
-import io.ottla.broker.access.AuthorizedAdmin;
+import io.ottla.broker.security.AuthorizedAdmin;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.ApiKey;
 import io.ottla.common.security.User;
-import io.ottla.common.wire.AlterSecurityRequest;
-import io.ottla.common.wire.AlterSecurityRequest.QuotaChange;
-import io.ottla.common.wire.AlterSecurityRequest.UserAction;
-import io.ottla.common.wire.AlterSecurityRequest.UserChange;
+import io.ottla.common.wire.admin.AlterSecurityRequest;
+import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
+import io.ottla.common.wire.admin.AlterSecurityRequest.UserAction;
+import io.ottla.common.wire.admin.AlterSecurityRequest.UserChange;
 import io.ottla.formats.security.PasswordRules;
 import io.ottla.formats.security.PasswordVerifier;
 import java.security.SecureRandom;

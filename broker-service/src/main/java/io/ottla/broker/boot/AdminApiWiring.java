@@ -1,8 +1,5 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.access.AuthorizedAdmin;
-import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.admin.BrokerAdmin;
 import io.ottla.broker.admin.ConfigAdmin;
 import io.ottla.broker.admin.GroupAdmin;
@@ -35,6 +32,9 @@ import io.ottla.broker.http.api.v3.security.QuotasController;
 import io.ottla.broker.http.api.v3.security.UsersController;
 import io.ottla.broker.http.api.v3.topics.TopicsController;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.AuthorizedAdmin;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.memory.HeldMemory;
 import io.swagger.v3.oas.models.media.StringSchema;

@@ -1,7 +1,5 @@
 package io.ottla.broker.boot;
 
-import io.ottla.broker.access.ForwardedAuthorizer;
-import io.ottla.broker.access.MemberOwner;
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.catalog.MetadataFollower;
 import io.ottla.broker.coordinator.GroupCoordinatorService;
@@ -35,7 +33,8 @@ import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.runtime.BrokerView;
 import io.ottla.broker.runtime.LiveBrokerView;
 import io.ottla.broker.runtime.ReplicaManager;
-import io.ottla.common.access.AclEnforcer;
+import io.ottla.broker.security.ForwardedAuthorizer;
+import io.ottla.broker.security.MemberOwner;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
@@ -44,6 +43,7 @@ import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.AppendLimits;
+import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.time.MonotonicClock;
 import java.io.IOException;

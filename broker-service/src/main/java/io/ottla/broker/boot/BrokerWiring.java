@@ -6,7 +6,7 @@ import io.ottla.broker.gateway.AppliedEverywhere;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.gateway.GatewayLimits;
-import io.ottla.broker.gateway.ProducerIdManager;
+import io.ottla.broker.gateway.produce.ProducerIdManager;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.outbound.ControllerResilience;
 import io.ottla.broker.http.outbound.HttpAppliedCalls;

@@ -1,19 +1,19 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.access.Access;
-import io.ottla.broker.access.AccessTokens;
-import io.ottla.broker.access.Admission;
-import io.ottla.broker.access.Authenticator;
-import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.access.SecurityWarnings;
-import io.ottla.broker.access.Throttle;
 import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.UserLimits;
 import io.ottla.broker.gateway.GatewayFactory;
 import io.ottla.broker.http.api.AuthenticationFilter;
 import io.ottla.broker.http.api.RequestFilter;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.AccessTokens;
+import io.ottla.broker.security.Admission;
+import io.ottla.broker.security.Authenticator;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.SecurityWarnings;
+import io.ottla.broker.security.Throttle;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.Mechanism;

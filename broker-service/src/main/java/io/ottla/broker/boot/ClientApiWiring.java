@@ -1,7 +1,6 @@
 package io.ottla.broker.boot;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.access.Access;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.gateway.RecordGateway;
@@ -26,6 +25,7 @@ import io.ottla.broker.http.api.v2.TopicRecordsController;
 import io.ottla.broker.http.api.v3.produce.ProduceRecordsController;
 import io.ottla.broker.metrics.ErrorCounters;
 import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.Access;
 import io.ottla.common.config.Dialect;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;

@@ -1,7 +1,7 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.common.wire.AdminRequest;
-import io.ottla.common.wire.AdminResponse;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AdminResponse;
 
 /** Sends admin requests from any broker to the active controller. It performs no authorization. */
 public interface AdminGateway {

@@ -14,7 +14,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.CreateOffsetsTopicRequest;
+import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

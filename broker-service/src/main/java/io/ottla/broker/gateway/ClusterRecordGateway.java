@@ -1,5 +1,23 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.gateway.consumer.PollWaits;
+import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.OffsetLookup;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.ReadResult;
+import io.ottla.broker.gateway.fetch.RecordPage;
+import io.ottla.broker.gateway.fetch.TopicRead;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.gateway.produce.BatchSender;
+import io.ottla.broker.gateway.produce.InFlightBatch;
+import io.ottla.broker.gateway.produce.PartitionBatcher;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProduceRequest;
+import io.ottla.broker.gateway.produce.ProduceRules;
+import io.ottla.broker.gateway.produce.ProducerIdSource;
+import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -309,7 +327,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     return new ReadResult(records, next, found.highWatermark(), found.logStartOffset(), topicId);
   }
 
-  static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
+  public static void visit(ReadOutcome.Ok found, Predicate<RecordCursor> visitor) {
     try {
       RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
     } catch (MalformedBatchException e) {

@@ -8,12 +8,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Blocking waits of a request's thread. */
-final class Futures {
+public final class Futures {
   private Futures() {
   }
 
   /** Waits for at most this long, and returns whether the future has completed, normally or not. */
-  static boolean await(CompletableFuture<?> future, long maxWaitMs) {
+  public static boolean await(CompletableFuture<?> future, long maxWaitMs) {
     try {
       future.get(maxWaitMs, TimeUnit.MILLISECONDS);
       return true;
@@ -25,12 +25,12 @@ final class Futures {
     }
   }
 
-  static void sleep(long ms) {
+  public static void sleep(long ms) {
     await(new CompletableFuture<>(), ms);
   }
 
   /** Returns the result of a completed future, or throws the {@link OttlaException} that it has failed with. */
-  static <A> A result(CompletableFuture<A> done) {
+  public static <A> A result(CompletableFuture<A> done) {
     if (done.isCompletedExceptionally() && done.exceptionNow() instanceof OttlaException rejection) {
       throw rejection;
     }

@@ -1,5 +1,7 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.gateway.consumer.PollWaits;
+import io.ottla.broker.gateway.produce.InFlightBatch;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -27,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * During a failover a client therefore sees latency, not an error. {@link InFlightBatch} retries appends. Methods
  * block.
  */
-final class LeaderRouter {
-  static final long ANSWER_GRACE_MS = 1_000;
+public final class LeaderRouter {
+  public static final long ANSWER_GRACE_MS = 1_000;
 
   private final BrokerView view;
   private final Supplier<@Nullable PartitionService> local;
@@ -49,7 +51,7 @@ final class LeaderRouter {
   }
 
   /** Returns a router that names these callers in the requests that it forwards. */
-  LeaderRouter forCallers(List<Caller> others) {
+  public LeaderRouter forCallers(List<Caller> others) {
     return new LeaderRouter(view, local, peers, clock, polls, others);
   }
 
@@ -62,28 +64,28 @@ final class LeaderRouter {
     polls.end();
   }
 
-  boolean pollsEnded() {
+  public boolean pollsEnded() {
     return polls.ended();
   }
 
-  MetadataImage image() {
+  public MetadataImage image() {
     return view.image();
   }
 
-  boolean isHere(int leader) {
+  public boolean isHere(int leader) {
     return leader == view.brokerId();
   }
 
-  long nowMs() {
+  public long nowMs() {
     return clock.millis();
   }
 
   /** Completes with the first of these futures, or when polls end. A caller that stops waiting must complete it. */
-  CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> answers) {
+  public CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> answers) {
     return polls.any(answers);
   }
 
-  void awaitAnyOrPollsEnd(List<CompletableFuture<?>> answers, long maxWaitMs) {
+  public void awaitAnyOrPollsEnd(List<CompletableFuture<?>> answers, long maxWaitMs) {
     CompletableFuture<Object> any = anyOrPollsEnd(answers);
     Futures.await(any, maxWaitMs);
     any.complete(true);
@@ -149,7 +151,7 @@ final class LeaderRouter {
    * Returns whether a new leader may accept a rejected request. Disk space, and memory that the client itself holds, do
    * not become free while the client waits.
    */
-  static boolean mayTryAgain(ErrorCode code) {
+  public static boolean mayTryAgain(ErrorCode code) {
     return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
         && code != ErrorCode.BUSY;
   }
@@ -158,12 +160,12 @@ final class LeaderRouter {
    * Returns whether to retry after an unknown outcome. An internal error would recur. A gap in the sequence can come
    * from a broker that does not know yet that it was deposed and elected again, and lacks the batches in between.
    */
-  static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
+  public static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)
         || (wasUnknown && code == ErrorCode.OUT_OF_ORDER_SEQUENCE);
   }
 
-  Target target(MetadataImage image, TopicIdPartition partition) {
+  public Target target(MetadataImage image, TopicIdPartition partition) {
     Optional<PartitionState> state = image.partition(partition.topicId(), partition.partition());
     if (state.isEmpty()) {
       return new Target.None(ErrorCode.UNKNOWN_TOPIC_ID, "The topic was deleted.");
@@ -182,7 +184,7 @@ final class LeaderRouter {
         .orElseGet(() -> new Target.None(ErrorCode.LEADER_NOT_AVAILABLE, "The partition has no leader at the moment."));
   }
 
-  RetryBackoff backoff() {
+  public RetryBackoff backoff() {
     return new RetryBackoff(view);
   }
 
@@ -190,7 +192,7 @@ final class LeaderRouter {
     return Math.max(0, deadlineMs - clock.millis());
   }
 
-  sealed interface Target {
+  public sealed interface Target {
     record At(int leader, PartitionService access) implements Target {}
 
     record None(ErrorCode code, String message) implements Target {}

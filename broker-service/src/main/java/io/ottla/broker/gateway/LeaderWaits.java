@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * another reason joins the outstanding wait again, so idle leaders get few requests. The class also tracks unresponsive
  * leaders. Thread-safe.
  */
-final class LeaderWaits {
+public final class LeaderWaits {
   private final Map<Wait, CompletableFuture<Boolean>> waits = new ConcurrentHashMap<>();
 
   private final Map<Integer, CompletableFuture<?>> unanswered = new ConcurrentHashMap<>();
@@ -22,7 +22,7 @@ final class LeaderWaits {
   private record Wait(int leader, UUID topicId, List<ReadPosition> ends) {}
 
   /** Completes when the leader has new records, or after the timeout. */
-  CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
+  public CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
       long maxWaitMs) {
     Wait wait = new Wait(leader, topicId, ends);
     CompletableFuture<Boolean> begun = new CompletableFuture<>();
@@ -41,12 +41,12 @@ final class LeaderWaits {
    * A leader takes long over this answer. Until it comes, or is given up, no other reader needs to wait for that
    * leader.
    */
-  void markSlow(int leader, CompletableFuture<?> answer) {
+  public void markSlow(int leader, CompletableFuture<?> answer) {
     unanswered.put(leader, answer);
   }
 
   /** Returns whether a response of this leader is overdue. */
-  boolean isSlow(int leader) {
+  public boolean isSlow(int leader) {
     CompletableFuture<?> answer = unanswered.get(leader);
     return answer != null && (!answer.isDone() || !unanswered.remove(leader, answer));
   }

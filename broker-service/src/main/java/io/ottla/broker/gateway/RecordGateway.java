@@ -1,5 +1,14 @@
 package io.ottla.broker.gateway;
 
+import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.OffsetLookup;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.ReadResult;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 import java.util.List;
@@ -64,7 +73,8 @@ public interface RecordGateway {
   /**
    * Finds the first committed record at or after a time.
    *
-   * @param timestamp milliseconds since 1970, from 0 to {@link io.ottla.common.wire.ForwardReadRequest#MAX_TIMESTAMP}
+   * @param timestamp milliseconds since 1970, from 0 to {@link
+   *     io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#MAX_TIMESTAMP}
    */
   OffsetLookup offsetAt(String topic, int partition, long timestamp);
 

@@ -8,7 +8,7 @@ import java.time.Duration;
  * The waits between the attempts of one call to a leader. New metadata end a wait, and the next ones are short again: a
  * new leader may learn of its role a moment after this broker does. One thread at a time.
  */
-final class RetryBackoff {
+public final class RetryBackoff {
   private static final long FIRST_MS = 5;
   private static final long MAX_MS = 50;
 
@@ -24,7 +24,7 @@ final class RetryBackoff {
    * Until there are newer metadata than those of the last attempt, but not for long; false when no time is left to try
    * again.
    */
-  boolean await(MetadataImage triedUnder, long leftMs) {
+  public boolean await(MetadataImage triedUnder, long leftMs) {
     if (leftMs <= 0) {
       return false;
     }

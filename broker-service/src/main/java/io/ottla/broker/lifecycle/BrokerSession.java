@@ -1,14 +1,12 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.broker.catalog.MetadataCatalog;
+import io.ottla.common.time.MonotonicClock;
+import io.ottla.common.wire.broker.HeartbeatResponse;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-
 import org.jspecify.annotations.Nullable;
-
-import io.ottla.broker.catalog.MetadataCatalog;
-import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.HeartbeatResponse;
 
 /**
  * This process's standing with the controllers: its registration, whether it is fenced, and its lease. Written by the

@@ -1,16 +1,16 @@
 package io.ottla.broker.lifecycle;
 
 import io.ottla.common.security.Caller;
-import io.ottla.common.wire.AdminRequest;
-import io.ottla.common.wire.AdminResponse;
-import io.ottla.common.wire.AllocateProducerIdsRequest;
-import io.ottla.common.wire.AllocateProducerIdsResponse;
-import io.ottla.common.wire.AlterPartitionsRequest;
-import io.ottla.common.wire.AlterPartitionsResponse;
-import io.ottla.common.wire.HeartbeatRequest;
-import io.ottla.common.wire.HeartbeatResponse;
-import io.ottla.common.wire.RegisterBrokerRequest;
-import io.ottla.common.wire.RegisterBrokerResponse;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AdminResponse;
+import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
+import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
+import io.ottla.common.wire.broker.AlterPartitionsRequest;
+import io.ottla.common.wire.broker.AlterPartitionsResponse;
+import io.ottla.common.wire.broker.HeartbeatRequest;
+import io.ottla.common.wire.broker.HeartbeatResponse;
+import io.ottla.common.wire.broker.RegisterBrokerRequest;
+import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,19 +1,17 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.wire.broker.HeartbeatRequest;
+import io.ottla.common.wire.broker.HeartbeatResponse;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.common.error.ErrorCode;
-import io.ottla.common.error.OttlaException;
-import io.ottla.common.wire.HeartbeatRequest;
-import io.ottla.common.wire.HeartbeatResponse;
 
 /**
  * Tells the active controller at a steady pace that this broker lives, how far it has applied the metadata, and whether

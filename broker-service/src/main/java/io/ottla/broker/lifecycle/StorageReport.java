@@ -1,10 +1,9 @@
 package io.ottla.broker.lifecycle;
 
+import io.ottla.common.wire.broker.LostReplica;
+import io.ottla.common.wire.broker.ReplicaDirectory;
 import java.util.List;
 import java.util.UUID;
-
-import io.ottla.common.wire.LostReplica;
-import io.ottla.common.wire.ReplicaDirectory;
 
 /**
  * What a heartbeat tells about this broker's logs.

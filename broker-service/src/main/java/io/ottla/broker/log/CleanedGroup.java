@@ -1,5 +1,7 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.segment.Segment;
 import java.util.List;
 
 /** Segments of a log and the one that is to take their place; see {@link Cleaning#swap}. */
@@ -7,16 +9,16 @@ public final class CleanedGroup {
   private final List<Segment> old;
   private final Segment fresh;
 
-  CleanedGroup(List<Segment> old, Segment fresh) {
+  public CleanedGroup(List<Segment> old, Segment fresh) {
     this.old = old;
     this.fresh = fresh;
   }
 
-  List<Segment> old() {
+  public List<Segment> old() {
     return old;
   }
 
-  Segment fresh() {
+  public Segment fresh() {
     return fresh;
   }
 

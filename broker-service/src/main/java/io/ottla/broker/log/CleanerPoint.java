@@ -9,7 +9,7 @@ import java.util.List;
  * Up to where a log was cleaned. It errs on the low side: what is cleaned again is none the worse. Changed by the
  * appending thread, read by any.
  */
-final class CleanerPoint {
+public final class CleanerPoint {
   private static final String FILE = "cleaner-checkpoint";
   private static final String KIND = "cleaner";
 
@@ -27,12 +27,12 @@ final class CleanerPoint {
   }
 
   /** First offset that was not cleaned. */
-  long offset() {
+  public long offset() {
     return offset;
   }
 
   /** A cleaning has come this far; durable on return. */
-  void moveTo(long newOffset) throws IOException {
+  public void moveTo(long newOffset) throws IOException {
     directory.writeCheckpoint(FILE, ChecksummedText.encode(KIND, List.of(Long.toString(newOffset))));
     offset = newOffset;
   }

@@ -22,7 +22,7 @@ public record Compaction(double minDirtyRatio, long tombstoneRetentionMs, long m
   }
 
   /** When tombstones go that are cleaned the first time now; kept for ever, they go at the end of time. */
-  long tombstonesMayGoAt(long nowMs) {
+  public long tombstonesMayGoAt(long nowMs) {
     return nowMs + Math.min(tombstoneRetentionMs, Long.MAX_VALUE - nowMs);
   }
 }

@@ -1,9 +1,13 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.LogSegments.LogTail;
+import io.ottla.broker.log.journal.JournalEntry;
+import io.ottla.broker.log.journal.JournalHalf;
+import io.ottla.broker.log.journal.JournalHeader;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.LogView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: bytes of which the journal has a copy do not change in their segment. So a log calls {@link #forget}
  * before it cuts any. Any thread.
  */
-final class Journal {
+public final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
   /**
    * Of one round. Beyond it logs are forced one by one, so that the journal takes a bounded part of a disk's room and

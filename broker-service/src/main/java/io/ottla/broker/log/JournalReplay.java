@@ -1,11 +1,14 @@
 package io.ottla.broker.log;
 
-import io.ottla.broker.log.JournalScan.Found;
+import io.ottla.broker.log.journal.JournalScan;
+import io.ottla.broker.log.journal.JournalScan.Found;
 import io.ottla.broker.log.port.JournalFile;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.SegmentFile;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.broker.log.segment.SegmentSwap;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;

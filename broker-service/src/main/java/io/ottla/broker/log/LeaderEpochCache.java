@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * calls {@link #save} before its next append. A crash before that call loses nothing that describes a record. Changes
  * on the log's appending thread only; queries from any thread.
  */
-final class LeaderEpochCache {
+public final class LeaderEpochCache {
   static final String FILE = "leader-epoch-checkpoint";
   private static final String KIND = "leader-epochs";
 
@@ -54,7 +54,7 @@ final class LeaderEpochCache {
   }
 
   /** Epoch of the record at an offset that exists, -1 if no known epoch starts at or below it. */
-  int epochOf(long offset) {
+  public int epochOf(long offset) {
     List<EpochEntry> snapshot = entries;
     for (int i = snapshot.size() - 1; i >= 0; i--) {
       if (snapshot.get(i).startOffset() <= offset) {

@@ -16,7 +16,7 @@ public final class LogBudget {
   /** Time-based retention needs a few segments in every log, however many logs there are. */
   static final int MIN_SEGMENTS_PER_LOG = 8;
   /** Every broker writes to a partition as two producers; a smaller share would evict active ones all the time. */
-  static final int MIN_PRODUCERS_PER_LOG = 32;
+  public static final int MIN_PRODUCERS_PER_LOG = 32;
   /** An estimate for a segment, its two indexes and their three file handles. */
   private static final int SEGMENT_HEAP_BYTES = 2 * 1024;
   /** An estimate for a producer with five batches, including its copies in the states that are kept for truncation. */
@@ -57,12 +57,12 @@ public final class LogBudget {
   }
 
   /** The number of producers that one log may remember. */
-  int producersPerLog() {
+  public int producersPerLog() {
     return share(maxProducers, MIN_PRODUCERS_PER_LOG);
   }
 
   /** The number of producers that all logs together may remember. */
-  long maxProducers() {
+  public long maxProducers() {
     return maxProducers;
   }
 

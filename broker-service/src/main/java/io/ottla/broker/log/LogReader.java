@@ -1,5 +1,8 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.MalformedBatchException;

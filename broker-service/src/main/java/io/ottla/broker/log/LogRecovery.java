@@ -2,6 +2,13 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.RecoveryPoint;
+import io.ottla.broker.log.producer.ProducerTracker;
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.OffsetIndex;
+import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.broker.log.segment.SegmentSwap;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,9 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.producer.ProducerSnapshots;
+import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.text.ChecksummedText;
 import java.io.IOException;
 import java.util.List;

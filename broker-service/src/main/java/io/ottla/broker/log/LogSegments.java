@@ -2,6 +2,10 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.RetiredSegments;
+import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.SegmentSwap;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -17,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The segments of a log: which of them readers see, how far they are forced, and whether their storage still works.
  * What the batches in them mean, {@link PartitionLog} knows; its thread rule holds here too.
  */
-final class LogSegments {
+public final class LogSegments {
   private static final long LIMITED_DELETE_DELAY_MS = 60_000;
 
   private final PartitionDirectory directory;
@@ -54,7 +58,7 @@ final class LogSegments {
     return directory.metadata().id();
   }
 
-  PartitionDirectory directory() {
+  public PartitionDirectory directory() {
     return directory;
   }
 
@@ -67,7 +71,7 @@ final class LogSegments {
   }
 
   /** What readers see now. */
-  LogView view() {
+  public LogView view() {
     return view;
   }
 
@@ -82,12 +86,12 @@ final class LogSegments {
   // ---- reading and forcing: any thread
 
   /** Something done with one view of the log. */
-  interface Reading<T> {
+  public interface Reading<T> {
     T in(LogView view) throws IOException;
   }
 
   /** Does something with a view that no truncation has made wrong meanwhile. What cannot be read fails the log. */
-  <T> T reading(String what, Reading<T> reading) {
+  public <T> T reading(String what, Reading<T> reading) {
     while (true) {
       checkUsable();
       LogView snapshot = view;
@@ -223,7 +227,7 @@ final class LogSegments {
   }
 
   /** Begins a new segment, so that the one that was active can be removed or cleaned. */
-  void roll() {
+  public void roll() {
     LogView before = view;
     Writing writing = write();
     try {
@@ -313,7 +317,7 @@ final class LogSegments {
    *
    * @return false if the segments are not the log's any more
    */
-  boolean replace(CleanedGroup group) throws IOException {
+  public boolean replace(CleanedGroup group) throws IOException {
     LogView before = view;
     int at = before.indexOf(group.old());
     if (at < 0) {
@@ -381,7 +385,7 @@ final class LogSegments {
     return failure != null;
   }
 
-  void checkUsable() {
+  public void checkUsable() {
     Throwable cause = failure;
     if (cause != null) {
       throw new LogFailedException(id() + " is offline since its storage failed", cause);
@@ -392,12 +396,12 @@ final class LogSegments {
   }
 
   /** There is no room; the log is unchanged. */
-  OttlaException full(StorageFullException e) {
+  public OttlaException full(StorageFullException e) {
     return new OttlaException(ErrorCode.STORAGE_FULL, id() + ": " + e.getMessage());
   }
 
   /** The storage failed, and the log with it. */
-  LogFailedException failed(String what, Exception cause) {
+  public LogFailedException failed(String what, Exception cause) {
     if (closed) {
       throw new IllegalStateException(id() + " is closed", cause);
     }

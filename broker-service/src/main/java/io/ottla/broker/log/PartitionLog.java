@@ -2,6 +2,11 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.RecoveryPoint;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerStates;
+import io.ottla.broker.log.producer.ProducerTracker;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.TimestampSearch;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchFormat;
@@ -62,7 +67,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.directory().metadata().replicaIncarnation();
   }
 
-  LogSegments segments() {
+  public LogSegments segments() {
     return segments;
   }
 
@@ -71,7 +76,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return truncation.recoveryPoint();
   }
 
-  CleanerPoint cleaned() {
+  public CleanerPoint cleaned() {
     return cleaned;
   }
 

@@ -1,8 +1,8 @@
 package io.ottla.broker.log;
 
+import io.ottla.broker.log.producer.ProducerBatch;
 import java.nio.ByteBuffer;
 import java.util.UUID;
-
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,7 @@
 package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.SegmentFile;
+import io.ottla.broker.log.segment.Segment;
 import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the batches of the last segment in full and finds the first one that is not sound. One use, one thread. */
-final class TailScan {
+public final class TailScan {
   private static final int CHUNK_BYTES = 1024 * 1024;
 
   private final Segment segment;
@@ -30,7 +31,7 @@ final class TailScan {
    * @param position where that begins in the segment
    * @param offset its first offset
    */
-  record Unproven(int position, long offset) {}
+  public record Unproven(int position, long offset) {}
 
   /**
    * Scans from the batch at {@code position}, whose first offset is {@code nextOffset}; everything below

@@ -2,6 +2,9 @@ package io.ottla.broker.log;
 
 import io.ottla.broker.log.port.PartitionDirectory;
 import io.ottla.broker.log.port.StorageFullException;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.BatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@ package io.ottla.broker.maintenance;
 
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.log.CleanedGroup;
-import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.Cleaning.CleaningLimits;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.time.TimeInterval;
 import java.util.HashSet;

@@ -1,13 +1,11 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.broker.lifecycle.BrokerClock;
+import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.partition.LocalReplica;
 import java.util.function.Supplier;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
-import io.ottla.broker.lifecycle.BrokerClock;
-import io.ottla.broker.log.RetentionPlan;
-import io.ottla.broker.partition.LocalReplica;
 
 /**
  * Removes segments that are too old or too much from the logs this broker leads; followers come after. A look costs

@@ -1,14 +1,13 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.wire.broker.ReplicaDirectory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.ReplicaDirectory;
 
 /**
  * Replicas that are in another directory than the metadata says: with several directories the broker chooses, and tells

@@ -1,18 +1,16 @@
 package io.ottla.broker.maintenance;
 
+import io.ottla.broker.partition.LogDir;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.metadata.PartitionState;
+import io.ottla.common.wire.broker.LostReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-
 import org.jspecify.annotations.Nullable;
-
-import io.ottla.broker.partition.LogDir;
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.LostReplica;
 
 /**
  * Replicas of this broker whose log cannot be used, and what the controllers know of that. Each is reported lost with

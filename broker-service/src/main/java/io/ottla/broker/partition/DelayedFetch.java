@@ -1,7 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.broker.replica.LeaderReplica;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /** A partition that a follower has asked for, and of which there was nothing to say yet. */

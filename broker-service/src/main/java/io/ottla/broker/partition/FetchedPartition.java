@@ -1,14 +1,12 @@
 package io.ottla.broker.partition;
 
-import java.nio.ByteBuffer;
-import java.util.UUID;
-
-import org.jspecify.annotations.Nullable;
-
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.wire.FetchRequest;
-import io.ottla.common.wire.FetchResponse;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.FetchResponse;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition's share of the answer to a follower.

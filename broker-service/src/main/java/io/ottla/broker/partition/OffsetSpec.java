@@ -1,6 +1,6 @@
 package io.ottla.broker.partition;
 
-import io.ottla.common.wire.ForwardReadRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 
 /** Where in a partition to begin to read. */
 public sealed interface OffsetSpec {

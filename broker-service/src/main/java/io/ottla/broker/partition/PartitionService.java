@@ -1,13 +1,12 @@
 package io.ottla.broker.partition;
 
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-
-import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.memory.HeldMemory;
 
 /**
  * The partitions this broker leads, for callers that know the partition's id: the client gateway and calls forwarded by
@@ -60,8 +59,8 @@ public interface PartitionService {
    * Deletes the records of a partition below an offset. Blocks until the leader has answered. Done twice it is done
    * once.
    *
-   * @param offset the first offset to keep, or {@link io.ottla.common.wire.ForwardReadRequest#LATEST} for the high
-   *     watermark
+   * @param offset the first offset to keep, or {@link
+   *     io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#LATEST} for the high watermark
    * @return the first readable offset from now on
    * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark;
    *     NOT_LEADER, ...

@@ -3,7 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

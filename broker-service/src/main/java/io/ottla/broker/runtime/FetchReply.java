@@ -1,7 +1,7 @@
 package io.ottla.broker.runtime;
 
 import io.ottla.broker.partition.FetchedPartition;
-import io.ottla.common.wire.FetchResponse;
+import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

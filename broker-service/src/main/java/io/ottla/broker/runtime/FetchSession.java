@@ -10,7 +10,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

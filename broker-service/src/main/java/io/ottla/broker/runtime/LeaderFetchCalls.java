@@ -1,12 +1,11 @@
 package io.ottla.broker.runtime;
 
+import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.wire.replica.FetchRequest;
+import io.ottla.common.wire.replica.FetchResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-
-import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.wire.FetchRequest;
-import io.ottla.common.wire.FetchResponse;
 
 /** Asks a leader for records. Nothing is ever repeated underneath: order and repetition are the fetcher's business. */
 @FunctionalInterface

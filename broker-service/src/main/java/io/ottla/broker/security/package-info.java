@@ -1,6 +1,4 @@
-/**
- * How much clients may do, as a pure core. Time and metadata come in as arguments.
- */
+/** Authenticates clients and enforces ACLs and quotas on their operations, independently of the protocol. */
 @NullMarked
 package io.ottla.broker.security;
 

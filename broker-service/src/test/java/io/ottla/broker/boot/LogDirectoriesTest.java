@@ -18,7 +18,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

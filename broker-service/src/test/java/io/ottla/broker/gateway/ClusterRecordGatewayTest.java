@@ -4,7 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.ProducerStates;
+import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.ReadResult;
+import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProducerRecord;
+import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;

@@ -1,7 +1,7 @@
 package io.ottla.broker.gateway;
 
-import io.ottla.broker.log.ProducerBatch;
-import io.ottla.broker.log.ProducerStates;
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.OffsetSpec;
@@ -37,8 +37,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Partition logs in memory behind the port: appends are counted, held back, refused or lost as a test asks. */
-class FakePartitions implements PartitionService {
-  final Map<TopicIdPartition, List<Record>> logs = new HashMap<>();
+public class FakePartitions implements PartitionService {
+  public final Map<TopicIdPartition, List<Record>> logs = new HashMap<>();
   final List<Integer> batchSizes = new ArrayList<>();
   final List<Compression> compressions = new ArrayList<>();
   final Map<TopicIdPartition, ProducerStates> producers = new HashMap<>();
@@ -54,12 +54,12 @@ class FakePartitions implements PartitionService {
   /** Below this offset a read finds nothing but the traces of compaction. */
   volatile long vacantBelow = -1;
   volatile boolean down;
-  volatile long logStart;
+  public volatile long logStart;
   /** Lets nobody read many partitions. */
-  volatile boolean forbidden;
+  public volatile boolean forbidden;
   /** Answers no read of many partitions. */
-  volatile boolean frozen;
-  final AtomicInteger calls = new AtomicInteger();
+  public volatile boolean frozen;
+  public final AtomicInteger calls = new AtomicInteger();
   @Nullable
   String poison;
 
@@ -214,7 +214,7 @@ class FakePartitions implements PartitionService {
     return logStart;
   }
 
-  static @Nullable String text(byte @Nullable [] bytes) {
+  public static @Nullable String text(byte @Nullable [] bytes) {
     return bytes == null ? null : new String(bytes, java.nio.charset.StandardCharsets.UTF_8);
   }
 }

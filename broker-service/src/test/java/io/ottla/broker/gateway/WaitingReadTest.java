@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.catalog.MetadataLogView;
+import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadOutcome;
 import io.ottla.broker.partition.ReadPosition;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.catalog.CatalogOf;
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.common.wire.HeartbeatResponse;
+import io.ottla.common.wire.broker.HeartbeatResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

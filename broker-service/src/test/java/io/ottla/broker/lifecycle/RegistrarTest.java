@@ -6,7 +6,7 @@ import io.ottla.broker.lifecycle.DirectoryState.Registration;
 import io.ottla.broker.lifecycle.Registrar.StartedDirectory;
 import io.ottla.common.config.Durability;
 import io.ottla.common.id.TopicIdPartition;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.UUID;
 
 /** Batches and logs for tests. */
-final class Batches {
-  static final long NOW = 1_700_000_000_000L;
+public final class Batches {
+  public static final long NOW = 1_700_000_000_000L;
   static final TopicIdPartition ID = new TopicIdPartition(new UUID(1, 2), 0);
   static final PartitionMetadata METADATA = new PartitionMetadata(ID, "orders", new UUID(3, 4));
 
@@ -23,7 +23,7 @@ final class Batches {
   }
 
   /** One batch with a record per value. */
-  static ByteBuffer of(String... values) {
+  public static ByteBuffer of(String... values) {
     BatchBuilder builder = new BatchBuilder(64);
     for (String value : values) {
       builder.add(NOW, null, value.getBytes(StandardCharsets.UTF_8), List.of());
@@ -71,7 +71,7 @@ final class Batches {
   }
 
   /** One batch of an idempotent producer with a record per value. */
-  static ByteBuffer produced(long timestamp, long producerId, int epoch, int sequence, String... values) {
+  public static ByteBuffer produced(long timestamp, long producerId, int epoch, int sequence, String... values) {
     BatchBuilder builder = new BatchBuilder(64);
     for (String value : values) {
       builder.add(timestamp, value.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8), List.of());
@@ -81,12 +81,12 @@ final class Batches {
   }
 
   /** As a leader would send it. */
-  static ByteBuffer stamped(ByteBuffer batch, long baseOffset, int epoch) {
+  public static ByteBuffer stamped(ByteBuffer batch, long baseOffset, int epoch) {
     BatchFormat.stamp(batch, 0, baseOffset, epoch);
     return batch;
   }
 
-  static ByteBuffer join(ByteBuffer... batches) {
+  public static ByteBuffer join(ByteBuffer... batches) {
     int size = 0;
     for (ByteBuffer batch : batches) {
       size += batch.remaining();

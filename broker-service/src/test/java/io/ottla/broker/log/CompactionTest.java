@@ -3,7 +3,9 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.broker.lifecycle.DirectoryState;
+import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.log.journal.JournalHeader;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.broker.replica.FollowerAnswer;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;

@@ -3,7 +3,9 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.journal.JournalEntry;
 import io.ottla.broker.log.port.PartitionMetadata;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.record.AppendLimits;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.ottla.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;

@@ -3,7 +3,12 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.log.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerEntry;
+import io.ottla.broker.log.producer.ProducerSnapshots;
+import io.ottla.broker.log.segment.SegmentNames;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.AppendLimits;

@@ -2,6 +2,8 @@ package io.ottla.broker.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerEntry;
 import io.ottla.common.record.AppendLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,6 +3,9 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ottla.broker.log.cleaner.RetentionPlan;
+import io.ottla.broker.log.segment.SegmentNames;
+import io.ottla.broker.log.segment.TimeIndex;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;

@@ -3,6 +3,7 @@ package io.ottla.broker.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.broker.log.port.PartitionDirectory;
+import io.ottla.broker.log.segment.TimeIndex;
 import io.ottla.common.record.AppendLimits;
 import io.ottla.common.record.BatchBuilder;
 import java.nio.ByteBuffer;

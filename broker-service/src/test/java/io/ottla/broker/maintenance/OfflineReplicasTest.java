@@ -6,7 +6,7 @@ import io.ottla.broker.maintenance.OfflineReplicas.Verdict;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.LostReplica;
+import io.ottla.common.wire.broker.LostReplica;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

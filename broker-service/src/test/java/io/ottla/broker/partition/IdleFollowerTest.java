@@ -20,7 +20,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

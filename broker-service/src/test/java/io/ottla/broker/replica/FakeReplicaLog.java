@@ -2,9 +2,9 @@ package io.ottla.broker.replica;
 
 import io.ottla.broker.log.AppendResult;
 import io.ottla.broker.log.EpochEnd;
-import io.ottla.broker.log.ProducerBatch;
-import io.ottla.broker.log.ProducerStates;
 import io.ottla.broker.log.ReplicaLog;
+import io.ottla.broker.log.producer.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.BatchFormat;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.ottla.broker.log.EpochEnd;
-import io.ottla.broker.log.ProducerBatch;
+import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.ReplicationSim.Violation;
 import io.ottla.broker.replica.port.BrokerStates;
 import java.nio.ByteBuffer;

@@ -22,7 +22,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.settings.TopicConfigs;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

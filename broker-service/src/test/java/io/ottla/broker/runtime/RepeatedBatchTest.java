@@ -13,7 +13,7 @@ import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Compression;
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;

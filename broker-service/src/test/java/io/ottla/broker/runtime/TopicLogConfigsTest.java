@@ -2,13 +2,13 @@ package io.ottla.broker.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.Cleaning.CleaningLimits;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.MemoryDisk;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.log.RetentionPlan;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
+import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.MetadataImage;

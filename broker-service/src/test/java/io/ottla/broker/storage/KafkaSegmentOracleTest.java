@@ -3,14 +3,14 @@ package io.ottla.broker.storage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.log.Cleaning;
-import io.ottla.broker.log.Cleaning.CleaningLimits;
 import io.ottla.broker.log.Compaction;
 import io.ottla.broker.log.LogConfig;
 import io.ottla.broker.log.LogConfigs;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.OffsetAtTimestamp;
 import io.ottla.broker.log.PartitionLog;
+import io.ottla.broker.log.cleaner.Cleaning;
+import io.ottla.broker.log.cleaner.Cleaning.CleaningLimits;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.record.AppendLimits;

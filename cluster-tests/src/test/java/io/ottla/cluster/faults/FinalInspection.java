@@ -7,7 +7,7 @@ import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Node;
 import io.ottla.cluster.kit.QuorumView;
 import io.ottla.cluster.kit.Waiting;
-import io.ottla.common.wire.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

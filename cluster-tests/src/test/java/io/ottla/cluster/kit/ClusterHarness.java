@@ -10,7 +10,7 @@ import io.ottla.cli.local.NodeCommandLine;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.security.NodeCertificate;
 import io.ottla.common.config.Dialect;
-import io.ottla.common.wire.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import io.ottla.formats.security.NodeSecrets;
 import java.io.IOException;
 import java.io.UncheckedIOException;

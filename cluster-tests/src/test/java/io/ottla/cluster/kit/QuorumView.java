@@ -1,6 +1,6 @@
 package io.ottla.cluster.kit;
 
-import io.ottla.common.wire.QuorumStatusResponse;
+import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

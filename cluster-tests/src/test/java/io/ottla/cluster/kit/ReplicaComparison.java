@@ -1,6 +1,6 @@
 package io.ottla.cluster.kit;
 
-import io.ottla.common.wire.ReplicaStatusResponse;
+import io.ottla.common.wire.replica.ReplicaStatusResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.settings.ClusterConfigs;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.record.BatchBuilder;
-import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.controller.control.AlterPartitionCommand;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.control.ControlSettings;

@@ -10,7 +10,7 @@ import io.ottla.common.metadata.MetadataRecord.RegisterBroker;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand.Answer;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;

@@ -14,7 +14,7 @@ import io.ottla.common.record.BatchBuilder;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatches;
 import io.ottla.common.record.TimestampRules;
-import io.ottla.common.wire.ForwardReadRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.sim.SeededRandom;
 import io.ottla.sim.SimClock;
 import java.nio.ByteBuffer;

@@ -10,7 +10,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataDelta;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.sim.InvariantViolation;
 import java.util.HashMap;
 import java.util.HashSet;

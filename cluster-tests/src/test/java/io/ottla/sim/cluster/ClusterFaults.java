@@ -4,7 +4,7 @@ import io.ottla.broker.runtime.BrokerTurns;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.AlterPartitionsRequest;
+import io.ottla.common.wire.broker.AlterPartitionsRequest;
 import io.ottla.sim.SeededRandom;
 import io.ottla.sim.SimNetwork;
 import io.ottla.sim.SimNetwork.Weather;

@@ -1,6 +1,6 @@
 package io.ottla.sim.cluster;
 
-import io.ottla.common.wire.FetchRequest;
+import io.ottla.common.wire.replica.FetchRequest;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.ottla.common.http;
 
 import io.ottla.common.config.Role;
-import io.ottla.common.credential.Refusal;
-import io.ottla.common.credential.RefusedCallerException;
-import io.ottla.common.credential.ServedSessions;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.node.Refusal;
+import io.ottla.common.security.node.RefusedCallerException;
+import io.ottla.common.security.node.ServedSessions;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletRequest;

@@ -76,8 +76,8 @@ public final class MemoryBudget {
   /** Returns the bytes that the open connections of all listeners hold. */
   public long connectionBytes() {
     long bytes = 0;
-    for (LongSupplier listener : connections) {
-      bytes += listener.getAsLong();
+    for (int i = 0; i < connections.size(); i++) { // an iterator would allocate on the produce path
+      bytes += connections.get(i).getAsLong();
     }
     return bytes;
   }

@@ -53,8 +53,8 @@ public final class StreamClient {
   @FunctionalInterface
   public interface Body {
     /**
-     * @param binary whether the peer reads headers as {@link io.ottla.common.wire.BinaryHeaders} writes them, beside
-     * JSON
+     * @param binary whether the peer reads headers as {@link io.ottla.common.wire.replica.BinaryHeaders} writes them,
+     *     beside JSON
      */
     ByteBuffer[] write(boolean binary);
   }

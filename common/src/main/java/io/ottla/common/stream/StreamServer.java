@@ -10,7 +10,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.process.EventLoop;
-import io.ottla.common.wire.ReplicaCalls;
+import io.ottla.common.wire.replica.ReplicaCalls;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.common.config.ConfigException;
 import io.ottla.common.config.NodeSettings;
-import io.ottla.common.credential.Refusal;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
+import io.ottla.common.security.node.Refusal;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
-import io.ottla.common.wire.DeleteTopicRequest;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.formats.security.CallerSession;
 import java.io.IOException;
 import java.net.URI;

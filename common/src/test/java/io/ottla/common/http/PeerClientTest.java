@@ -10,7 +10,7 @@ import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
-import io.ottla.common.wire.DeleteTopicRequest;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;

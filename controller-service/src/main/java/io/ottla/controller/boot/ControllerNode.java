@@ -1,6 +1,5 @@
 package io.ottla.controller.boot;
 
-import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.config.Listener;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.config.QuorumMember;
@@ -14,6 +13,7 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.process.ProcessWatch;
 import io.ottla.common.process.ProcessWatcher;
 import io.ottla.common.random.SecureRandomSource;
+import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.PeerIdentity;

@@ -8,7 +8,7 @@ import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.metadata.settings.ClusterConfigs;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.LeaderAndIsrUpdates.Shutdown;
 import io.ottla.controller.control.RegisterBrokerCommand.Registered;

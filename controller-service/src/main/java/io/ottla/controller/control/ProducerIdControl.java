@@ -4,8 +4,8 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
-import io.ottla.common.wire.AllocateProducerIdsRequest;
-import io.ottla.common.wire.AllocateProducerIdsResponse;
+import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
+import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package io.ottla.controller.control;
 
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.FeatureRange;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.UUID;

@@ -11,7 +11,7 @@ import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.SecurityImage;
 import io.ottla.common.security.User;
-import io.ottla.common.wire.AlterSecurityRequest.QuotaChange;
+import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ottla.controller.http;
 import io.ottla.common.config.QuorumMember;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.wire.QuorumStatusResponse.VoterWire;
+import io.ottla.common.wire.QuorumMessages.QuorumStatusResponse.VoterWire;
 import io.ottla.controller.formation.FormationStage;
 import io.ottla.controller.formation.PeerIdentity;
 import io.ottla.controller.formation.Proposal;

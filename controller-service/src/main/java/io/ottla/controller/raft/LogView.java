@@ -143,7 +143,7 @@ public final class LogView {
   }
 
   /** A durable snapshot takes the place of everything here, whatever is still on its way to disk. */
-  void reset(SnapshotId snapshot) {
+  public void reset(SnapshotId snapshot) {
     if (truncateFrom != 0 || !appended.isEmpty()) {
       throw new RaftInvariantException("cannot reset to " + snapshot + " in a step that writes entries");
     }

@@ -4,7 +4,7 @@ package io.ottla.controller.storage;
  * One file of the log: a {@link SegmentHeader}, and frames from {@code baseIndex} on. The header and the file's name
  * are durable before the first frame is written.
  */
-record Segment(long baseIndex, SharedFile shared) {
+public record Segment(long baseIndex, SharedFile shared) {
   /**
    * Ends the name of a segment that is to replace all others: it is a whole header, durable before the first of them is
    * removed.
@@ -28,7 +28,7 @@ record Segment(long baseIndex, SharedFile shared) {
   }
 
   /** Creates a file durably, header included; also over the remains of an interrupted creation. */
-  static Segment create(Directory directory, String name, SegmentHeader header) {
+  public static Segment create(Directory directory, String name, SegmentHeader header) {
     DiskFile file = directory.open(name);
     file.truncate(0);
     file.write(header.encode(), 0);
@@ -46,7 +46,7 @@ record Segment(long baseIndex, SharedFile shared) {
   }
 
   /** For the storage thread. */
-  DiskFile file() {
+  public DiskFile file() {
     return shared.disk();
   }
 }

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
-import io.ottla.common.wire.AlterClusterConfigsRequest;
-import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
-import io.ottla.common.wire.AlterTopicConfigsResponse;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
+import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

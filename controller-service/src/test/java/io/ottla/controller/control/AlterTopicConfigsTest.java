@@ -6,7 +6,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.AlterTopicConfigsResponse;
+import io.ottla.common.wire.admin.AlterTopicConfigsResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.time.TimeInterval;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.RegisterBrokerCommand.Registered;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.RegisterBrokerCommand.Registered;
 import java.util.List;

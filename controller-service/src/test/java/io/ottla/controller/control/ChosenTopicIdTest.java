@@ -1,11 +1,11 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.DeleteTopicRequest;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.wire.CreateTopicResponse;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTopicResponse;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

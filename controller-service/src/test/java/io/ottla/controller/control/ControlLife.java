@@ -1,7 +1,5 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.DeleteTopicRequest;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
@@ -13,7 +11,9 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand.Answer;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;

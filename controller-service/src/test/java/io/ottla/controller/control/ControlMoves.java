@@ -1,14 +1,14 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.UnregisterBrokerRequest;
-import io.ottla.common.wire.DecommissionBrokerRequest;
-import io.ottla.common.wire.ReassignPartitionsRequest;
-import io.ottla.common.wire.ElectLeadersRequest;
-import io.ottla.common.wire.CreatePartitionsRequest;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.common.wire.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.CreatePartitionsRequest;
+import io.ottla.common.wire.admin.DecommissionBrokerRequest;
+import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,20 +1,20 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.UnregisterBrokerResponse;
-import io.ottla.common.wire.UnregisterBrokerRequest;
-import io.ottla.common.wire.DecommissionBrokerRequest;
-import io.ottla.common.wire.ReassignPartitionsRequest;
-import io.ottla.common.wire.CreatePartitionsRequest;
-import io.ottla.common.wire.CreateTopicRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.RestartClass;
-import io.ottla.common.wire.DecommissionBrokerResponse;
-import io.ottla.common.wire.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.CreatePartitionsRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.DecommissionBrokerRequest;
+import io.ottla.common.wire.admin.DecommissionBrokerResponse;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.UnregisterBrokerRequest;
+import io.ottla.common.wire.admin.UnregisterBrokerResponse;
+import io.ottla.common.wire.broker.RestartClass;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.ElectLeadersRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.ElectLeadersResponse.Elected;
-import io.ottla.common.wire.ElectLeadersResponse;
-import io.ottla.common.wire.ElectLeadersResponse.Failure;
+import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.ElectLeadersResponse;
+import io.ottla.common.wire.admin.ElectLeadersResponse.Elected;
+import io.ottla.common.wire.admin.ElectLeadersResponse.Failure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

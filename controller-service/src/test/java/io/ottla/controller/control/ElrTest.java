@@ -3,7 +3,7 @@ package io.ottla.controller.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

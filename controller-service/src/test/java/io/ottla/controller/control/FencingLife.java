@@ -6,7 +6,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.MetadataRecord.BrokerChange;
 import io.ottla.common.process.RefusalTracker;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

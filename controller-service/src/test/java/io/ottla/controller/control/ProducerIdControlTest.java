@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.wire.AllocateProducerIdsRequest;
-import io.ottla.common.wire.AllocateProducerIdsResponse;
+import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
+import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import org.junit.jupiter.api.Test;
 
 /** P36, I39. */

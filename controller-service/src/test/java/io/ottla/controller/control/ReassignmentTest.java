@@ -1,14 +1,14 @@
 package io.ottla.controller.control;
 
-import io.ottla.common.wire.ReassignPartitionsRequest;
-import io.ottla.common.wire.ElectLeadersRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
-import io.ottla.common.wire.ReassignPartitionsResponse;
-import io.ottla.common.wire.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.ottla.common.wire.BinaryFrame;
 import io.ottla.common.wire.WireJson;
+import io.ottla.common.wire.replica.BinaryFrame;
 import io.ottla.controller.raft.EntryType;
 import io.ottla.controller.raft.Envelope;
 import io.ottla.controller.raft.LogEntry;

@@ -6,7 +6,7 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.RegisterBrokerCommand;
 import io.ottla.controller.raft.EntryType;
 import io.ottla.controller.raft.LogEntry;

@@ -8,7 +8,7 @@ import io.ottla.common.metadata.Endpoint;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.RestartClass;
+import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.ClusterControl;
 import io.ottla.controller.control.ControlSettings;
 import io.ottla.controller.control.RegisterBrokerCommand;

@@ -1,12 +1,12 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.access.Admission;
-import io.ottla.broker.access.Authentication;
-import io.ottla.broker.access.Authenticator;
-import io.ottla.broker.access.Credentials;
-import io.ottla.broker.access.RequestContext;
-import io.ottla.broker.access.RequestUsage;
 import io.ottla.broker.admission.UserLimits.TooManyConnectionsException;
+import io.ottla.broker.security.Admission;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.Authenticator;
+import io.ottla.broker.security.Credentials;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.RequestUsage;
 import io.ottla.common.config.Mechanism;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

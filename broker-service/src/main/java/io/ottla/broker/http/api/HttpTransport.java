@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.access.ClientTransport;
 import io.ottla.broker.admission.UserLimits.Connection;
+import io.ottla.broker.security.ClientTransport;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.FilterInputStream;

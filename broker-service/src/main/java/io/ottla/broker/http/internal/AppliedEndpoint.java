@@ -1,15 +1,14 @@
 package io.ottla.broker.http.internal;
 
-import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.time.Duration;
-
 import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.common.http.InternalExchange;
 import io.ottla.common.http.InternalServer;
-import io.ottla.common.wire.AppliedResponse;
+import io.ottla.common.wire.replica.AppliedResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
 
 /** Tells other brokers how far this one has applied the metadata, so that they acknowledge no change before. */
 public final class AppliedEndpoint {

@@ -1,9 +1,9 @@
 package io.ottla.broker.http.internal;
 
-import io.ottla.broker.access.ForwardedAuthorizer;
 import io.ottla.broker.partition.AppendOutcome;
 import io.ottla.broker.partition.GivenTime;
 import io.ottla.broker.partition.PartitionService;
+import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
@@ -13,9 +13,9 @@ import io.ottla.common.process.NodeThreads;
 import io.ottla.common.record.RefusedRecord;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.stream.ServedCall;
-import io.ottla.common.wire.BinaryHeaders;
-import io.ottla.common.wire.ForwardAppendRequest;
-import io.ottla.common.wire.ForwardAppendResponse;
+import io.ottla.common.wire.replica.BinaryHeaders;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

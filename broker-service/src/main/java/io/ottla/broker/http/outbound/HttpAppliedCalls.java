@@ -1,18 +1,17 @@
 package io.ottla.broker.http.outbound;
 
-import java.io.IOException;
-import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-
 import io.ottla.broker.gateway.AppliedEverywhere;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.wire.AppliedResponse;
+import io.ottla.common.wire.replica.AppliedResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import reactor.netty.resources.LoopResources;
 
 /** Asks other brokers how far they have applied the metadata, over connections that no bulk delays. Any thread. */

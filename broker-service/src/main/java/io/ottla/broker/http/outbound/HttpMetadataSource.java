@@ -10,7 +10,7 @@ import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.http.PeerStream;
-import io.ottla.common.wire.MetadataSnapshotCall;
+import io.ottla.common.wire.broker.MetadataSnapshotCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

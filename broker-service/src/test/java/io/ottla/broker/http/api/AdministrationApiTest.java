@@ -2,16 +2,16 @@ package io.ottla.broker.http.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.common.wire.CreateTopicRequest;
 import io.ottla.common.record.Record;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The cluster and what is in it as resources. */
 class AdministrationApiTest {

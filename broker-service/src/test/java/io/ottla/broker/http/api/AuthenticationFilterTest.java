@@ -7,12 +7,12 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import io.ottla.broker.access.Admission;
-import io.ottla.broker.access.Authentication;
-import io.ottla.broker.access.Authenticator;
-import io.ottla.broker.access.Credentials;
-import io.ottla.broker.access.RequestContext;
-import io.ottla.broker.access.RequestUsage;
+import io.ottla.broker.security.Admission;
+import io.ottla.broker.security.Authentication;
+import io.ottla.broker.security.Authenticator;
+import io.ottla.broker.security.Credentials;
+import io.ottla.broker.security.RequestContext;
+import io.ottla.broker.security.RequestUsage;
 import io.ottla.common.security.Caller;
 import java.io.IOException;
 import java.util.Set;

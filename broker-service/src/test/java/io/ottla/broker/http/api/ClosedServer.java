@@ -1,8 +1,7 @@
 package io.ottla.broker.http.api;
 
-import io.ottla.broker.access.MemberOwner;
 import io.ottla.broker.boot.TestCertificate;
-import io.ottla.common.access.AclEnforcer;
+import io.ottla.broker.security.MemberOwner;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.security.Acl;
@@ -11,6 +10,7 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.ResourceType;
 import io.ottla.common.security.User;
+import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.formats.security.PasswordVerifier;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -16,7 +16,7 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
-import io.ottla.broker.access.AuditLines;
+import io.ottla.broker.security.AuditLines;
 import io.ottla.common.metadata.MetadataRecord;
 import io.ottla.common.security.Acl;
 import io.ottla.common.security.AclOperation;

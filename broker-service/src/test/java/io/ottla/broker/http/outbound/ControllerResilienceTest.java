@@ -20,7 +20,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.fault.NodeFaults;
 import io.ottla.common.http.NodeCredentials;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.AllocateProducerIdsRequest;
+import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;

@@ -1,9 +1,9 @@
 package io.ottla.controller.http.inbound;
 
-import io.ottla.common.wire.AlterPartitionsRequest;
-import io.ottla.common.wire.AlterPartitionsResponse;
-import io.ottla.common.wire.HeartbeatRequest;
-import io.ottla.common.wire.RegisterBrokerRequest;
+import io.ottla.common.wire.broker.AlterPartitionsRequest;
+import io.ottla.common.wire.broker.AlterPartitionsResponse;
+import io.ottla.common.wire.broker.HeartbeatRequest;
+import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.controller.control.AlterPartitionCommand;
 import io.ottla.controller.control.HeartbeatCommand;
 import io.ottla.controller.control.RegisterBrokerCommand;

@@ -1,10 +1,10 @@
 package io.ottla.controller.http.inbound;
 
-import io.ottla.common.access.AclEnforcer;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.http.InternalExchange;
 import io.ottla.common.http.InternalServer;
+import io.ottla.common.security.access.AclEnforcer;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.LeaderAddress;
 import io.ottla.controller.runtime.Controller;

@@ -1,9 +1,9 @@
 package io.ottla.controller.http.inbound;
 
-import io.ottla.common.access.Audit;
 import io.ottla.common.http.InternalExchange;
-import io.ottla.common.wire.AlterSecurityRequest;
-import io.ottla.common.wire.CredentialsResponse;
+import io.ottla.common.security.access.Audit;
+import io.ottla.common.wire.QuorumMessages.CredentialsResponse;
+import io.ottla.common.wire.admin.AlterSecurityRequest;
 
 /**
  * Exports password hashes and API key hashes for backups, and applies changes from operators who cannot authenticate.

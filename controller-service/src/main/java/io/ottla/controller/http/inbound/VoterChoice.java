@@ -2,7 +2,7 @@ package io.ottla.controller.http.inbound;
 
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.wire.VoterChangeRequest;
+import io.ottla.common.wire.QuorumMessages.VoterChangeRequest;
 import io.ottla.controller.raft.QuorumReport;
 import io.ottla.controller.raft.RaftConfig;
 import io.ottla.controller.raft.ReplicaKey;

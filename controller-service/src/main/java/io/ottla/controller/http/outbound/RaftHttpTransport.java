@@ -7,7 +7,7 @@ import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.time.MonotonicClock;
-import io.ottla.common.wire.BinaryFrame;
+import io.ottla.common.wire.replica.BinaryFrame;
 import io.ottla.controller.http.RaftJson;
 import io.ottla.controller.http.RaftPaths;
 import io.ottla.controller.raft.RaftMessage;

@@ -3,7 +3,7 @@ package io.ottla.controller.http.inbound;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.common.wire.VoterChangeRequest;
+import io.ottla.common.wire.QuorumMessages.VoterChangeRequest;
 import io.ottla.controller.raft.QuorumReport;
 import io.ottla.controller.raft.RaftConfig;
 import io.ottla.controller.raft.RaftConfigs;

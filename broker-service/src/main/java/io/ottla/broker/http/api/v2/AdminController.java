@@ -4,7 +4,7 @@ import io.ottla.broker.admin.TopicAdmin;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.v3.topics.TopicRequests;
-import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.validation.Valid;

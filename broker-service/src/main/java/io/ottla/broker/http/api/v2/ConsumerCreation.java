@@ -1,8 +1,8 @@
 package io.ottla.broker.http.api.v2;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ottla.broker.gateway.ConsumerSettings;
-import io.ottla.broker.gateway.OffsetReset;
+import io.ottla.broker.gateway.consumer.ConsumerSettings;
+import io.ottla.broker.gateway.consumer.OffsetReset;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.common.config.NodeConfig.GroupDefaults;

@@ -1,14 +1,14 @@
 package io.ottla.broker.http.api.v2;
 
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.gateway.ConsumerPoll;
-import io.ottla.broker.gateway.ConsumerPoll.TopicRecords;
-import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.OffsetReset;
-import io.ottla.broker.gateway.OffsetReset.PositionReset;
-import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.consumer.ConsumerPoll;
+import io.ottla.broker.gateway.consumer.ConsumerPoll.TopicRecords;
+import io.ottla.broker.gateway.consumer.ConsumerSettings;
+import io.ottla.broker.gateway.consumer.OffsetReset;
+import io.ottla.broker.gateway.consumer.OffsetReset.PositionReset;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
 import io.ottla.broker.http.api.Accept;

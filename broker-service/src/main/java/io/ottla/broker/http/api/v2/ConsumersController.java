@@ -1,11 +1,9 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.access.ClientGateways;
-import io.ottla.broker.access.RequestContext;
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.gateway.ConsumerSettings;
 import io.ottla.broker.gateway.GroupGateway;
-import io.ottla.broker.gateway.OffsetReset;
+import io.ottla.broker.gateway.consumer.ConsumerSettings;
+import io.ottla.broker.gateway.consumer.OffsetReset;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.GroupDescription.MemberDescription;
 import io.ottla.broker.group.Subscription;
@@ -19,6 +17,8 @@ import io.ottla.broker.http.api.v2.ConsumerSchemas.AssignedPartition;
 import io.ottla.broker.http.api.v2.ConsumerSchemas.CreateConsumerRequest;
 import io.ottla.broker.http.api.v2.ConsumerSchemas.PartitionsRequest;
 import io.ottla.broker.http.api.v2.ConsumerSchemas.SubscriptionRequest;
+import io.ottla.broker.security.ClientGateways;
+import io.ottla.broker.security.RequestContext;
 import io.ottla.common.config.NodeConfig;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;

@@ -1,7 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.ottla.broker.access.ClientGateways;
 import io.ottla.broker.gateway.RecordGateway;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.AuthenticationFilter;
@@ -10,6 +9,7 @@ import io.ottla.broker.http.api.ErrorAdvice;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.StartedInterceptor;
 import io.ottla.broker.metrics.RequestTimers;
+import io.ottla.broker.security.ClientGateways;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

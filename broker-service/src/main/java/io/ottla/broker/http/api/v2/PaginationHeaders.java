@@ -1,8 +1,8 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.BatchPage;
-import io.ottla.broker.gateway.PartitionOffsets;
-import io.ottla.broker.gateway.ReadResult;
+import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.http.api.BaseUrl;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;

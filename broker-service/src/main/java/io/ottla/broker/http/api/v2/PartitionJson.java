@@ -1,6 +1,6 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.PartitionRecords;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.broker.http.api.JsonInput;

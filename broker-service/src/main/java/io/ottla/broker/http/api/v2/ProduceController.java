@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.Acks;
-import io.ottla.broker.gateway.ProduceCommand;
-import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.RecordResult;
-import io.ottla.broker.gateway.RecordResults;
+import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProducerRecord;
+import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.BodyReader;
 import io.ottla.broker.http.api.ClientListener;

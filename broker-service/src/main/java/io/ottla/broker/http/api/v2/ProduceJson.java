@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.RecordResult;
-import io.ottla.broker.gateway.RecordResults;
+import io.ottla.broker.gateway.produce.RecordResult;
+import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.ErrorAnswer;
 import io.ottla.broker.http.api.JsonBytes;

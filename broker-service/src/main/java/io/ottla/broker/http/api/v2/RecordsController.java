@@ -1,11 +1,11 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.BatchPage;
-import io.ottla.broker.gateway.PartitionOffsets;
-import io.ottla.broker.gateway.PartitionRecords;
-import io.ottla.broker.gateway.ReadCommand;
-import io.ottla.broker.gateway.ReadResult;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.fetch.BatchPage;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.gateway.fetch.ReadCommand;
+import io.ottla.broker.gateway.fetch.ReadResult;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;

@@ -4,7 +4,7 @@ import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.ReadPosition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.wire.ForwardReadRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.ottla.broker.http.api.v2;
 
-import io.ottla.broker.gateway.PartitionRecords;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.TopicReadCommand;
-import io.ottla.broker.gateway.TopicReadResult;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.ottla.broker.catalog.FixedView;
-import io.ottla.broker.gateway.Acks;
 import io.ottla.broker.gateway.ClusterRecordGateway;
 import io.ottla.broker.gateway.GatewayLimits;
-import io.ottla.broker.gateway.PartitionRecords;
-import io.ottla.broker.gateway.ProduceCommand;
-import io.ottla.broker.gateway.ProducerRecord;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.broker.log.LogConfig;

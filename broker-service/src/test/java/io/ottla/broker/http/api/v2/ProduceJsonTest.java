@@ -2,9 +2,9 @@ package io.ottla.broker.http.api.v2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.common.config.Dialect;
-import io.ottla.broker.gateway.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ottla.broker.gateway.ProducerRecord;
+import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;

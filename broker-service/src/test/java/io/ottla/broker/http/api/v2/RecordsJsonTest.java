@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.ottla.broker.gateway.PartitionRecords;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
 import io.ottla.broker.http.api.EmbeddedFormat;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.Header;

@@ -10,7 +10,7 @@ import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.metadata.BrokerRegistration;
 import io.ottla.common.metadata.FeatureRange;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.wire.UpdateFeaturesResponse;
+import io.ottla.common.wire.admin.UpdateFeaturesResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;

@@ -9,7 +9,7 @@ import io.ottla.broker.http.api.v3.Collection;
 import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.broker.http.api.v3.configs.ConfigSynonym.ConfigSource;
-import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.swagger.v3.oas.annotations.Hidden;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.Parameter;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.ottla.broker.http.api.Incomplete;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.wire.AlterTopicConfigsRequest.Change;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.NotEmpty;

@@ -7,7 +7,7 @@ import static io.ottla.broker.http.api.v3.groups.ConsumerGroupsController.path;
 
 import io.ottla.broker.admin.GroupAdmin;
 import io.ottla.broker.admin.GroupAdmin.Lag;
-import io.ottla.broker.gateway.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.group.TopicPartition;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;

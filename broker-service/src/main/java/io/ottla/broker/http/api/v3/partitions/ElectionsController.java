@@ -8,7 +8,7 @@ import io.ottla.broker.http.api.v3.Resources;
 import io.ottla.broker.http.api.v3.partitions.PartitionRequests.Elect;
 import io.ottla.broker.http.api.v3.partitions.ReassignmentsController.PartitionFailure;
 import io.ottla.common.http.HttpError;
-import io.ottla.common.wire.ElectLeadersResponse;
+import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;

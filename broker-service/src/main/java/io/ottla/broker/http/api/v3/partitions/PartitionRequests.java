@@ -1,9 +1,9 @@
 package io.ottla.broker.http.api.v3.partitions;
 
-import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.broker.http.api.Incomplete;
-import io.ottla.common.wire.ElectLeadersRequest;
-import io.ottla.common.wire.ReassignPartitionsRequest.Target;
+import io.ottla.broker.http.api.JsonErrors;
+import io.ottla.common.wire.admin.ElectLeadersRequest;
+import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
 import io.swagger.v3.oas.annotations.media.ArraySchema;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.Valid;

@@ -4,8 +4,8 @@ import static com.fasterxml.jackson.annotation.JsonInclude.Include.NON_NULL;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.ottla.broker.admin.TopicAdmin;
-import io.ottla.broker.gateway.PartitionOffsets;
 import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.PathParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;

@@ -10,7 +10,7 @@ import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.HttpError;
-import io.ottla.common.wire.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;

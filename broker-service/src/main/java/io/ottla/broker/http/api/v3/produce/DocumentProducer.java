@@ -1,10 +1,10 @@
 package io.ottla.broker.http.api.v3.produce;
 
-import io.ottla.broker.gateway.Acks;
-import io.ottla.broker.gateway.ProduceCommand;
-import io.ottla.broker.gateway.ProducerRecord;
 import io.ottla.broker.gateway.RecordGateway;
-import io.ottla.broker.gateway.RecordResult;
+import io.ottla.broker.gateway.produce.Acks;
+import io.ottla.broker.gateway.produce.ProduceCommand;
+import io.ottla.broker.gateway.produce.ProducerRecord;
+import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.error.Outcome;

@@ -1,7 +1,7 @@
 package io.ottla.broker.http.api.v3.produce;
 
 import com.fasterxml.jackson.core.JsonToken;
-import io.ottla.broker.gateway.ProducerRecord;
+import io.ottla.broker.gateway.produce.ProducerRecord;
 import io.ottla.broker.http.api.JsonInput;
 import io.ottla.broker.http.api.v2.CompactJson;
 import io.ottla.broker.http.api.v2.HeaderFields;

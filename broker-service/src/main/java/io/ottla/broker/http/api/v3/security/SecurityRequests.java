@@ -7,7 +7,7 @@ import io.ottla.common.security.PatternType;
 import io.ottla.common.security.Permission;
 import io.ottla.common.security.QuotaEntity;
 import io.ottla.common.security.ResourceType;
-import io.ottla.common.wire.AlterSecurityRequest.QuotaChange;
+import io.ottla.common.wire.admin.AlterSecurityRequest.QuotaChange;
 import io.ottla.formats.security.PasswordVerifier;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.Valid;

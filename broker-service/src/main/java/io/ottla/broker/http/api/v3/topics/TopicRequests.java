@@ -5,7 +5,7 @@ import io.ottla.broker.http.api.JsonErrors;
 import io.ottla.broker.http.api.v3.configs.ConfigRequests;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
-import io.ottla.common.wire.CreateTopicRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.NotNull;

@@ -1,0 +1,290 @@
+package io.ottla.broker.gateway.consumer;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.Futures;
+import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.consumer.OffsetReset.PositionReset;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.group.Assignment;
+import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.Poll;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.time.MonotonicClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One long poll of a consumer. It reads the assigned partitions until there are records, and agrees with the group's
+ * coordinator which of them the client gets. It must be closed in any case, or the consumer cannot poll for a while.
+ * Not thread-safe; methods block.
+ *
+ * <pre>
+ *  read ──► deliver ──► the response is written ──► confirm
+ * </pre>
+ */
+public final class ConsumerPoll implements AutoCloseable {
+  /** The time between two checks that the client is still connected and authorized. */
+  private static final long CHECK_MS = 1_000;
+  /** The waits at the leaders are renewed after this many checks, because a deposed leader may not respond. */
+  private static final int CHECKS_PER_WAIT = 5;
+  private static final long RETRY_MS = 50;
+  /** How long to wait for the end of an earlier poll, which may have just lost its client. */
+  private static final long EARLIER_POLL_MS = 4 * CHECK_MS;
+  /** The time that a poll may take in addition to its timeout. */
+  private static final long WORK_MS = 30_000;
+  /**
+   * Every reset is reported in a response header, and proxies limit headers to about 4 KiB. Further resets wait for the
+   * next poll.
+   */
+  private static final int MAX_RESET_CHARACTERS = 2_000;
+
+  private final GroupGateway groups;
+  private final RecordGateway records;
+  private final OffsetReset reset;
+  private final MonotonicClock clock;
+  private final Request request;
+  private final long endMs;
+  private final long id = UUID.randomUUID().getMostSignificantBits() & Long.MAX_VALUE;
+  private final PollCursor cursor;
+  private final List<PositionReset> resets = new ArrayList<>();
+  private boolean open;
+  private boolean unconfirmed;
+  private boolean checksReceipt;
+  private @Nullable CompletableFuture<Poll> change;
+
+  /**
+   * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
+   * @param timeoutMs how long to wait for records
+   * @param received the {@link #receiptId} of the last response that the client has, 0 for none, or null if it does not
+   *     name one
+   * @param connected whether the client still waits for the response
+   */
+  public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int maxRecords,
+      int timeoutMs, @Nullable Long received, BooleanSupplier connected) {}
+
+  public ConsumerPoll(GroupGateway groups, RecordGateway records, OffsetReset reset, MonotonicClock clock,
+      Request request) {
+    this.groups = groups;
+    this.records = records;
+    this.reset = reset;
+    this.clock = clock;
+    this.request = request;
+    this.endMs = clock.millis() + request.timeoutMs();
+    this.cursor = new PollCursor(records, request.maxBytes(), request.maxRecords(), id);
+  }
+
+  /**
+   * Starts the poll, and waits for records.
+   *
+   * @param memory holds the records afterwards
+   */
+  public List<TopicRecords> read(HeldMemory memory) {
+    long before = memory.bytes();
+    begin();
+    while (true) {
+      if (cursor.read(memory, this::resetPositions)) {
+        cursor.read(memory, this::resetPositions);
+      }
+      long leftMs = endMs - clock.millis();
+      // A half-full page is enough, because the next partition may have more than fits.
+      boolean enough = !given().isEmpty() && (count() >= request.maxRecords()
+          || cursor.bytes() >= Math.min(request.settings().minBytes(), request.maxBytes() / 2));
+      // After a reset the poll does not wait: a client that gave up waiting would never learn of the reset.
+      if (enough || !resets.isEmpty() || leftMs <= 0 || records.pollsEnded()) {
+        return given();
+      }
+      cursor.skipGaps();
+      memory.hold(before); // releases the records, but not the server's buffers for the request
+      awaitRecordsOrRebalance(leftMs);
+    }
+  }
+
+  /** Tells the coordinator that the consumer has processed the records of its previous poll. */
+  private void begin() {
+    long giveUpMs = clock.millis() + EARLIER_POLL_MS;
+    while (true) {
+      requireClient(); // a client that has disconnected may still be processing the records of another poll
+      try {
+        long withinMs = Math.max(0, endMs - clock.millis()) + WORK_MS;
+        Poll poll = groups.call(new GroupCall.BeginPoll(request.group(), request.member(), id, groups.brokerEpoch(),
+            withinMs, request.received()));
+        open = true;
+        checksReceipt = poll.checksReceipt();
+        assign(poll.assignment());
+        return;
+      } catch (OttlaException e) {
+        if (e.code() != ErrorCode.CONCURRENT_POLL || clock.millis() >= giveUpMs) {
+          throw e;
+        }
+        Futures.sleep(RETRY_MS);
+      }
+    }
+  }
+
+  private void assign(Assignment assignment) {
+    cursor.assign(reset.begin(request.group(), request.member(), request.settings(), assignment));
+  }
+
+  /** Applies the consumer's reset policy to the offsets that are outside their logs. */
+  private void resetPositions(Map<Part, Long> offsets) {
+    int left = MAX_RESET_CHARACTERS - resets.stream().mapToInt(done -> done.text().length()).sum();
+    List<PositionReset> planned = new ArrayList<>();
+    for (var offsetsLeft = offsets.entrySet().iterator(); left > 0 && offsetsLeft.hasNext();) {
+      Map.Entry<Part, Long> offset = offsetsLeft.next();
+      Optional<PositionReset> plan = reset.plan(request.settings(), offset.getKey(), offset.getValue());
+      plan.ifPresent(planned::add);
+      left -= plan.map(one -> one.text().length()).orElse(0);
+    }
+    if (!planned.isEmpty()) {
+      requireClient();
+      resets.addAll(planned); // first, because the outcome of the request may be unknown
+      cursor.assign(reset.apply(request.group(), request.member(), planned));
+      // A concurrent seek or rebalance takes precedence over a reset.
+      planned.stream().filter(one -> !cursor.isAt(one.part().id(), one.to())).forEach(resets::remove);
+    }
+  }
+
+  private void awaitRecordsOrRebalance(long leftMs) {
+    CompletableFuture<Poll> rebalance = change == null
+        ? groups.begin(new GroupCall.AwaitChange(request.group(), request.member(), id, epoch(), leftMs))
+        : change;
+    change = rebalance;
+    boolean quiet = true;
+    while (quiet && clock.millis() < endMs) {
+      List<CompletableFuture<Object>> leaders = cursor.awaitRecords(endMs - clock.millis());
+      CompletableFuture<Object> any = new CompletableFuture<>();
+      leaders.forEach(leader -> leader.thenRun(() -> any.complete(true)));
+      rebalance.whenComplete((_, _) -> any.complete(true));
+      for (int checks = 0; quiet && checks < CHECKS_PER_WAIT && clock.millis() < endMs; checks++) {
+        Futures.await(any, Math.min(endMs - clock.millis(), cursor.isIncomplete() ? RETRY_MS : CHECK_MS));
+        requireClient();
+        quiet = !any.isDone() && !cursor.isIncomplete();
+      }
+      leaders.forEach(leader -> leader.complete(true));
+    }
+    if (rebalance.isDone()) {
+      change = null;
+      apply(rebalance);
+    } else if (cursor.lacksPositions()) {
+      assign(cursor.assignment());
+    }
+  }
+
+  private void apply(CompletableFuture<Poll> rebalance) {
+    Assignment next;
+    try {
+      next = Futures.result(rebalance).assignment();
+    } catch (OttlaException e) {
+      switch (e.code()) {
+        case CONCURRENT_POLL -> begin(); // a new coordinator does not know this poll
+        case UNKNOWN_MEMBER_ID -> throw e;
+        default -> Futures.sleep(RETRY_MS);
+      }
+      return;
+    }
+    if (next.epoch() != epoch()) {
+      assign(next);
+    }
+  }
+
+  private void requireClient() {
+    groups.pollCheck(request.group(), given().stream().map(TopicRecords::topic).toList()).run();
+    if (!request.connected().getAsBoolean()) {
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "The client is gone.");
+    }
+  }
+
+  /**
+   * Records the delivery at the coordinator. Call it just before the response is written, and {@link #confirm}
+   * afterwards.
+   *
+   * @param shown how many of the records, from the first on, the response holds
+   * @return false if the client may have only the records that {@link #given} returns now, because partitions were
+   *     reassigned or the coordinator has changed
+   */
+  public boolean deliver(int shown) {
+    requireClient();
+    List<GroupCall.Read> read = cursor.keepFirst(shown);
+    Set<TopicIdPartition> allowed = end(read);
+    requireClient(); // the coordinator may have taken long
+    boolean whole = allowed.size() == read.size();
+    if (!whole) {
+      cursor.retain((partition, all) -> allowed.contains(partition) ? all.size() : 0);
+    }
+    return whole;
+  }
+
+  private Set<TopicIdPartition> end(List<GroupCall.Read> read) {
+    open = false;
+    try {
+      Set<TopicIdPartition> allowed = groups.call(new GroupCall.Deliver(request.group(), request.member(), id, read));
+      unconfirmed = !allowed.isEmpty();
+      return allowed;
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.CONCURRENT_POLL) {
+        return Set.of(); // a new coordinator has the records read again
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the id by which the next poll can confirm this response; empty if the coordinator is too old for that. */
+  public OptionalLong receiptId() {
+    return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
+  }
+
+  /** Returns the epoch of the consumer's assignment. */
+  public long epoch() {
+    return cursor.assignment().epoch();
+  }
+
+  /** The positions that this poll has reset. The client must be informed of them, even if the poll fails afterwards. */
+  public List<PositionReset> resets() {
+    return List.copyOf(resets);
+  }
+
+  /** Returns the records that the client may have. */
+  public List<TopicRecords> given() {
+    return cursor.found();
+  }
+
+  public int count() {
+    return cursor.count();
+  }
+
+  /** Reports that the response was sent, so that the consumer's next poll acknowledges its records. */
+  public void confirm() {
+    confirm(true);
+  }
+
+  private void confirm(boolean received) {
+    if (unconfirmed) {
+      unconfirmed = false;
+      var _ = groups.begin(new GroupCall.Confirm(request.group(), request.member(), id, received));
+    }
+  }
+
+  /** Without a confirmation, the next poll gets the same records. */
+  @Override
+  public void close() {
+    confirm(false);
+    if (open) {
+      var _ = groups.begin(new GroupCall.Deliver(request.group(), request.member(), id, List.of()));
+    }
+  }
+
+  /** Records of one topic; a partition can occur more than once, each time further on. */
+  public record TopicRecords(String topic, UUID topicId, List<PartitionRecords> parts) {}
+}

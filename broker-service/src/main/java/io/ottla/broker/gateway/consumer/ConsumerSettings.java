@@ -1,0 +1,66 @@
+package io.ottla.broker.gateway.consumer;
+
+import io.ottla.broker.group.MemberSettings;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The settings of a consumer. They are stored with the group member, so that every broker finds them.
+ *
+ * @param format the embedded format of its records; opaque to this package
+ * @param offsetReset where it starts without a valid offset: {@code earliest}, {@code latest}, {@code none}, or
+ *     {@code by_duration:} and a duration
+ * @param trimmedReset the policy that applies instead if its offset is below the log start
+ * @param minBytes a poll returns as soon as this many bytes are available
+ * @param maxRecords the most records that a poll returns
+ * @param timeoutMs the default timeout of a poll
+ * @param sessionMs its own session timeout, or 0 for that of the cluster
+ * @param creation a unique value by which a retried creation recognizes the consumer that it created
+ */
+public record ConsumerSettings(String format, String offsetReset, String trimmedReset, int minBytes, int maxRecords,
+    int timeoutMs, int sessionMs, boolean autoCommit, String creation) {
+  private static final String FORMAT = "format";
+  private static final String OFFSET_RESET = "auto.offset.reset";
+  private static final String TRIMMED_RESET = "trimmed.offset.reset";
+  private static final String MIN_BYTES = "fetch.min.bytes";
+  private static final String MAX_RECORDS = "max.poll.records";
+  private static final String TIMEOUT_MS = "consumer.request.timeout.ms";
+  private static final String CREATION = "creation";
+
+  public static ConsumerSettings of(MemberSettings stored) {
+    Map<String, String> properties = stored.properties();
+    String offsetReset = properties.getOrDefault(OFFSET_RESET, "latest");
+    return new ConsumerSettings(properties.getOrDefault(FORMAT, ""), offsetReset,
+        properties.getOrDefault(TRIMMED_RESET, offsetReset), number(properties, MIN_BYTES, 1),
+        number(properties, MAX_RECORDS, Integer.MAX_VALUE), number(properties, TIMEOUT_MS, 1_000),
+        number(properties, MemberSettings.SESSION_TIMEOUT_MS, 0), stored.autoCommit(),
+        properties.getOrDefault(CREATION, ""));
+  }
+
+  private static int number(Map<String, String> properties, String name, int absent) {
+    String value = properties.get(name);
+    return value == null ? absent : Integer.parseInt(value);
+  }
+
+  /** Returns a copy with other conditions for when a poll returns. */
+  public ConsumerSettings waiting(int forBytes, int atMostMs) {
+    return new ConsumerSettings(format, offsetReset, trimmedReset, forBytes, maxRecords, atMostMs, sessionMs,
+        autoCommit, creation);
+  }
+
+  public MemberSettings toStored() {
+    SortedMap<String, String> properties = new TreeMap<>(Map.of(FORMAT, format, OFFSET_RESET, offsetReset, MIN_BYTES,
+        Integer.toString(minBytes), TIMEOUT_MS, Integer.toString(timeoutMs), CREATION, creation));
+    if (!trimmedReset.equals(offsetReset)) {
+      properties.put(TRIMMED_RESET, trimmedReset);
+    }
+    if (maxRecords != Integer.MAX_VALUE) {
+      properties.put(MAX_RECORDS, Integer.toString(maxRecords));
+    }
+    if (sessionMs != 0) {
+      properties.put(MemberSettings.SESSION_TIMEOUT_MS, Integer.toString(sessionMs));
+    }
+    return new MemberSettings(autoCommit, properties);
+  }
+}

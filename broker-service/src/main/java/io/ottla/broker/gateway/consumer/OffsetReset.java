@@ -1,0 +1,160 @@
+package io.ottla.broker.gateway.consumer;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.fetch.PartitionOffsets;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.group.Assignment;
+import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.Position;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.memory.HeldMemory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Finds where consumers begin in partitions without an offset, or with one that the log has no longer. Any thread that
+ * may block.
+ */
+public final class OffsetReset {
+  /** Policy that begins so long ago: the duration follows. */
+  public static final String BY_DURATION = "by_duration:";
+  /** Policy that refuses to begin anywhere. */
+  public static final String NONE = "none";
+  /** Policy that begins with the first record. */
+  public static final String EARLIEST = "earliest";
+  private static final int PAGE_BYTES = 1 << 20;
+
+  private final GroupGateway groups;
+  private final RecordGateway records;
+  private final LongSupplier wallClock;
+
+  /** @param wallClock milliseconds since 1970 */
+  public OffsetReset(GroupGateway groups, RecordGateway records, LongSupplier wallClock) {
+    this.groups = groups;
+    this.records = records;
+    this.wallClock = wallClock;
+  }
+
+  /** Gives a position to the parts of an assignment that have none, except where the leader is not available. */
+  public Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment) {
+    List<Part> parts = assignment.parts().stream().filter(part -> part.position() == null).toList();
+    if (parts.isEmpty()) {
+      return assignment;
+    }
+    if (settings.offsetReset().equals(NONE)) {
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The group has no offset in partition "
+          + parts.getFirst().topic() + "-" + parts.getFirst().id().partition() + ", and auto.offset.reset is none.");
+    }
+    Map<String, List<Part>> byTopic = new LinkedHashMap<>();
+    parts.forEach(part -> byTopic.computeIfAbsent(part.topic(), _ -> new ArrayList<>()).add(part));
+    List<GroupCall.Start> starts = new ArrayList<>();
+    byTopic.forEach((topic, asked) -> starts.addAll(starts(topic, asked, from(settings.offsetReset()))));
+    return starts.isEmpty() ? assignment : groups.call(new GroupCall.StartAt(group, member, starts));
+  }
+
+  /**
+   * Decides where a consumer continues whose offset may be outside the log. Changes nothing.
+   *
+   * @return empty if the log has the offset
+   * @throws OttlaException ILLEGAL_GROUP_STATE if the consumer's policy is {@code none}
+   */
+  Optional<PositionReset> plan(ConsumerSettings settings, Part part, long offset) {
+    int partition = part.id().partition();
+    PartitionOffsets range = records.offsets(part.topic(), partition);
+    boolean trimmed = offset < range.beginning();
+    if (!trimmed && offset <= range.end()) {
+      return Optional.empty();
+    }
+    String policy = trimmed ? settings.trimmedReset() : settings.offsetReset();
+    if (policy.equals(NONE)) {
+      throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Offset " + offset + " of partition " + part.topic()
+          + "-" + partition + " is out of range: the log starts at " + range.beginning() + " and ends at "
+          + range.end() + ". The consumer's offset reset policy is none. Seek to an offset in that range.");
+    }
+    // Offset 0 stands for the start of a partition, as in a partition that was created after the subscription.
+    long to = switch (offset == 0 ? OffsetSpec.earliest() : from(policy)) {
+      case OffsetSpec.Earliest _ -> range.beginning();
+      case OffsetSpec.AtTime(long timestamp) -> records.offsetAt(part.topic(), partition, timestamp).offset();
+      default -> range.end();
+    };
+    return Optional.of(new PositionReset(part, offset, to));
+  }
+
+  /** Moves a consumer as planned, and returns its assignment. */
+  Assignment apply(String group, String member, List<PositionReset> resets) {
+    return groups.call(new GroupCall.StartAt(group, member,
+        resets.stream().map(reset -> new GroupCall.Start(reset.part(), new Position(reset.to(), -1))).toList()));
+  }
+
+  private OffsetSpec from(String policy) {
+    if (policy.startsWith(BY_DURATION)) {
+      long backMs = Duration.parse(policy.substring(BY_DURATION.length())).toMillis();
+      return new OffsetSpec.AtTime(Math.max(0, wallClock.getAsLong() - backMs));
+    }
+    return policy.equals(EARLIEST) ? OffsetSpec.earliest() : OffsetSpec.latest();
+  }
+
+  /** Asks each leader once, or again where it had no room for all of its partitions. */
+  private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from) {
+    List<GroupCall.Start> starts = new ArrayList<>();
+    List<Part> left = parts;
+    int before;
+    do {
+      before = left.size();
+      Map<Integer, Long> offsets = offsets(topic, left, from);
+      left.stream().filter(part -> offsets.containsKey(part.id().partition())).forEach(part -> starts
+          .add(new GroupCall.Start(part, new Position(offsets.getOrDefault(part.id().partition(), 0L), -1))));
+      left = left.stream().filter(part -> !offsets.containsKey(part.id().partition())).toList();
+    } while (!left.isEmpty() && left.size() < before);
+    return starts;
+  }
+
+  /** The offsets that this means in the partitions that could be asked. */
+  private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from) {
+    List<ReadPosition> positions = parts.stream().map(part -> new ReadPosition(part.id().partition(), from)).toList();
+    Map<Integer, Long> offsets = new HashMap<>();
+    try {
+      // one record is enough to see where the others begin
+      TopicReadResult result = records.look(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
+          parts.getFirst().id().topicId()), HeldMemory.unlimited());
+      result.next().forEach(at -> {
+        if (at.from() instanceof OffsetSpec.At(long offset) && !result.unavailable().contains(at.partition())) {
+          offsets.put(at.partition(), offset);
+        }
+      });
+      result.records().forEach(part -> offsets.put(part.partition(), part.records().getFirst().offset()));
+    } catch (OttlaException e) {
+      if (e.code() == ErrorCode.BUSY) {
+        throw e;
+      }
+      // No leader can be asked now, or the topic is gone: the next poll tries again.
+    }
+    return offsets;
+  }
+
+  /**
+   * A move of a consumer's position that was outside the partition's log.
+   *
+   * @param part the partition as the consumer's assignment had it before the move
+   * @param from the offset that the log does not have
+   * @param to the offset at which the consumer continues
+   */
+  public record PositionReset(Part part, long from, long to) {
+    /** The form {@code orders-0;from=2;to=10}, which clients parse. */
+    public String text() {
+      return part.topic() + "-" + part.id().partition() + ";from=" + from + ";to=" + to;
+    }
+  }
+}

@@ -1,0 +1,249 @@
+package io.ottla.broker.gateway.consumer;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.gateway.consumer.ConsumerPoll.TopicRecords;
+import io.ottla.broker.gateway.fetch.PartitionRecords;
+import io.ottla.broker.gateway.fetch.TopicReadCommand;
+import io.ottla.broker.gateway.fetch.TopicReadResult;
+import io.ottla.broker.group.Assignment;
+import io.ottla.broker.group.Assignment.Part;
+import io.ottla.broker.group.Position;
+import io.ottla.broker.partition.OffsetSpec;
+import io.ottla.broker.partition.ReadPosition;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.record.PackedRecords;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.ToIntBiFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/** The read positions of one {@link ConsumerPoll}, and the records that it has found at them. Not thread-safe. */
+final class PollCursor {
+  private final RecordGateway records;
+  private final int maxBytes;
+  private final int maxRecords;
+  private final long rotation;
+  private final SortedMap<TopicIdPartition, Place> places = new TreeMap<>();
+  private Assignment assignment = new Assignment(0, false, List.of());
+  private List<TopicRecords> found = List.of();
+  private boolean incomplete;
+
+  /** A read starts at {@code next} and has found the records before {@code reached}. */
+  private static final class Place {
+    private final Part part;
+    private long next;
+    private long reached;
+
+    Place(Part part, Position position) {
+      this.part = part;
+      this.next = position.offset();
+      this.reached = next;
+    }
+
+    ReadPosition at(long offset) {
+      return new ReadPosition(part.id().partition(), new OffsetSpec.At(offset));
+    }
+  }
+
+  /** @param rotation a random number, not negative, that selects the first topic and partition */
+  PollCursor(RecordGateway records, int maxBytes, int maxRecords, long rotation) {
+    this.records = records;
+    this.maxBytes = maxBytes;
+    this.maxRecords = maxRecords;
+    this.rotation = rotation;
+  }
+
+  void assign(Assignment next) {
+    assignment = next;
+    places.clear();
+    for (Part part : next.parts()) {
+      Position position = part.position();
+      if (position != null) {
+        places.put(part.id(), new Place(part, position));
+      }
+    }
+  }
+
+  Assignment assignment() {
+    return assignment;
+  }
+
+  List<TopicRecords> found() {
+    return found;
+  }
+
+  /** Returns whether the start position of some partitions is still unknown. */
+  boolean lacksPositions() {
+    return places.size() < assignment.parts().size();
+  }
+
+  /** Returns whether the last read left out a partition, so that it should be retried soon. */
+  boolean isIncomplete() {
+    return incomplete;
+  }
+
+  boolean isAt(TopicIdPartition partition, long offset) {
+    Place place = places.get(partition);
+    return place != null && place.next == offset;
+  }
+
+  /** Moves past the offsets that the last read has found to hold no records. */
+  void skipGaps() {
+    if (found.isEmpty()) {
+      places.values().forEach(place -> place.next = place.reached);
+    }
+  }
+
+  /**
+   * Reads without waiting, and replaces the records that were found before.
+   *
+   * @param reset is called with the offsets that may be outside their logs
+   * @return whether {@code reset} was called, so that another read may find records immediately
+   */
+  boolean read(HeldMemory memory, Consumer<Map<Part, Long>> reset) {
+    found = new ArrayList<>();
+    places.values().forEach(place -> place.reached = place.next);
+    incomplete = lacksPositions();
+    for (List<Place> topic : topics()) {
+      long bytesLeft = maxBytes - bytes();
+      if (bytesLeft <= 0 || count() >= maxRecords) {
+        break;
+      }
+      try {
+        TopicReadResult result = records
+            .look(command(rotated(topic), (int) bytesLeft, maxRecords - count(), place -> place.next), memory);
+        if (result.lost() == null) {
+          add(topic, result);
+        } else if (found.isEmpty()) {
+          reset.accept(moved(topic, Set.copyOf(result.next())));
+          incomplete = true;
+          return true;
+        }
+      } catch (OttlaException e) {
+        if (e.code() == ErrorCode.NOT_AUTHORIZED || e.code() == ErrorCode.ILLEGAL_GROUP_STATE
+            || (e.code() == ErrorCode.BUSY && found.isEmpty())) {
+          found = List.of();
+          throw e;
+        }
+        incomplete = true; // the topic's leaders are unavailable, or it was deleted
+      }
+    }
+    return false;
+  }
+
+  private void add(List<Place> topic, TopicReadResult result) {
+    for (ReadPosition at : result.next()) {
+      Place place = places.get(new TopicIdPartition(topic.getFirst().part.id().topicId(), at.partition()));
+      if (place != null && at.from() instanceof OffsetSpec.At(long offset)) {
+        place.reached = offset;
+      }
+    }
+    if (!result.records().isEmpty()) {
+      found.add(new TopicRecords(topic.getFirst().part.topic(), result.topicId(), result.records()));
+    }
+    incomplete |= !result.unavailable().isEmpty();
+  }
+
+  /** Returns the requested offsets that a read had to leave. */
+  private static Map<Part, Long> moved(List<Place> topic, Set<ReadPosition> next) {
+    Map<Part, Long> moved = new LinkedHashMap<>();
+    topic.stream().filter(place -> !next.contains(place.at(place.next)))
+        .forEach(place -> moved.put(place.part, place.next));
+    return moved;
+  }
+
+  /** Returns the partitions by topic. The first topic varies between polls, so that no topic starves. */
+  private List<List<Place>> topics() {
+    SortedMap<String, List<Place>> byName = new TreeMap<>();
+    places.values().forEach(place -> byName.computeIfAbsent(place.part.topic(), _ -> new ArrayList<>()).add(place));
+    List<List<Place>> topics = new ArrayList<>(byName.values());
+    Collections.rotate(topics, (int) ((rotation >> 32) % Math.max(1, topics.size())));
+    return topics;
+  }
+
+  /** With a bound on records, a backlog in the first partition would starve the others. */
+  private List<Place> rotated(List<Place> topic) {
+    List<Place> rotated = new ArrayList<>(topic);
+    if (maxRecords != Integer.MAX_VALUE) {
+      Collections.rotate(rotated, (int) (rotation % topic.size()));
+    }
+    return rotated;
+  }
+
+  private static TopicReadCommand command(List<Place> topic, int bytes, int count, ToLongFunction<Place> from) {
+    Part first = topic.getFirst().part;
+    return new TopicReadCommand(first.topic(), topic.stream().map(place -> place.at(from.applyAsLong(place))).toList(),
+        OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId());
+  }
+
+  /** Returns a future for each topic that completes when it may have new records. The caller must complete them. */
+  List<CompletableFuture<Object>> awaitRecords(long maxWaitMs) {
+    List<CompletableFuture<Object>> waits = new ArrayList<>();
+    for (List<Place> topic : topics()) {
+      try {
+        waits.add(records.awaitNews(command(topic, 1, Integer.MAX_VALUE, place -> place.reached), maxWaitMs));
+      } catch (OttlaException e) {
+        incomplete = true; // the topic was deleted
+      }
+    }
+    return waits;
+  }
+
+  /** Keeps only the first records, and returns the partitions in which the position advances. */
+  List<GroupCall.Read> keepFirst(int count) {
+    int[] left = {count};
+    if (count < count()) {
+      retain((id, all) -> {
+        int kept = Math.min(left[0], all.size());
+        left[0] -= kept;
+        Place place = places.get(id);
+        if (place != null && kept < all.size()) {
+          place.reached = Math.min(place.reached, all.offset(kept));
+        }
+        return kept;
+      });
+    }
+    List<GroupCall.Read> read = new ArrayList<>();
+    places.forEach((id, place) -> {
+      Position from = place.part.position();
+      if (from != null && from.offset() != place.reached) {
+        read.add(new GroupCall.Read(id, from, new Position(place.reached, -1)));
+      }
+    });
+    return read;
+  }
+
+  /** @param kept returns how many of a partition's first records stay */
+  void retain(ToIntBiFunction<TopicIdPartition, PackedRecords> kept) {
+    found = found.stream().map(topic -> new TopicRecords(topic.topic(), topic.topicId(), topic.parts().stream()
+        .map(part -> new PartitionRecords(part.partition(), part.records().subList(0,
+            kept.applyAsInt(new TopicIdPartition(topic.topicId(), part.partition()), part.records()))))
+        .toList())).toList();
+  }
+
+  int count() {
+    return parts().mapToInt(PackedRecords::size).sum();
+  }
+
+  /** Each record counts one byte more, because it may have neither key nor value. */
+  long bytes() {
+    return parts().mapToLong(part -> part.payloadBytes() + part.size()).sum();
+  }
+
+  private Stream<PackedRecords> parts() {
+    return found.stream().flatMap(topic -> topic.parts().stream()).map(PartitionRecords::records);
+  }
+}

@@ -1,0 +1,125 @@
+package io.ottla.broker.gateway.produce;
+
+import io.ottla.common.process.EventLoop;
+import io.ottla.common.process.EventLoop.Phase;
+import io.ottla.common.process.NodeThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * The sender of the produce path, as in Kafka's producer. It sends the ready batches of all partitions in one iteration
+ * of the event loop, so that each leader gets them in one write, and checks all their deadlines with one timer. Its
+ * virtual threads exist only while there is work. Thread-safe.
+ */
+public final class BatchSender {
+  private static final long CHECK_NANOS = 20_000_000;
+  /** As Kafka's {@code linger.ms}: how long ready batches wait for more requests while another batch is in flight. */
+  private static final long LINGER_NANOS = 1_000_000;
+
+  private final EventLoop loop;
+  private final Runnable startDrain = this::startDrain;
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private List<PartitionBatcher> ready = new ArrayList<>();
+  private List<PartitionBatcher> watched = new ArrayList<>();
+  private boolean drainStarted;
+  private boolean watching;
+
+  public BatchSender(EventLoop loop) {
+    this.loop = loop;
+  }
+
+  /** Records that the batcher has a batch to send. The caller then calls {@link #wakeUp}. */
+  synchronized void schedule(PartitionBatcher batcher) {
+    ready.add(batcher);
+  }
+
+  /** Starts sending the scheduled batches, and returns immediately. */
+  void wakeUp() {
+    loop.coalesce(startDrain);
+  }
+
+  void batchStarted() {
+    inFlight.incrementAndGet();
+  }
+
+  void batchEnded() {
+    inFlight.decrementAndGet();
+  }
+
+  /** A client that is alone never waits. */
+  long lingerNanos() {
+    return inFlight.get() == 0 ? 0 : LINGER_NANOS;
+  }
+
+  private void startDrain() {
+    synchronized (this) {
+      if (drainStarted || ready.isEmpty()) {
+        return;
+      }
+      drainStarted = true;
+    }
+    long lingerNanos = lingerNanos();
+    if (lingerNanos > 0 || !offerDrain()) {
+      NodeThreads.startVirtual("ottla-produce", () -> {
+        LockSupport.parkNanos(lingerNanos);
+        if (!offerDrain()) {
+          drain();
+        }
+      });
+    }
+  }
+
+  private boolean offerDrain() {
+    boolean few;
+    synchronized (this) {
+      few = ready.size() <= EventLoop.MAX_TASKS;
+    }
+    return few && loop.offer(this::drain);
+  }
+
+  /** Each batch is a separate task, so a slow disk delays neither the other batches nor the next drain. */
+  private void drain() {
+    List<PartitionBatcher> batchers;
+    synchronized (this) {
+      batchers = ready;
+      ready = new ArrayList<>();
+      drainStarted = false;
+    }
+    for (PartitionBatcher batcher : batchers) {
+      if (!loop.defer(Phase.TASK, batcher::sendNext)) {
+        NodeThreads.startVirtual("ottla-produce", batcher::sendNext);
+      }
+    }
+  }
+
+  /** Checks the batcher's deadlines periodically until it has no requests. */
+  synchronized void watch(PartitionBatcher batcher) {
+    watched.add(batcher);
+    if (!watching) {
+      watching = true;
+      NodeThreads.startVirtual("ottla-produce-deadlines", this::checkWhileBusy);
+    }
+  }
+
+  private void checkWhileBusy() {
+    List<PartitionBatcher> batchers;
+    do {
+      LockSupport.parkNanos(CHECK_NANOS);
+      batchers = takeWatched();
+      for (PartitionBatcher batcher : batchers) {
+        if (batcher.check()) {
+          watch(batcher);
+        }
+      }
+    } while (!batchers.isEmpty());
+  }
+
+  private synchronized List<PartitionBatcher> takeWatched() {
+    List<PartitionBatcher> taken = watched;
+    watched = new ArrayList<>();
+    watching = !taken.isEmpty();
+    return taken;
+  }
+}

@@ -1,0 +1,201 @@
+package io.ottla.broker.gateway.produce;
+
+import io.ottla.broker.gateway.LeaderRouter;
+import io.ottla.broker.gateway.RetryBackoff;
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.security.Caller;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A batch from its first attempt to its outcome. When the first attempt succeeds, no thread has waited for it;
+ * otherwise a virtual thread tries again, within the requests' time, what certainly had no effect. A batch of an
+ * idempotent producer is also sent again when its outcome is unknown: the leader recognises it. Any other is not, since
+ * its records might be written twice. Once an attempt's outcome was unknown, only an acknowledgement makes it known.
+ * One thread at a time, but for {@link #check}.
+ */
+public final class InFlightBatch {
+  private static final Logger LOG = LoggerFactory.getLogger(InFlightBatch.class);
+  /**
+   * A request whose deadline is at most so much before the batch's waits for the batch's outcome, which may be a
+   * certain one.
+   */
+  private static final long NEARLY_MS = 500;
+  /** The first new id can come from an old block and be rejected too; the next one comes from a new block. */
+  private static final int MAX_NEW_IDS = 3;
+
+  private final LeaderRouter router;
+  private final TopicIdPartition partition;
+  private final SharedBatch batch;
+  private final IdempotentProducer producer;
+  private final Consumer<InFlightBatch> ended;
+  private final long sinceMs;
+  private volatile @Nullable AppendAttempt attempt;
+
+  /** A batch under one sequence, and its first attempt. */
+  private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt first) {}
+
+  /** @param ended told once, when the producer is free for another batch */
+  InFlightBatch(LeaderRouter router, TopicIdPartition partition, SharedBatch batch, IdempotentProducer producer,
+      Consumer<InFlightBatch> ended) {
+    this.router = router;
+    this.partition = partition;
+    this.batch = batch;
+    this.producer = producer;
+    this.ended = ended;
+    this.sinceMs = router.nowMs();
+  }
+
+  SharedBatch batch() {
+    return batch;
+  }
+
+  IdempotentProducer producer() {
+    return producer;
+  }
+
+  long sinceMs() {
+    return sinceMs;
+  }
+
+  /** Makes the first attempt, and does not wait for its answer. */
+  void start() {
+    Sent sent;
+    try {
+      sent = send(batch);
+    } catch (RuntimeException e) {
+      end(bug(e));
+      return;
+    }
+    sent.first().outcome().thenAccept(outcome -> {
+      if (outcome instanceof AppendOutcome.Ok) {
+        end(acknowledged(sent, outcome));
+      } else {
+        NodeThreads.startVirtual("ottla-produce-retry", () -> end(recover(sent)));
+      }
+    });
+  }
+
+  /** The slot is free before a client can send its next request. */
+  private void end(@Nullable AppendOutcome outcome) {
+    ended.accept(this);
+    if (outcome != null) {
+      batch.complete(outcome);
+    }
+  }
+
+  private AppendOutcome bug(RuntimeException e) {
+    LOG.error("event=produce_failed partition={}", partition, e);
+    return new AppendOutcome.Failed(ErrorCode.INTERNAL, "The broker failed; the records may be written.");
+  }
+
+  private Sent send(SharedBatch records) {
+    // A client that does not wait for all replicas has no use for a repetition, and idempotence needs acks=all.
+    IdempotentProducer.Identity identity = records.acks() == Acks.ALL ? producer.next() : null;
+    ByteBuffer bytes = records.encode(identity);
+    return new Sent(records, bytes, identity != null, attempt(records, bytes, identity != null, records.clients()));
+  }
+
+  private AppendAttempt attempt(SharedBatch records, ByteBuffer bytes, boolean idempotent, List<Caller> clients) {
+    AppendAttempt next = new AppendAttempt(router.forCallers(clients), partition, idempotent, records.deadlineMs());
+    next.send(bytes, records.acks());
+    attempt = next;
+    return next;
+  }
+
+  private AppendOutcome acknowledged(Sent sent, AppendOutcome outcome) {
+    if (sent.idempotent()) {
+      producer.acknowledged(sent.batch().records());
+    }
+    return outcome;
+  }
+
+  /** The outcome for all requests; null when each has been told one of its own. */
+  private @Nullable AppendOutcome recover(Sent sent) {
+    try {
+      AppendOutcome outcome = conclude(sent);
+      boolean ownFault = outcome instanceof AppendOutcome.Failed failed && failed.code().outcome() == Outcome.REFUSED
+          && !failed.code().retriable();
+      if (!ownFault || batch.requests().size() == 1) {
+        return outcome;
+      }
+      // Refused for what one of them holds: the others shall not suffer for it.
+      for (PendingProduce one : batch.requests()) {
+        SharedBatch alone = new SharedBatch(List.of(one));
+        AppendOutcome own = conclude(send(alone));
+        one.outliveRequest();
+        alone.complete(own);
+      }
+      return null;
+    } catch (RuntimeException e) {
+      return bug(e);
+    }
+  }
+
+  /**
+   * Sends a batch under a new identity if the leader has rejected its identity and the batch was certainly not written.
+   * A leader may remember another history of this producer after an unclean election, which a new epoch resolves. It
+   * may also have evicted the producer, which needs a new producer id.
+   */
+  private AppendOutcome conclude(Sent first) {
+    Sent sent = first;
+    for (int renewals = 0;; renewals++) {
+      AppendOutcome outcome = retry(sent);
+      ErrorCode code = sent.idempotent() && outcome instanceof AppendOutcome.Failed failed ? failed.code() : null;
+      if (code == ErrorCode.INVALID_PRODUCER_EPOCH && renewals < MAX_NEW_IDS) {
+        producer.fenced();
+      } else if (code != ErrorCode.OUT_OF_ORDER_SEQUENCE || renewals > 0) {
+        return outcome;
+      }
+      sent = send(sent.batch());
+    }
+  }
+
+  private AppendOutcome retry(Sent sent) {
+    List<Caller> clients = sent.batch().clients();
+    AppendOutcome.Failed unknown = null;
+    AppendAttempt last = sent.first();
+    RetryBackoff backoff = router.backoff();
+    while (true) {
+      AppendOutcome outcome = last.outcome().join();
+      if (!(outcome instanceof AppendOutcome.Failed failed)) {
+        return acknowledged(sent, outcome);
+      }
+      if (failed.code().outcome() != Outcome.REFUSED) {
+        unknown = failed;
+        // It may be written: who has lost the right meanwhile must not keep the others from learning that.
+        clients = clients.size() > 1 ? List.of() : clients;
+      }
+      boolean again = LeaderRouter.mayTryAgain(failed.code())
+          || (sent.idempotent() && LeaderRouter.isWorthRepeating(failed.code(), unknown != null));
+      if (!again || !backoff.await(last.sentUnder(), sent.batch().deadlineMs() - router.nowMs())) {
+        return unknown == null ? failed : unknown;
+      }
+      last = attempt(sent.batch(), sent.bytes(), sent.idempotent(), clients);
+    }
+  }
+
+  /** Ends the attempt, and the wait of requests, whose time is over. Any thread. */
+  void check(long nowMs) {
+    AppendAttempt current = attempt;
+    if (current != null) {
+      current.check(nowMs);
+    }
+    for (PendingProduce one : batch.requests()) {
+      long graceMs = batch.deadlineMs() - one.deadlineMs() <= NEARLY_MS ? 2 * LeaderRouter.ANSWER_GRACE_MS : 0;
+      if (nowMs >= one.deadlineMs() + graceMs && !one.outcome().isDone()) {
+        one.outliveRequest();
+        one.outcome().complete(new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT,
+            "The records were sent, but not acknowledged in time; they may be written."));
+      }
+    }
+  }
+}

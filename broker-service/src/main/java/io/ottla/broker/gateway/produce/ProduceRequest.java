@@ -1,0 +1,155 @@
+package io.ottla.broker.gateway.produce;
+
+import io.ottla.broker.partition.AppendOutcome;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.id.TopicIdPartition;
+import io.ottla.common.memory.HeldMemory;
+import io.ottla.common.metadata.TopicImage;
+import io.ottla.common.security.Caller;
+import io.ottla.common.time.MonotonicClock;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's produce under way: its records are placed, written to all their partitions at once, and each gets its
+ * result. The request's thread does that alone, and sleeps until all outcomes are there or a partition has more to
+ * send. One use.
+ */
+public final class ProduceRequest {
+  /**
+   * A batch that is sent to its leader exists as it is built, as it is stored, as it is sent, and in the network's
+   * buffers.
+   */
+  private static final int COPIES = 4;
+
+  private final ProduceCommand command;
+  private final List<Caller> callers;
+  private final TopicImage topic;
+  private final ProduceRules rules;
+  private final Function<TopicIdPartition, PartitionBatcher> batchers;
+  private final BatchSender sender;
+  private final long deadlineMs;
+  private final ProducerRecords records;
+  private final RecordResults results;
+  private final Thread thread = Thread.currentThread();
+  private final Queue<Answered> answered = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger unanswered = new AtomicInteger();
+  private int unsettled;
+  private long sizeInBytes;
+
+  private record Answered(PartitionWrite write, AppendOutcome outcome) {}
+
+  public ProduceRequest(ProduceCommand command, List<Caller> callers, TopicImage topic, ProduceRules rules,
+      MonotonicClock clock,
+      Function<TopicIdPartition, PartitionBatcher> batchers, BatchSender sender) {
+    this.command = command;
+    this.callers = callers;
+    this.topic = topic;
+    this.rules = rules;
+    this.batchers = batchers;
+    this.sender = sender;
+    this.deadlineMs = clock.millis() + command.timeoutMs();
+    this.records = ProducerRecords.of(command.records());
+    this.results = new RecordResults(records.size());
+  }
+
+  public List<RecordResult> run(HeldMemory memory) {
+    Collection<PartitionWrite> writes = place();
+    long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
+    memory.addUpToAll(batches); // the largest requests go alone
+    try {
+      writes.forEach(this::sendNext);
+    } finally {
+      sender.wakeUp();
+    }
+    while (unsettled > 0) {
+      Answered next = answered.poll();
+      if (next != null) {
+        unsettled--;
+        next.write().settle(next.outcome());
+        sendNext(next.write());
+        sender.wakeUp();
+      } else if (thread.isInterrupted()) {
+        abandon();
+      } else {
+        LockSupport.park(this);
+      }
+    }
+    return results;
+  }
+
+  private void sendNext(PartitionWrite write) {
+    PendingProduce produce = write.next(callers);
+    if (produce == null) {
+      return;
+    }
+    unsettled++;
+    unanswered.incrementAndGet();
+    produce.outcome().thenAccept(outcome -> {
+      boolean hasMore = !write.endsWith(outcome);
+      answered.add(new Answered(write, outcome));
+      if (unanswered.decrementAndGet() == 0 || hasMore) {
+        LockSupport.unpark(thread);
+      }
+    });
+    batchers.apply(new TopicIdPartition(topic.id(), write.partition())).add(produce);
+  }
+
+  private void abandon() {
+    unsettled = 0;
+    for (int i = 0; i < results.size(); i++) {
+      if (!results.isKnown(i)) {
+        results.failed(i, new RecordResult.Failed(null, ErrorCode.INDETERMINATE,
+            "The broker is stopping; the record may be written."));
+      }
+    }
+  }
+
+  /** The records by partition, in request order; those that cannot be placed get their results here. */
+  private Collection<PartitionWrite> place() {
+    PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
+    Map<Integer, PartitionWrite> placed = new LinkedHashMap<>();
+    Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
+        deadlineMs, results);
+    for (int i = 0; i < records.size(); i++) {
+      long size = PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
+      sizeInBytes += size;
+      int partition = chooser.choose(records, i);
+      RecordResult.Failed refusal = refusal(partition, i, size);
+      if (refusal == null) {
+        placed.computeIfAbsent(partition, begin).add(i);
+      } else {
+        results.failed(i, refusal);
+      }
+    }
+    return placed.values();
+  }
+
+  private RecordResult.@Nullable Failed refusal(int partition, int index, long size) {
+    if (partition == PartitionChooser.UNKNOWN) {
+      return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
+          "Partition " + records.partition(index) + " not found.");
+    }
+    if (size > rules.maxBatchBytes()) {
+      return new RecordResult.Failed(partition, ErrorCode.RECORD_TOO_LARGE,
+          "The record takes up to " + size + " bytes in a batch; max.message.bytes is " + rules.maxBatchBytes() + ".");
+    }
+    if (rules.compacted() && !records.hasKey(index)) {
+      return new RecordResult.Failed(partition, ErrorCode.INVALID_REQUEST,
+          "The topic is compacted, so every record needs a key.");
+    }
+    long timestamp = records.timestamp(index);
+    // What else is wrong with a time, the leader says by its own clock.
+    return timestamp == ProducerRecords.NONE || timestamp >= 0 ? null
+        : new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP, "Timestamp " + timestamp + " is negative.");
+  }
+}

@@ -1,0 +1,161 @@
+package io.ottla.broker.gateway.produce;
+
+import io.ottla.common.record.BatchBuilder;
+import io.ottla.common.record.Header;
+import io.ottla.common.record.Murmur2;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records a client wants written, without an object for each: keys and values stay where they are, most often in the
+ * request's body, until they go into a batch. {@link #get} makes a copy. Not changed once it is handed on.
+ */
+public final class ProducerRecords extends AbstractList<ProducerRecord> implements RandomAccess {
+  /** A record names no partition, or no time. */
+  public static final long NONE = Long.MIN_VALUE;
+  private static final int PARTITION = 0;
+  private static final int TIMESTAMP = 1;
+  /** Where it begins in its array, and its size. */
+  private static final int KEY = 2;
+  private static final int VALUE = 3;
+  private static final int FIELDS = 4;
+  private static final byte[] NO_BYTES = {};
+
+  private long[] fields;
+  /** Those of key and value of each record. */
+  private byte[][] arrays;
+  private final List<List<Header>> headers;
+  private int count;
+
+  /** A key or a value: a part of an array. One is used for record after record. */
+  public static final class Bytes {
+    private byte[] array = NO_BYTES;
+    private int at;
+    private int size = -1;
+
+    /** A whole array, or null. */
+    public Bytes set(byte @Nullable [] whole) {
+      return whole == null ? set(NO_BYTES, 0, -1) : set(whole, 0, whole.length);
+    }
+
+    /** From one index up to another. */
+    public Bytes set(byte[] in, int from, int to) {
+      array = in;
+      at = from;
+      size = to - from;
+      return this;
+    }
+
+    private long place() {
+      return (long) at << 32 | (size & 0xffffffffL);
+    }
+  }
+
+  /** None yet, with room for so many. */
+  public ProducerRecords(int expected) {
+    fields = new long[expected * FIELDS];
+    arrays = new byte[expected * 2][];
+    headers = new ArrayList<>(expected);
+  }
+
+  /** The list itself if it is of this kind, else one that shares its arrays. */
+  static ProducerRecords of(List<ProducerRecord> records) {
+    if (records instanceof ProducerRecords same) {
+      return same;
+    }
+    ProducerRecords all = new ProducerRecords(records.size());
+    for (ProducerRecord one : records) {
+      Integer partition = one.partition();
+      Long timestamp = one.timestamp();
+      all.add(partition == null ? NONE : partition, timestamp == null ? NONE : Math.max(timestamp, NONE + 1),
+          new Bytes().set(one.key()), new Bytes().set(one.value()), one.headers());
+    }
+    return all;
+  }
+
+  /** Adds a record, whose arrays are not changed in these parts afterwards. */
+  public void add(long partition, long timestamp, Bytes key, Bytes value, List<Header> itsHeaders) {
+    makeRoom();
+    int at = count * FIELDS;
+    fields[at + PARTITION] = partition;
+    fields[at + TIMESTAMP] = timestamp;
+    fields[at + KEY] = key.place();
+    fields[at + VALUE] = value.place();
+    arrays[2 * count] = key.array;
+    arrays[2 * count + 1] = value.array;
+    headers.add(itsHeaders);
+    count++;
+  }
+
+  private void makeRoom() {
+    if (2 * count == arrays.length) {
+      int room = Math.max(1, 2 * count);
+      fields = Arrays.copyOf(fields, room * FIELDS);
+      arrays = Arrays.copyOf(arrays, room * 2);
+    }
+  }
+
+  @Override
+  public int size() {
+    return count;
+  }
+
+  private long field(int index, int field) {
+    return fields[Objects.checkIndex(index, count) * FIELDS + field];
+  }
+
+  private int at(int index, int field) {
+    return (int) (field(index, field) >> 32);
+  }
+
+  private int length(int index, int field) {
+    return (int) field(index, field);
+  }
+
+  /** The partition that it names, or {@link #NONE}. */
+  long partition(int index) {
+    return field(index, PARTITION);
+  }
+
+  /** Milliseconds since 1970, or {@link #NONE}. */
+  long timestamp(int index) {
+    return field(index, TIMESTAMP);
+  }
+
+  boolean hasKey(int index) {
+    return length(index, KEY) >= 0;
+  }
+
+  /** Where its key belongs. */
+  int partitionOfKey(int index, int partitions) {
+    return Murmur2.partition(arrays[2 * index], at(index, KEY), length(index, KEY), partitions);
+  }
+
+  /** The most that it adds to a batch. */
+  long maxSizeInBatch(int index) {
+    return BatchBuilder.maxRecordSize((long) Math.max(0, length(index, KEY)) + Math.max(0, length(index, VALUE)),
+        headers.get(index));
+  }
+
+  void addTo(BatchBuilder batch, int index, long timestamp) {
+    batch.add(timestamp, arrays[2 * index], at(index, KEY), length(index, KEY), arrays[2 * index + 1], at(index, VALUE),
+        length(index, VALUE), headers.get(index));
+  }
+
+  @Override
+  public ProducerRecord get(int index) {
+    return new ProducerRecord(partition(index) == NONE ? null : (int) partition(index),
+        timestamp(index) == NONE ? null : timestamp(index), copyOf(arrays[2 * index], index, KEY),
+        copyOf(arrays[2 * index + 1], index, VALUE), headers.get(index));
+  }
+
+  private byte @Nullable [] copyOf(byte[] array, int index, int field) {
+    int at = at(index, field);
+    return length(index, field) < 0 ? null : Arrays.copyOfRange(array, at, at + length(index, field));
+  }
+}

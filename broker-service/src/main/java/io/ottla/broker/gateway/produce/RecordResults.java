@@ -1,0 +1,89 @@
+package io.ottla.broker.gateway.produce;
+
+import java.util.AbstractList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What became of the records of one request, without an object for each that was written; {@link #get} makes one. One
+ * thread.
+ */
+public final class RecordResults extends AbstractList<RecordResult> implements RandomAccess {
+  private final int[] partitions;
+  private final long[] offsets;
+  private final long[] timestamps;
+  private final RecordResult.@Nullable Failed[] failures;
+  private final BitSet known;
+
+  /** Of so many records, of which nothing is known yet. */
+  RecordResults(int count) {
+    partitions = new int[count];
+    offsets = new long[count];
+    timestamps = new long[count];
+    failures = new RecordResult.Failed[count];
+    known = new BitSet(count);
+  }
+
+  /** The list itself if it is of this kind, else a copy. */
+  public static RecordResults of(List<RecordResult> results) {
+    if (results instanceof RecordResults same) {
+      return same;
+    }
+    RecordResults all = new RecordResults(results.size());
+    for (int i = 0; i < results.size(); i++) {
+      switch (results.get(i)) {
+        case RecordResult.Written(int partition, long offset, long timestamp) ->
+            all.written(i, partition, offset, timestamp);
+        case RecordResult.Failed failed -> all.failed(i, failed);
+      }
+    }
+    return all;
+  }
+
+  void written(int index, int partition, long offset, long timestamp) {
+    partitions[index] = partition;
+    offsets[index] = offset;
+    timestamps[index] = timestamp;
+    known.set(index);
+  }
+
+  void failed(int index, RecordResult.Failed failure) {
+    failures[index] = failure;
+    known.set(index);
+  }
+
+  boolean isKnown(int index) {
+    return known.get(index);
+  }
+
+  /** Null for a record that was written. */
+  public RecordResult.@Nullable Failed failure(int index) {
+    return failures[index];
+  }
+
+  /** Of a record that was written. */
+  public int partition(int index) {
+    return partitions[index];
+  }
+
+  /** Of a record that was written. */
+  public long offset(int index) {
+    return offsets[index];
+  }
+
+  @Override
+  public int size() {
+    return offsets.length;
+  }
+
+  @Override
+  public RecordResult get(int index) {
+    if (!isKnown(index)) {
+      throw new IllegalStateException("record " + index + " has no result yet");
+    }
+    RecordResult.Failed failure = failures[index];
+    return failure != null ? failure : new RecordResult.Written(partitions[index], offsets[index], timestamps[index]);
+  }
+}

@@ -1,0 +1,65 @@
+package io.ottla.broker.log.cleaner;
+
+import io.ottla.broker.log.Compaction;
+import io.ottla.broker.log.segment.BatchWalk;
+import io.ottla.broker.log.segment.LogView;
+import io.ottla.broker.log.segment.Segment;
+import java.io.IOException;
+
+/**
+ * What of a log can be cleaned now: the segments from the first to before {@code endIndex}, all of them sealed and
+ * wholly below the high watermark.
+ *
+ * @param firstDirtyOffset records below it were cleaned before
+ * @param dirtyBytes bytes from there on
+ * @param totalBytes bytes of all of it
+ */
+record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dirtyBytes, long totalBytes) {
+  static CleaningScope of(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs) {
+    long dirty = 0;
+    long total = 0;
+    int i = 0;
+    while (i < view.segments().length - 1 && view.endOf(i) <= highWatermark
+        && isOldEnough(view.segments()[i], compaction, nowMs)) {
+      total += view.sizeOf(i);
+      dirty += view.endOf(i) > firstDirtyOffset ? view.sizeOf(i) : 0;
+      i++;
+    }
+    return new CleaningScope(view, i, Math.max(firstDirtyOffset, view.logStartOffset()), dirty, total);
+  }
+
+  private static boolean isOldEnough(Segment segment, Compaction compaction, long nowMs) {
+    return compaction.minLagMs() == 0 || nowMs - segment.largestTimestamp() > compaction.minLagMs();
+  }
+
+  /**
+   * The first segment that was never cleaned, if a record in it is too old to wait for others; -1 if there is none that
+   * can be cleaned, or rolled to be cleaned next, as the active one is.
+   */
+  static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs)
+      throws IOException {
+    int last = view.segments().length - 1;
+    if (last < 0) {
+      return -1; // the log is being reset
+    }
+    int i = 0;
+    while (i < last && view.endOf(i) <= firstDirtyOffset) {
+      i++;
+    }
+    boolean possible = i == last
+        ? view.sizeOf(i) > 0
+        : view.endOf(i) <= highWatermark && isOldEnough(view.segments()[i], compaction, nowMs);
+    if (compaction.maxLagMs() == Long.MAX_VALUE || !possible) {
+      return -1;
+    }
+    BatchWalk first = new BatchWalk(view.segments()[i].file(), 0, view.sizeOf(i));
+    boolean old = first.next() && first.maxTimestamp() != Segment.NO_TIMESTAMP
+        && nowMs - first.maxTimestamp() > compaction.maxLagMs();
+    return old ? i : -1;
+  }
+
+  /** How much of it was never cleaned. */
+  double dirtyRatio() {
+    return totalBytes == 0 ? 0 : (double) dirtyBytes / totalBytes;
+  }
+}

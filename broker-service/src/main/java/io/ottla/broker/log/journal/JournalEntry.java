@@ -1,0 +1,73 @@
+package io.ottla.broker.log.journal;
+
+import io.ottla.broker.log.Journal;
+import io.ottla.broker.log.port.JournalFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A redo record of the {@link Journal}: a copy of batches and their place in a segment.
+ *
+ * @param round orders the entries of the two files
+ * @param incarnation of the replica
+ * @param segment base offset of the segment
+ * @param position of the first batch in the segment
+ * @param nextOffset after the last batch
+ * @param salt the random number of this round, which tells the entry from the bytes that earlier rounds left in the
+ *     file; 0 in format 1
+ * @param flushedBytes how much of the file was flushed before this entry was written; 0 in format 1
+ */
+public record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, long salt,
+    int flushedBytes, ByteBuffer batches) {
+  public static final int HEADER_BYTES = 64;
+  /** Format 1 has no salt and no flushed size. */
+  static final int FORMAT_1_HEADER_BYTES = 52;
+  static final int SALT_POSITION = FORMAT_1_HEADER_BYTES;
+  /** To force more than this takes about as long as to write it, so a copy would save nothing. */
+  public static final int MAX_BATCH_BYTES = 64 * 1024;
+  private static final int CRC_BYTES = Integer.BYTES;
+
+  /** The size in the current format. */
+  public int sizeInBytes() {
+    return HEADER_BYTES + batches.remaining();
+  }
+
+  /** Writes it at the buffer's position. */
+  public void writeTo(ByteBuffer out) {
+    int start = out.position();
+    out.putInt(0).putInt(batches.remaining()).putLong(round).putLong(incarnation.getMostSignificantBits())
+        .putLong(incarnation.getLeastSignificantBits()).putLong(segment).putInt(position).putLong(nextOffset)
+        .putLong(salt).putInt(flushedBytes).put(batches.duplicate());
+    out.putInt(start, crc(out.slice(start, sizeInBytes())));
+  }
+
+  /**
+   * Returns the entry at this position, or null if no complete entry with a valid checksum starts there.
+   *
+   * @param headerBytes {@link #HEADER_BYTES} or {@link #FORMAT_1_HEADER_BYTES}
+   */
+  static @Nullable JournalEntry read(JournalFile file, long at, int headerBytes) throws IOException {
+    ByteBuffer header = ByteBuffer.allocate(headerBytes);
+    int length = file.read(header, at) < headerBytes ? 0 : header.getInt(CRC_BYTES);
+    if (length <= 0 || length > MAX_BATCH_BYTES) {
+      return null;
+    }
+    ByteBuffer whole = ByteBuffer.allocate(headerBytes + length);
+    if (file.read(whole, at) < whole.capacity() || whole.getInt(0) != crc(whole.flip())) {
+      return null;
+    }
+    whole.position(CRC_BYTES + Integer.BYTES);
+    boolean salted = headerBytes == HEADER_BYTES;
+    return new JournalEntry(whole.getLong(), new UUID(whole.getLong(), whole.getLong()), whole.getLong(),
+        whole.getInt(), whole.getLong(), salted ? whole.getLong() : 0, salted ? whole.getInt() : 0, whole.slice());
+  }
+
+  private static int crc(ByteBuffer entry) {
+    CRC32C crc = new CRC32C();
+    crc.update(entry.duplicate().position(CRC_BYTES));
+    return (int) crc.getValue();
+  }
+}

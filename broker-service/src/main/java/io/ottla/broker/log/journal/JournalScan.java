@@ -1,0 +1,107 @@
+package io.ottla.broker.log.journal;
+
+import io.ottla.broker.log.port.JournalFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The valid entries of one journal file. A power cut can lose any page written since the last flush, so a valid entry
+ * after an invalid one proves nothing by itself. Invalid bytes are corruption only if a later entry records that they
+ * had been flushed; otherwise they are the torn end.
+ *
+ * @param entries in the order of the file, including those after corrupt bytes
+ * @param corruption a description of the first corruption, or null
+ */
+public record JournalScan(List<Found> entries, @Nullable String corruption) {
+  private static final int SEARCH_BYTES = 64 * 1024;
+
+  /** An entry without its batches, which are read again when needed because a file can hold 32 MiB of them. */
+  public record Found(JournalFile file, long at, int headerBytes, long end, long round, UUID incarnation, long segment,
+      int position, long nextOffset) {
+    private Found(JournalFile file, long at, int headerBytes, JournalEntry entry) {
+      this(file, at, headerBytes, at + headerBytes + entry.batches().remaining(), entry.round(), entry.incarnation(),
+          entry.segment(), entry.position(), entry.nextOffset());
+    }
+
+    public ByteBuffer batches() throws IOException {
+      JournalEntry entry = JournalEntry.read(file, at, headerBytes);
+      if (entry == null) {
+        throw new IOException("the journal's entry at " + at + " cannot be read again");
+      }
+      return entry.batches();
+    }
+  }
+
+  /** Scans a file in the current format. */
+  public static JournalScan of(JournalFile file) throws IOException {
+    OptionalLong salt = JournalHeader.readSalt(file);
+    if (salt.isEmpty()) {
+      return new JournalScan(List.of(), "has an invalid header");
+    }
+    List<Found> valid = new ArrayList<>();
+    long flushed = 0;
+    long at = JournalHeader.BYTES;
+    while (at >= 0) {
+      JournalEntry entry = JournalEntry.read(file, at, JournalEntry.HEADER_BYTES);
+      if (entry != null && entry.salt() == salt.getAsLong()) {
+        valid.add(new Found(file, at, JournalEntry.HEADER_BYTES, entry));
+        flushed = Math.max(flushed, entry.flushedBytes());
+        at = valid.getLast().end();
+      } else {
+        at = nextCandidate(file, at + 1, salt.getAsLong());
+      }
+    }
+    return withoutTornEnd(valid, flushed);
+  }
+
+  /** Returns the first position at or after {@code from} where an entry with this salt may start, or -1. */
+  private static long nextCandidate(JournalFile file, long from, long salt) throws IOException {
+    ByteBuffer chunk = ByteBuffer.allocate(SEARCH_BYTES + Long.BYTES - 1);
+    for (long start = from;; start += SEARCH_BYTES) {
+      int read = file.read(chunk.clear(), start + JournalEntry.SALT_POSITION);
+      for (int i = 0; i + Long.BYTES <= read; i++) {
+        if (chunk.getLong(i) == salt) {
+          return start + i;
+        }
+      }
+      if (read < chunk.capacity()) {
+        return -1;
+      }
+    }
+  }
+
+  private static JournalScan withoutTornEnd(List<Found> valid, long flushed) {
+    List<Found> kept = new ArrayList<>();
+    String corruption = null;
+    long end = JournalHeader.BYTES;
+    for (Found found : valid) {
+      if (found.at() > end && end >= flushed) {
+        break;
+      }
+      if (found.at() > end && corruption == null) {
+        corruption = "has no valid entry at byte " + end + ", although " + flushed + " bytes had been flushed";
+      }
+      kept.add(found);
+      end = found.end();
+    }
+    return new JournalScan(kept, corruption);
+  }
+
+  /** Scans a file in format 1, which has no header and cannot tell corruption from a torn end. */
+  public static JournalScan ofFormat1(JournalFile file) throws IOException {
+    List<Found> valid = new ArrayList<>();
+    long at = 0;
+    JournalEntry entry = JournalEntry.read(file, at, JournalEntry.FORMAT_1_HEADER_BYTES);
+    while (entry != null && (valid.isEmpty() || entry.round() == valid.getFirst().round())) {
+      valid.add(new Found(file, at, JournalEntry.FORMAT_1_HEADER_BYTES, entry));
+      at = valid.getLast().end();
+      entry = JournalEntry.read(file, at, JournalEntry.FORMAT_1_HEADER_BYTES);
+    }
+    return new JournalScan(valid, null);
+  }
+}

@@ -1,0 +1,199 @@
+package io.ottla.broker.log.segment;
+
+import io.ottla.broker.log.port.SegmentFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+
+/**
+ * Sparse index of one segment: for some batches, the last offset and the position. Not relied on: a reader that follows
+ * an entry checks the batch it points to. In the file an entry is the offset relative to the segment's base and the
+ * position, both i32, as the field's tools expect.
+ *
+ * <p>The newest entries of the active segment are kept in memory as well; all others are searched in the file. One
+ * thread changes it, any read: an entry is visible once {@code count} covers it.
+ */
+public final class OffsetIndex {
+  static final int ENTRY_BYTES = 8;
+  /**
+   * The most entries in memory. Without a limit, {@code index.interval.bytes=0} would let one segment take over 100 MiB
+   * of heap.
+   */
+  public static final int MAX_CACHED = 256;
+  private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
+
+  private final SegmentFile file;
+  private volatile Tail tail = Tail.EMPTY;
+  private volatile int count;
+
+  /** Consecutive entries from number {@code first} on. Slots at and beyond the index's count hold nothing. */
+  private static final class Tail {
+    static final Tail EMPTY = new Tail(0, new long[0]);
+
+    private final int first;
+    private final long[] entries;
+
+    Tail(int first, long[] entries) {
+      this.first = first;
+      this.entries = entries;
+    }
+
+    boolean holds(int number) {
+      return number >= first && number - first < entries.length;
+    }
+
+    /** Stores the index's next entry, in this tail or in a new one. A full tail drops its older half. */
+    Tail with(int number, long entry) {
+      Tail next;
+      if (holds(number)) {
+        next = this;
+      } else if (entries.length == 0 || number != first + entries.length) {
+        next = new Tail(number, new long[16]);
+      } else if (entries.length < MAX_CACHED) {
+        next = new Tail(first, Arrays.copyOf(entries, entries.length * 2));
+      } else {
+        next = new Tail(first + MAX_CACHED / 2, Arrays.copyOfRange(entries, MAX_CACHED / 2, MAX_CACHED / 2 * 3));
+      }
+      next.entries[number - next.first] = entry;
+      return next;
+    }
+  }
+
+  /** An index over a file of which nothing is trusted yet; follow with {@link #load} or {@link #clear}. */
+  OffsetIndex(SegmentFile file) {
+    this.file = file;
+  }
+
+  SegmentFile file() {
+    return file;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  /** Relative last offset of the entry's batch. */
+  public static int relativeOffset(long entry) {
+    return (int) (entry >> 32);
+  }
+
+  static int position(long entry) {
+    return (int) entry;
+  }
+
+  /**
+   * Accepts the file as far as its entries ascend and lie within {@code segmentSize}; cuts the rest off.
+   *
+   * @return whether all of the file made sense
+   */
+  public boolean load(int segmentSize) throws IOException {
+    int size = (int) file.size();
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
+    Tail loaded = Tail.EMPTY;
+    int sound = 0;
+    long previous = -1;
+    while (sound < size / ENTRY_BYTES) {
+      if (!bytes.hasRemaining()) {
+        file.read(bytes.clear(), (long) sound * ENTRY_BYTES);
+        bytes.flip();
+      }
+      long entry = bytes.remaining() < ENTRY_BYTES ? -1 : bytes.getLong();
+      boolean ascends = relativeOffset(entry) >= 0 && position(entry) >= 0 && position(entry) < segmentSize
+          && (previous < 0 || follows(entry, previous));
+      if (!ascends) {
+        break;
+      }
+      loaded = loaded.with(sound++, entry);
+      previous = entry;
+    }
+    count = sound;
+    tail = loaded;
+    boolean whole = sound * ENTRY_BYTES == size;
+    if (!whole) {
+      file.truncate((long) sound * ENTRY_BYTES);
+    }
+    return whole;
+  }
+
+  private static boolean follows(long entry, long previous) {
+    return relativeOffset(entry) > relativeOffset(previous) && position(entry) > position(previous);
+  }
+
+  /** Uses a sealed segment's file as it is; false if its size alone shows that it is no index. */
+  public boolean attach() throws IOException {
+    long size = file.size();
+    count = (int) (size / ENTRY_BYTES);
+    tail = Tail.EMPTY;
+    return size % ENTRY_BYTES == 0;
+  }
+
+  /** Empties memory and file. */
+  public void clear() throws IOException {
+    file.truncate(0);
+    tail = Tail.EMPTY;
+    count = 0;
+  }
+
+  void append(int relativeOffset, int position) throws IOException {
+    long entry = (long) relativeOffset << 32 | position;
+    int used = count;
+    tail = tail.with(used, entry);
+    file.append(ByteBuffer.allocate(ENTRY_BYTES).putLong(entry).flip());
+    count = used + 1;
+  }
+
+  /** Keeps the first {@code keep} entries. */
+  public void truncate(int keep) throws IOException {
+    if (file.size() > (long) keep * ENTRY_BYTES) {
+      file.truncate((long) keep * ENTRY_BYTES);
+    }
+    count = Math.min(count, keep);
+  }
+
+  /** Makes the file durable and forgets the copy in memory: the segment is rolled. */
+  void seal() throws IOException {
+    file.force();
+    tail = Tail.EMPTY;
+  }
+
+  /** Number of entries of batches whose last offset is at most {@code relativeOffset}. */
+  public int countUpToOffset(long relativeOffset) throws IOException {
+    return countWhile(entry -> relativeOffset(entry) <= relativeOffset);
+  }
+
+  /** Number of entries of batches that begin at or before {@code position}. */
+  int countUpToPosition(long position) throws IOException {
+    return countWhile(entry -> position(entry) <= position);
+  }
+
+  /**
+   * A binary search that tries the entries in memory first, so that a read near the end of the log needs no index I/O.
+   */
+  private int countWhile(LongPredicate matches) throws IOException {
+    int high = count;
+    Tail cached = tail;
+    boolean inTail = cached.first < high && cached.holds(cached.first) && matches.test(cached.entries[0]);
+    int low = inTail ? cached.first + 1 : 0;
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (matches.test(entry(middle))) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
+  /** The i-th entry; take it apart with {@link #relativeOffset} and {@link #position}. */
+  public long entry(int i) throws IOException {
+    Tail cached = tail;
+    if (cached.holds(i)) {
+      return cached.entries[i - cached.first];
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(ENTRY_BYTES);
+    file.read(bytes, (long) i * ENTRY_BYTES);
+    return bytes.getLong(0);
+  }
+}

@@ -1,0 +1,58 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.group.OffsetCommit;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.error.Outcome;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.access.Audit;
+import io.ottla.common.wire.admin.AdminRequest;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Runs a change and writes it to the audit log. A change whose outcome is unknown is logged too, because it may have
+ * taken effect.
+ */
+final class AuditedChanges {
+  private AuditedChanges() {
+  }
+
+  static <A> A run(Caller caller, AdminRequest<?> request, Supplier<A> change) {
+    return run(caller, Audit.describe(request), change);
+  }
+
+  /** The calls of consumers are part of consuming, and are not logged. */
+  static <A> A run(Caller caller, GroupCall<?> call, Supplier<A> change) {
+    return switch (call) {
+      case GroupCall.DeleteGroup delete -> run(caller, List.of("delete group " + delete.group()), change);
+      case GroupCall.DeleteOffsets delete ->
+          run(caller, List.of("delete the offsets of group " + delete.group() + " in topic " + delete.topic()), change);
+      case GroupCall.CommitForGroup commit ->
+          run(caller, List.of("set the offsets of group " + commit.group() + ": " + describe(commit.offsets())),
+              change);
+      default -> change.get();
+    };
+  }
+
+  private static String describe(List<OffsetCommit> offsets) {
+    return offsets.stream()
+        .map(one -> one.partition().topic() + "-" + one.partition().partition() + "=" + one.position().offset())
+        .collect(Collectors.joining(", "));
+  }
+
+  static <A> A run(Caller caller, List<String> descriptions, Supplier<A> change) {
+    A result;
+    try {
+      result = change.get();
+    } catch (OttlaException e) {
+      if (e.code().outcome() == Outcome.UNKNOWN) {
+        descriptions.forEach(description -> Audit.mayHaveChanged(caller, description));
+      }
+      throw e;
+    }
+    descriptions.forEach(description -> Audit.changed(caller, description));
+    return result;
+  }
+}

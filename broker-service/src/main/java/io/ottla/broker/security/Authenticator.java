@@ -1,0 +1,237 @@
+package io.ottla.broker.security;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.security.Credentials.Bearer;
+import io.ottla.broker.security.Credentials.Certificate;
+import io.ottla.broker.security.Credentials.Malformed;
+import io.ottla.broker.security.Credentials.Password;
+import io.ottla.common.config.CertificateNames;
+import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.config.Mechanism;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.ApiKey;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.security.User;
+import io.ottla.common.security.access.Audit;
+import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import javax.crypto.KeyGenerator;
+import javax.crypto.Mac;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authenticates requests. Every request carries its credentials, so a verified credential is cached by its HMAC until
+ * it expires or its user or API key changes. Thread-safe; callers may block.
+ */
+public final class Authenticator implements AutoCloseable {
+  private static final long CACHE_BYTES = 8L << 20;
+  private static final int MAX_NAME = 256;
+  private static final String BASIC = name(Mechanism.BASIC);
+  private static final String BEARER = name(Mechanism.BEARER);
+  private static final String MTLS = name(Mechanism.MTLS);
+
+  private final ClientSecurity settings;
+  private final Supplier<SecurityImage> image;
+  private final @Nullable AccessTokens tokens;
+  private final LongSupplier wallClock;
+  private final MeterRegistry meters;
+  private final PasswordAuthenticator passwords;
+  private final CertificateNames certificateNames;
+  private final Mac hmac = newHmac();
+  private final LoginCache cache = new LoginCache(CACHE_BYTES);
+
+  /** The parts that identify credentials. Only the mechanism and the name may be logged. */
+  private record Claim(String mechanism, String name, String secret) {
+    static Claim of(Credentials credentials) {
+      return switch (credentials) {
+        case Password(String name, String secret) -> new Claim(BASIC, name, secret);
+        case Bearer(String token) -> new Claim(BEARER, "", token);
+        case Certificate(X509Certificate certificate) ->
+            new Claim(MTLS, certificate.getSubjectX500Principal().getName(), certificate.getSerialNumber().toString());
+        case Malformed malformed -> new Claim(malformed.mechanism(), "", "");
+      };
+    }
+  }
+
+  /**
+   * @param image the current users and API keys
+   * @param tokens verifies access tokens; null if no issuer is configured
+   * @param wallClock milliseconds since the epoch
+   */
+  public Authenticator(ClientSecurity settings, Supplier<SecurityImage> image, @Nullable AccessTokens tokens,
+      MonotonicClock clock, LongSupplier wallClock, MeterRegistry meters) {
+    this.settings = settings;
+    this.certificateNames = settings.certificateNames();
+    this.image = image;
+    this.tokens = tokens;
+    this.passwords = new PasswordAuthenticator(new Passwords(Runtime.getRuntime().availableProcessors()), clock);
+    this.wallClock = wallClock;
+    this.meters = meters;
+    settings.mechanisms().forEach(mechanism -> {
+      counter(name(mechanism), true);
+      counter(name(mechanism), false);
+    });
+  }
+
+  private static Mac newHmac() {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
+      return mac;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has HMAC", e);
+    }
+  }
+
+  /**
+   * Authenticates a new request. A long-lived request checks its credentials again with
+   * {@link Authentication#revalidate}.
+   *
+   * @param credentials null if the client has presented none
+   * @param host the client's address
+   * @param connection an object that is the same for all requests of one connection, and unreachable after the
+   *     connection is closed
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED after repeated failures; BUSY if the credentials cannot be
+   *     verified at the moment
+   */
+  public Authentication authenticate(@Nullable Credentials credentials, String host, Object connection) {
+    if (credentials == null || settings.mechanisms().isEmpty()) {
+      if (!settings.anonymousAllowed()) {
+        throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
+      }
+      return new Authentication(Caller.anonymous(host), false, () -> true);
+    }
+    Login login = login(credentials, host, connection);
+    return new Authentication(caller(login, host), login.isByPassword(), () -> isValid(login));
+  }
+
+  private static Caller caller(Login login, String host) {
+    return new Caller("User:" + login.name(), login.groups(), host);
+  }
+
+  private boolean isValid(Login login) {
+    return login.isValid(image.get(), wallClock.getAsLong());
+  }
+
+  /** Returns the cached result, or verifies the credentials and updates the cache, the metrics and the audit log. */
+  private Login login(Credentials credentials, String host, Object connection) {
+    Claim claim = Claim.of(credentials);
+    ByteBuffer fingerprint = fingerprint(claim);
+    Login login = cache.get(fingerprint);
+    if (login != null && isValid(login)
+        && (!login.isByPassword() || passwords.admits(login.name(), fingerprint, host, connection))) {
+      return login;
+    }
+    String mechanism = claim.mechanism();
+    try {
+      login = switch (credentials) {
+        case Password password -> password(password, fingerprint, host, connection);
+        case Bearer bearer -> bearer(bearer.token());
+        case Certificate _ -> certificate(claim.name());
+        case Malformed malformed -> throw new RejectedCredentials(malformed.reason());
+      };
+    } catch (OttlaException e) {
+      counter(mechanism, false).increment();
+      if (e instanceof RejectedCredentials rejected) {
+        Audit.notLoggedIn(rejected.user().isEmpty() ? claim.name() : rejected.user(), host, mechanism,
+            rejected.reason());
+      } else {
+        Audit.notLoggedIn(claim.name(), host, mechanism, e.getMessage());
+      }
+      throw e;
+    }
+    counter(mechanism, true).increment();
+    Audit.loggedIn(caller(login, host), mechanism);
+    cache.put(fingerprint, login);
+    return login;
+  }
+
+  private ByteBuffer fingerprint(Claim claim) {
+    try {
+      Mac mac = (Mac) hmac.clone();
+      // The length keeps different pairs of name and secret from having the same text.
+      String text = claim.mechanism() + " " + claim.name().length() + " " + claim.name() + claim.secret();
+      return ByteBuffer.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("the JDK's own HMAC can be cloned", e);
+    }
+  }
+
+  private Login certificate(String subject) {
+    String user = certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
+        "No rule in ssl.principal.mapping.rules matches the subject of this certificate."));
+    return enabled(Login.external(user, Set.of(), Long.MAX_VALUE));
+  }
+
+  private Login password(Password given, ByteBuffer fingerprint, String host, Object connection) {
+    String name = given.name();
+    if (name.length() > MAX_NAME) {
+      throw new RejectedCredentials("The user name is longer than " + MAX_NAME + " characters.");
+    }
+    ApiKey key = image.get().keys().get(name);
+    if (key != null) {
+      return apiKey(key, given.secret());
+    }
+    if (!settings.mechanisms().contains(Mechanism.BASIC)) {
+      throw new RejectedCredentials("Password authentication is not enabled on this broker.");
+    }
+    User user = image.get().user(name).filter(User::enabled).orElse(null);
+    return passwords.verify(name, user, given.secret(), fingerprint, host, connection);
+  }
+
+  private Login bearer(String value) {
+    int dot = value.indexOf('.');
+    ApiKey key = dot < 0 ? null : image.get().keys().get(value.substring(0, dot));
+    if (key != null) {
+      return apiKey(key, value.substring(dot + 1));
+    }
+    if (tokens == null) {
+      throw new RejectedCredentials("This is not a valid API key, and access tokens are not enabled on this broker.");
+    }
+    return enabled(tokens.check(value, wallClock.getAsLong()));
+  }
+
+  private Login enabled(Login external) {
+    if (image.get().user(external.name()).filter(user -> !user.enabled()).isPresent()) {
+      throw new RejectedCredentials("User " + external.name() + " is disabled.", external.name(),
+          "the user is disabled");
+    }
+    return external;
+  }
+
+  private Login apiKey(ApiKey key, String secret) {
+    if (!key.matches(secret)) {
+      throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "wrong secret for the API key");
+    }
+    Login login = image.get().user(key.user()).filter(User::enabled).map(user -> Login.of(user, key)).orElseThrow(
+        () -> new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "user " + key.user() + " is disabled"));
+    if (!isValid(login)) {
+      throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "the API key has expired");
+    }
+    return login;
+  }
+
+  private Counter counter(String mechanism, boolean success) {
+    return Counter.builder("ottla.auth").description("Authentication attempts, without those answered from the cache")
+        .tag("mechanism", mechanism).tag("result", success ? "success" : "failure").register(meters);
+  }
+
+  private static String name(Mechanism mechanism) {
+    return mechanism.name().toLowerCase(Locale.ROOT);
+  }
+
+  @Override
+  public void close() {
+    passwords.close();
+  }
+}

@@ -1,0 +1,39 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.gateway.GatewayFactory;
+import io.ottla.broker.gateway.GroupGateway;
+import io.ottla.broker.gateway.RecordGateway;
+import io.ottla.broker.runtime.BrokerView;
+import java.util.List;
+
+/**
+ * The entry point of the application layer. A protocol adapter authenticates a client, gets a {@link RequestContext}
+ * from {@link Admission}, and calls the gateways of this class, which enforce ACLs and quotas for that context.
+ * Thread-safe.
+ */
+public final class ClientGateways {
+  private final Access access;
+  private final BrokerView view;
+  private final GatewayFactory gateways;
+
+  public ClientGateways(Access access, BrokerView view, GatewayFactory gateways) {
+    this.access = access;
+    this.view = view;
+    this.gateways = gateways;
+  }
+
+  /** Returns the produce and fetch operations. */
+  public RecordGateway records(RequestContext context) {
+    return new AuthorizedRecords(gateways.records(List.of(context.caller())), access, context);
+  }
+
+  public GroupGateway groups(RequestContext context) {
+    return new AuthorizedGroups(gateways.groups(List.of(context.caller()), () -> !context.transport().isClientGone()),
+        access, context);
+  }
+
+  /** Returns the argument for the admin operations of {@code broker.admin}. */
+  public AuthorizedAdmin admin(RequestContext context) {
+    return new AuthorizedAdmin(gateways.admin(List.of(context.caller())), view, access, context);
+  }
+}

@@ -1,0 +1,21 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.admission.UserLimits.Connection;
+
+/** What a protocol adapter reports about the transport of one request. */
+public interface ClientTransport {
+  /** Returns the connection that carries the request. */
+  Connection connection();
+
+  /**
+   * Returns whether the client has closed or reset the connection. Only the thread that handles the request may call
+   * this method.
+   */
+  boolean isClientGone();
+
+  /** Returns the size of the request body after decompression, as far as it is known now. */
+  long requestBytes();
+
+  /** Returns the size of the response body that has been sent so far. */
+  long responseBytes();
+}

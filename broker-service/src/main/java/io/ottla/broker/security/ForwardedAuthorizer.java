@@ -1,0 +1,90 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.coordinator.GroupCall;
+import io.ottla.broker.runtime.BrokerView;
+import io.ottla.broker.security.AuthorizedGroups.Action;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.security.access.AclEnforcer;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes the clients that a forwarded request names. A request without clients comes from a broker itself, or from
+ * an older broker. The sender may know an ACL that this broker has not applied yet, so this class blocks to catch up
+ * with the metadata before it denies anything. Thread-safe.
+ */
+public final class ForwardedAuthorizer {
+  private static final Duration PATIENCE = Duration.ofMillis(200);
+
+  private final AclEnforcer rights;
+  private final BrokerView view;
+
+  public ForwardedAuthorizer(AclEnforcer rights, BrokerView view) {
+    this.rights = rights;
+    this.view = view;
+  }
+
+  /**
+   * Returns only if all of these clients may perform the operation on the topic.
+   *
+   * @throws OttlaException NOT_AUTHORIZED; while this broker's ACLs may be out of date, NOT_LEADER, or BUSY for a
+   *     write, because other writes wait for it
+   */
+  public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
+    require(clients, operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER,
+        () -> onTopic(operation, topicId));
+  }
+
+  /** @throws OttlaException NOT_AUTHORIZED, or NOT_COORDINATOR while this broker's ACLs may be out of date */
+  public void require(@Nullable List<Caller> clients, GroupCall<?> call) {
+    require(clients, ErrorCode.NOT_COORDINATOR, () -> AuthorizedGroups.actions(call));
+  }
+
+  /** @param actions is evaluated again after catching up, which may reveal the topic */
+  private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Supplier<List<Action>> actions) {
+    if (clients == null || allow(clients, actions.get())) {
+      return;
+    }
+    if (!catchUp()) {
+      // A shared batch is then split, so that no client waits for the ACLs of another.
+      throw new OttlaException(clients.size() > 1 ? ErrorCode.NOT_AUTHORIZED : uncertain,
+          "Cannot authorize the request: this broker's ACLs may be out of date. Retry the request.");
+    }
+    SecurityImage acls = view.image().security();
+    clients.forEach(
+        client -> actions.get().forEach(one -> rights.require(acls, client, one.operation(), one.type(), one.name())));
+  }
+
+  /** Returns whether this broker's current ACLs allow the operation for all of these clients. Never blocks. */
+  public boolean allowNow(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
+    return clients == null || allow(clients, onTopic(operation, topicId));
+  }
+
+  private List<Action> onTopic(AclOperation operation, UUID topicId) {
+    return view.image().topic(topicId).map(topic -> List.of(new Action(operation, ResourceType.TOPIC, topic.name())))
+        .orElse(List.of());
+  }
+
+  private boolean allow(List<Caller> clients, List<Action> actions) {
+    SecurityImage acls = view.image().security();
+    return clients.stream().allMatch(client -> actions.stream()
+        .allMatch(one -> rights.allow(acls, client, one.operation(), one.type(), one.name())));
+  }
+
+  private boolean catchUp() {
+    try {
+      return view.catchUp(PATIENCE);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+}

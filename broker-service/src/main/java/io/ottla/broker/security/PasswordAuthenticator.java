@@ -1,0 +1,160 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.User;
+import io.ottla.common.time.MonotonicClock;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Password authentication with exponential back-off per user and client address. During back-off, a correct and a wrong
+ * password get the same response, except on a connection that had already authenticated with the correct password.
+ * Thread-safe.
+ */
+final class PasswordAuthenticator implements AutoCloseable {
+  static final String WRONG = "The user name and password, or the API key and secret, are not valid.";
+  private static final int MAX_VERIFIED = 10_000;
+
+  private final Passwords passwords;
+  private final MonotonicClock clock;
+  private final FailedLogins failures = new FailedLogins();
+  private final Map<Check, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
+  /** The users whose passwords were verified, and are therefore answered from the cache. */
+  private final Map<String, User> verified = new ConcurrentHashMap<>();
+  /** The password that each connection last authenticated with. An entry is garbage-collected with its connection. */
+  private final Map<Object, Accepted> connections = Collections.synchronizedMap(new WeakHashMap<>());
+
+  /** Concurrent requests with the same credentials share one hash computation. */
+  private record Check(ByteBuffer fingerprint, @Nullable User user) {}
+
+  /** The address is included because a proxy sends the requests of many clients over one connection. */
+  private record Accepted(ByteBuffer fingerprint, String host) {}
+
+  PasswordAuthenticator(Passwords passwords, MonotonicClock clock) {
+    this.passwords = passwords;
+    this.clock = clock;
+  }
+
+  /** Whether a password that is known to be correct may be accepted now. */
+  boolean admits(String name, ByteBuffer fingerprint, String host, Object connection) {
+    Accepted accepted = new Accepted(fingerprint, host);
+    if (accepted.equals(connections.get(connection))) {
+      return true;
+    }
+    if (failures.waitMs(name, host, clock.millis()) > 0) {
+      return false;
+    }
+    connections.put(connection, accepted);
+    return true;
+  }
+
+  /**
+   * Verifies a password. Blocks while the hash is computed.
+   *
+   * @param user null if there is no enabled user of this name
+   * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED during back-off; BUSY if too many passwords are waiting to
+   *     be verified
+   */
+  Login verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
+      Object connection) {
+    // Otherwise a client could test guesses on a connection that a proxy has authenticated for another client.
+    connections.remove(connection);
+    long waitMs = failures.waitMs(name, host, clock.millis());
+    if (waitMs > 0) {
+      throw new ThrottledException("Too many authentication attempts for this user have failed from this address.",
+          waitMs);
+    }
+    Check check = new Check(fingerprint, user);
+    CompletableFuture<Boolean> result = checks.computeIfAbsent(check, _ -> start(name, user, password, host));
+    try {
+      boolean correct = result.join();
+      if (user == null || !correct) {
+        throw new RejectedCredentials(WRONG, name, user == null ? "unknown or disabled user" : "wrong password");
+      }
+    } finally {
+      checks.remove(check, result);
+    }
+    if (verified.size() >= MAX_VERIFIED) {
+      verified.clear();
+    }
+    verified.put(name, user);
+    connections.put(connection, new Accepted(fingerprint, host));
+    return Login.of(user);
+  }
+
+  private CompletableFuture<Boolean> start(String name, @Nullable User user, String password, String host) {
+    try {
+      return passwords.matches(user, password).thenApply(correct -> {
+        if (correct) {
+          failures.succeeded(name, host);
+        } else {
+          failures.failed(name, host, clock.millis());
+        }
+        return correct;
+      });
+    } catch (OttlaException busy) {
+      // The cached password would have been accepted without queueing, so this response reveals a wrong guess.
+      if (user != null && user.equals(verified.get(name))) {
+        failures.failed(name, host, clock.millis());
+      }
+      throw busy;
+    }
+  }
+
+  @Override
+  public void close() {
+    passwords.close();
+  }
+
+  /**
+   * Slows down who guesses passwords: after some failures for a user from one address, each further one doubles the
+   * time until the next try from there. Others log in as that user all the same. Any thread.
+   */
+  static final class FailedLogins {
+    private static final int FREE = 3;
+    private static final long FIRST_MS = 1_000;
+    private static final long LONGEST_MS = 60_000;
+    /** A cached password does not reset the count, so the count expires instead. */
+    private static final long FORGET_AFTER_MS = 15 * 60_000;
+    private static final int MAX_ENTRIES = 10_000;
+
+    private record Source(String user, String host) {}
+
+    private record Failures(int count, long nextMs) {}
+
+    /** The oldest go first when there are too many. */
+    private final Map<Source, Failures> failures = new LinkedHashMap<>() {
+      private static final long serialVersionUID = 1L;
+
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<Source, Failures> eldest) {
+        return size() > MAX_ENTRIES;
+      }
+    };
+
+    /** How long until this user may try again from this address. */
+    synchronized long waitMs(String user, String host, long nowMs) {
+      Failures known = failures.get(new Source(user, host));
+      return known == null ? 0 : Math.max(0, known.nextMs - nowMs);
+    }
+
+    synchronized void failed(String user, String host, long nowMs) {
+      Source source = new Source(user, host);
+      Failures before = failures.remove(source);
+      int count = before == null || nowMs - before.nextMs > FORGET_AFTER_MS ? 1 : before.count + 1;
+      long waitMs = count <= FREE ? 0 : Math.min(LONGEST_MS, FIRST_MS << Math.min(10, count - FREE - 1));
+      failures.put(source, new Failures(count, nowMs + waitMs));
+    }
+
+    synchronized void succeeded(String user, String host) {
+      failures.remove(new Source(user, host));
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.ottla.broker.security;
+
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.admission.UserLimits;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.security.Caller;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accounts one request against its user's quotas and limits. The operation selects the byte quota; the adapter only
+ * reports sizes, and closes this object when the request ends. Thread-safe, because a produce stream uses two threads.
+ */
+public final class RequestUsage implements AutoCloseable {
+  private final Caller caller;
+  private final ClientTransport transport;
+  private final Throttle throttle;
+  private final UserLimits limits;
+  private @Nullable String quota;
+  private long chargedBytes;
+  private boolean longLived;
+
+  RequestUsage(Caller caller, ClientTransport transport, Throttle throttle, UserLimits limits) {
+    this.caller = caller;
+    this.transport = transport;
+    this.throttle = throttle;
+    this.limits = limits;
+  }
+
+  /**
+   * Applies a byte quota to the request, and waits briefly if the user has exceeded it. Only the first call has an
+   * effect.
+   *
+   * @throws ThrottledException if the wait would be too long
+   */
+  synchronized void admit(String byteQuota) {
+    if (quota == null) {
+      long bytes = bytes(byteQuota);
+      throttle.use(caller, byteQuota, bytes);
+      quota = byteQuota;
+      chargedBytes = bytes;
+    }
+  }
+
+  /** Charges the bytes transferred since the last call, and returns how many milliseconds the user should pause. */
+  synchronized long charge() {
+    if (quota == null) {
+      return 0;
+    }
+    long more = Math.max(0, bytes(quota) - chargedBytes);
+    chargedBytes += more;
+    return throttle.used(caller, quota, more);
+  }
+
+  private long bytes(String byteQuota) {
+    return byteQuota.equals(Quotas.CONSUME) ? transport.responseBytes() : transport.requestBytes();
+  }
+
+  /**
+   * Counts the request among its user's long-lived requests. Only the first call has an effect.
+   *
+   * @throws ThrottledException if the user has too many of them
+   */
+  synchronized void markLongLived() {
+    if (!longLived) {
+      limits.beginLongLived(caller);
+      longLived = true;
+    }
+  }
+
+  /**
+   * Returns whether the size of the response is charged, in which case the adapter must flush the response before it
+   * closes this object.
+   */
+  public synchronized boolean chargesResponse() {
+    return Quotas.CONSUME.equals(quota) && throttle.isOn();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (longLived) {
+      longLived = false;
+      limits.endLongLived(caller);
+    }
+    charge();
+  }
+}

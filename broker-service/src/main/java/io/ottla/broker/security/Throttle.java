@@ -1,0 +1,88 @@
+package io.ottla.broker.security;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.admission.ThrottledException;
+import io.ottla.broker.security.quota.Quotas;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.time.MonotonicClock;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Holds clients to their quotas: who is a little above it waits, and is refused beyond that. Any thread that may block.
+ */
+public final class Throttle {
+  private static final long MAX_WAIT_MS = 1_000;
+
+  private final Quotas quotas = new Quotas();
+  private final Supplier<SecurityImage> image;
+  private final MonotonicClock clock;
+  private final MeterRegistry meters;
+
+  /** @param image quotas as they are now */
+  public Throttle(Supplier<SecurityImage> image, MonotonicClock clock, MeterRegistry meters) {
+    this.image = image;
+    this.clock = clock;
+    this.meters = meters;
+    List.of(Quotas.PRODUCE, Quotas.CONSUME, Quotas.REQUESTS).forEach(key -> count(key, 0));
+  }
+
+  /**
+   * Uses an amount of a quota, once it is there.
+   *
+   * @throws ThrottledException when that takes too long; then nothing was used
+   */
+  public void use(Caller caller, String key, long amount) {
+    SecurityImage limits = image.get();
+    if (limits.quotas().isEmpty()) {
+      return;
+    }
+    long waitMs = quotas.use(limits, caller, key, amount, MAX_WAIT_MS, clock.millis());
+    if (waitMs > 0) {
+      count(key, Math.min(waitMs, MAX_WAIT_MS));
+    }
+    if (waitMs > MAX_WAIT_MS) {
+      throw new ThrottledException("The quota " + key + " is used up.", waitMs);
+    }
+    if (waitMs > 0) {
+      sleep(waitMs);
+    }
+  }
+
+  /**
+   * Notes what was used already.
+   *
+   * @return how long to wait before more is used
+   */
+  public long used(Caller caller, String key, long amount) {
+    SecurityImage limits = image.get();
+    return limits.quotas().isEmpty()
+        ? 0
+        : quotas.use(limits, caller, key, amount, Long.MAX_VALUE, clock.millis());
+  }
+
+  /** Whether anything is limited. */
+  public boolean isOn() {
+    return !image.get().quotas().isEmpty();
+  }
+
+  static void sleep(long ms) {
+    try {
+      Thread.sleep(ms);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new OttlaException(ErrorCode.BUSY, "This broker is stopping.");
+    }
+  }
+
+  private void count(String key, long waitMs) {
+    Counter.builder("ottla.throttled.requests").description("Requests that had to wait for a quota, or were refused")
+        .tag("quota", key).register(meters).increment(waitMs > 0 ? 1 : 0);
+    Counter.builder("ottla.throttle.seconds").description("How long requests waited for a quota").tag("quota", key)
+        .register(meters).increment(waitMs / 1000.0);
+  }
+}

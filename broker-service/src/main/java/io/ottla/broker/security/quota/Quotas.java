@@ -1,0 +1,93 @@
+package io.ottla.broker.security.quota;
+
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.QuotaEntity;
+import io.ottla.common.security.SecurityImage;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+
+/**
+ * The token buckets of this broker's users. A user without a quota of some kind gets a bucket of its own at the default
+ * rate. Thread-safe.
+ */
+public final class Quotas {
+  /** Bytes per second of requests that write. */
+  public static final String PRODUCE = "producer_byte_rate";
+  /** Bytes per second of answers to requests that read. */
+  public static final String CONSUME = "consumer_byte_rate";
+  /** Requests per second. */
+  public static final String REQUESTS = "request_rate";
+
+  /** So many uses are remembered: there is no end of users that an issuer of tokens can name. */
+  static final int MOST = 10_000;
+
+  private record Use(String principal, String key) {}
+
+  private final Map<Use, TokenBucket> buckets = new ConcurrentHashMap<>();
+
+  /**
+   * Uses an amount, unless the wait for it is longer than the caller would wait.
+   *
+   * @return milliseconds to wait before the use; more than {@code maxWaitMs} when nothing was taken
+   */
+  public long use(SecurityImage limits, Caller caller, String key, double amount, long maxWaitMs, long nowMs) {
+    Double perSecond = limit(limits, caller, key);
+    if (perSecond == null) {
+      return 0;
+    }
+    Use use = new Use(caller.principal(), key);
+    TokenBucket bucket = buckets.get(use);
+    if (bucket == null) {
+      forget(nowMs);
+      bucket = buckets.computeIfAbsent(use, _ -> new TokenBucket(perSecond, nowMs));
+    }
+    synchronized (bucket) {
+      return bucket.take(amount, maxWaitMs, perSecond, nowMs);
+    }
+  }
+
+  /**
+   * Evicts buckets when there are too many: first full ones, then those that are not in debt, then all.
+   */
+  private void forget(long nowMs) {
+    if (buckets.size() < MOST) {
+      return;
+    }
+    forget(bucket -> bucket.isFull(nowMs));
+    if (buckets.size() >= MOST) {
+      forget(bucket -> !bucket.isInDebt());
+    }
+    if (buckets.size() >= MOST) {
+      buckets.clear();
+    }
+  }
+
+  private void forget(Predicate<TokenBucket> which) {
+    buckets.values().removeIf(bucket -> {
+      synchronized (bucket) {
+        return which.test(bucket);
+      }
+    });
+  }
+
+  /** How many uses are remembered. */
+  int remembered() {
+    return buckets.size();
+  }
+
+  /** What a user may use per second, null when there is no limit. */
+  private static @Nullable Double limit(SecurityImage limits, Caller caller, String key) {
+    if (limits.quotas().isEmpty()) {
+      return null;
+    }
+    Double own = limit(limits, caller.principal().substring("User:".length()), key);
+    return own == null ? limit(limits, QuotaEntity.DEFAULT, key) : own;
+  }
+
+  private static @Nullable Double limit(SecurityImage limits, String user, String key) {
+    return limits.quotas().getOrDefault(new QuotaEntity(user, null, null), TreePMap.empty()).get(key);
+  }
+}

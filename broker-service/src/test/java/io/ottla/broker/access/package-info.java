@@ -1,4 +1,0 @@
-@NullMarked
-package io.ottla.broker.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,152 @@
+package io.ottla.common.security.access;
+
+import static io.ottla.common.security.AclOperation.ALTER;
+import static io.ottla.common.security.AclOperation.ALTER_CONFIGS;
+import static io.ottla.common.security.AclOperation.CREATE;
+import static io.ottla.common.security.AclOperation.DELETE;
+import static io.ottla.common.security.AclOperation.DESCRIBE;
+
+import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.error.ErrorCode;
+import io.ottla.common.error.OttlaException;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Authorizer;
+import io.ottla.common.security.Authorizer.Decision;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.security.SecurityImage;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AlterClusterConfigsRequest;
+import io.ottla.common.wire.admin.AlterSecurityRequest;
+import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
+import io.ottla.common.wire.admin.CreateOffsetsTopicRequest;
+import io.ottla.common.wire.admin.CreatePartitionsRequest;
+import io.ottla.common.wire.admin.CreateTopicRequest;
+import io.ottla.common.wire.admin.DeleteTopicRequest;
+import io.ottla.common.wire.admin.UpdateFeaturesRequest;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces ACLs and audits denials. Both the broker that a client is connected to and the node that executes the
+ * request call it, because the first may not have applied a revocation yet. Thread-safe.
+ */
+public final class AclEnforcer {
+  private final ClientSecurity settings;
+  private final Consumer<AclOperation> onDenied;
+  private volatile Made made;
+
+  /** The cached authorizer, which is rebuilt only when the ACLs change. */
+  private record Made(long changedAt, Authorizer authorizer) {}
+
+  /** @param onDenied is called for each denial */
+  public AclEnforcer(ClientSecurity settings, Consumer<AclOperation> onDenied) {
+    this.settings = settings;
+    this.onDenied = onDenied;
+    this.made = make(SecurityImage.EMPTY);
+  }
+
+  private Made make(SecurityImage lists) {
+    return new Made(lists.changedAt(),
+        new Authorizer(lists.acls(), settings.superPrincipals(), settings.everyoneWithoutAcl()));
+  }
+
+  private Authorizer of(SecurityImage lists) {
+    Made known = made;
+    if (known.changedAt != lists.changedAt()) {
+      known = make(lists);
+      made = known;
+    }
+    return known.authorizer;
+  }
+
+  /** Returns whether ACLs are enabled; otherwise every client has full access. */
+  public boolean areLimited() {
+    return settings.authorizer() == ClientSecurity.Authorizer.ACL;
+  }
+
+  /**
+   * Returns the callers that a forwarded request must name, so that the receiving node authorizes it again, or null if
+   * there is nothing to authorize. Super users are left out, because nodes may have different settings during a rolling
+   * restart. A caller that shares a batch with super users is named twice: two entries tell the leader that the batch
+   * can be split.
+   */
+  public @Nullable List<Caller> toForward(List<Caller> all) {
+    if (!areLimited()) {
+      return null;
+    }
+    Authorizer authorizer = made.authorizer;
+    List<Caller> clients = all.stream().filter(one -> !authorizer.isSuperUser(one)).toList();
+    if (clients.size() == 1 && all.size() > 1) {
+      return List.of(clients.getFirst(), clients.getFirst());
+    }
+    return clients.isEmpty() ? null : clients;
+  }
+
+  public boolean allow(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
+    return !areLimited() || of(lists).decide(client, operation, type, name).allowed();
+  }
+
+  /**
+   * Returns only if the ACLs allow the operation.
+   *
+   * @throws OttlaException NOT_AUTHORIZED; whether the resource exists or not
+   */
+  public void require(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
+    if (!areLimited()) {
+      return;
+    }
+    Decision decision = of(lists).decide(client, operation, type, name);
+    if (!decision.allowed()) {
+      onDenied.accept(operation);
+      Audit.denied(client, operation, type, name, decision.by());
+      throw new OttlaException(ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs " + operation + " on "
+          + (type == ResourceType.CLUSTER ? "the cluster" : type.name().toLowerCase(Locale.ROOT) + " " + name) + ".");
+    }
+  }
+
+  /** Returns only if the ACLs allow an administrative request. */
+  public void require(SecurityImage lists, Caller client, AdminRequest<?> request) {
+    switch (request) {
+      case CreateTopicRequest create -> {
+        if (!allow(lists, client, CREATE, ResourceType.CLUSTER, Acl.CLUSTER_NAME)) {
+          require(lists, client, CREATE, ResourceType.TOPIC, create.name());
+        }
+      }
+      case DeleteTopicRequest delete -> require(lists, client, DELETE, ResourceType.TOPIC, delete.name());
+      case CreatePartitionsRequest create -> require(lists, client, ALTER, ResourceType.TOPIC, create.topic());
+      case AlterTopicConfigsRequest alter -> require(lists, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
+      case AlterClusterConfigsRequest _ -> requireOnCluster(lists, client, ALTER_CONFIGS);
+      case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(lists, client, DESCRIBE);
+      case AlterSecurityRequest alter when alter.isPasswordOf(client.principal()) -> {
+        // the broker that authenticated the client also calls requireWithoutPassword
+      }
+      case CreateOffsetsTopicRequest _ -> {
+        // no client asks for it: a broker makes it for the first group
+      }
+      default -> requireOnCluster(lists, client, ALTER);
+    }
+  }
+
+  /**
+   * The additional check for a client that did not present its password. An API key, a token or a certificate must not
+   * be enough to set a password, which would outlive that credential.
+   */
+  public void requireWithoutPassword(SecurityImage lists, Caller client, AdminRequest<?> request) {
+    if (request instanceof AlterSecurityRequest alter && alter.isPasswordOf(client.principal())) {
+      try {
+        requireOnCluster(lists, client, ALTER);
+      } catch (OttlaException denied) {
+        throw new OttlaException(denied.code(), "Not authorized: to change your own password, authenticate with the"
+            + " current password. With other credentials, this needs ALTER on the cluster.");
+      }
+    }
+  }
+
+  private void requireOnCluster(SecurityImage lists, Caller client, AclOperation operation) {
+    require(lists, client, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+  }
+}

@@ -1,0 +1,137 @@
+package io.ottla.common.security.access;
+
+import io.ottla.common.process.NodeThreads;
+import io.ottla.common.security.Acl;
+import io.ottla.common.security.AclOperation;
+import io.ottla.common.security.Caller;
+import io.ottla.common.security.ResourceType;
+import io.ottla.common.wire.admin.AdminRequest;
+import io.ottla.common.wire.admin.AlterSecurityRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.MessageFormatter;
+
+/**
+ * The audit log. Changes are logged completely. Entries that a client can cause without any permission are truncated
+ * and rate-limited, and the number of dropped entries is logged. Thread-safe.
+ */
+public final class Audit {
+  private static final Logger LOG = LoggerFactory.getLogger("audit");
+  private static final int MAX_NAME = 256;
+  private static final int MAX_REASON = 512;
+  private static final ScheduledExecutorService TIMER = NodeThreads.timer("ottla-audit");
+  private static final AuditLimiter LOGINS = new AuditLimiter(500, 2_000);
+  private static final AuditLimiter FAILED_LOGINS = new AuditLimiter(100, 300);
+  private static final AuditLimiter DENIALS = new AuditLimiter(200, 600);
+
+  private Audit() {
+  }
+
+  /** A client has authenticated for the first time with this password, API key, token or certificate. */
+  public static void loggedIn(Caller caller, String mechanism) {
+    limited(LOGINS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}", clean(caller.principal()),
+        clean(caller.host()), clean(mechanism));
+  }
+
+  /** An authentication attempt has failed. */
+  public static void notLoggedIn(String name, String host, String mechanism, String reason) {
+    limited(FAILED_LOGINS, "login_refused", host, "name=\"{}\" source={} mechanism={} reason=\"{}\"", clean(name),
+        clean(host), clean(mechanism), clean(reason, MAX_REASON));
+  }
+
+  /**
+   * The ACLs have denied an operation.
+   *
+   * @param by the DENY entry, or null if no entry allows the operation
+   */
+  public static void denied(Caller caller, AclOperation operation, ResourceType type, String name, @Nullable Acl by) {
+    limited(DENIALS, "denied", caller.host(),
+        "principal=\"{}\" source={} operation={} resource=\"{}:{}\" rule=\"{}\"", clean(caller.principal()),
+        clean(caller.host()), operation, type, clean(name), by == null ? "none" : whole(by.toString()));
+  }
+
+  /** A client has made a change, such as creating a topic, or deleting records or a consumer group. */
+  public static void changed(Caller caller, String change) {
+    LOG.info("event=changed principal=\"{}\" source={} change=\"{}\"", whole(caller.principal()),
+        clean(caller.host()), whole(change));
+  }
+
+  /** A client has requested a change, and the broker cannot tell whether it took effect. */
+  public static void mayHaveChanged(Caller caller, String change) {
+    LOG.info("event=changed principal=\"{}\" source={} change=\"{}\" outcome=unknown", whole(caller.principal()),
+        clean(caller.host()), whole(change));
+  }
+
+  /** A holder of a node secret has read the password hashes and API key hashes. */
+  public static void credentialsRead(String host) {
+    LOG.info("event=credentials_read source={}", host);
+  }
+
+  /**
+   * A holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose outcome
+   * may stay unknown.
+   */
+  public static void changedWithoutLogin(String host, AlterSecurityRequest change) {
+    describe(change).forEach(
+        one -> LOG.warn("event=alarm kind=CHANGED_WITHOUT_LOGIN source={} change=\"{}\"", host, whole(one)));
+  }
+
+  /** Returns the audit entries for a request: one for each user, API key, ACL and quota of a batch. */
+  public static List<String> describe(AdminRequest<?> request) {
+    if (!(request instanceof AlterSecurityRequest change)) {
+      return List.of(request.toString());
+    }
+    List<String> entries = new ArrayList<>();
+    change.users().forEach(one -> entries.add("user " + one));
+    change.newKeys().forEach(one -> entries.add("new key " + one));
+    change.removedKeys().forEach(one -> entries.add("removed key " + one));
+    change.newAcls().forEach(one -> entries.add("new entry " + one));
+    change.removedAcls().forEach(one -> entries.add("removed entry " + one));
+    change.quotas().forEach(one -> entries.add("quota " + one));
+    return entries;
+  }
+
+  private static void limited(AuditLimiter limiter, String event, String source, String format, Object... values) {
+    String entry = MessageFormatter.arrayFormat(format, values).getMessage();
+    switch (limiter.offer(source, entry, System.nanoTime() / 1_000_000)) {
+      case WRITE -> LOG.info("event={} {}", event, entry);
+      case DROP_FIRST -> {
+        var _ = TIMER.schedule(() -> LOG.info("event=audit_dropped kind={} count={}", event, limiter.takeDropped()),
+            AuditLimiter.WINDOW_MS, TimeUnit.MILLISECONDS);
+      }
+      case DROP -> {
+        // The report that is already scheduled includes this entry.
+      }
+    }
+  }
+
+  /** Truncates text from a client, and replaces the characters that could end a log line or a quoted value. */
+  public static String clean(String text) {
+    return clean(text, MAX_NAME);
+  }
+
+  /** As {@link #clean(String)}, without truncation. */
+  public static String whole(String text) {
+    return clean(text, Integer.MAX_VALUE);
+  }
+
+  private static String clean(String text, int maxLength) {
+    StringBuilder clean = new StringBuilder();
+    text.codePoints().limit(maxLength).map(one -> isVisible(one) ? one : '?').forEach(clean::appendCodePoint);
+    return clean.toString();
+  }
+
+  private static boolean isVisible(int character) {
+    return switch (Character.getType(character)) {
+      case Character.CONTROL, Character.FORMAT, Character.LINE_SEPARATOR, Character.PARAGRAPH_SEPARATOR,
+          Character.SURROGATE, Character.UNASSIGNED ->
+          false;
+      default -> character != '"';
+    };
+  }
+}

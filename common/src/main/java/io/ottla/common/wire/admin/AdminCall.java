@@ -1,0 +1,51 @@
+package io.ottla.common.wire.admin;
+
+import java.util.Arrays;
+
+/** The calls that carry administrators' requests to the active controller: {@code POST} of the request as JSON. */
+public enum AdminCall {
+  CREATE_TOPIC("/cluster/v1/topics", CreateTopicRequest.class, CreateTopicResponse.class),
+  DELETE_TOPIC("/cluster/v1/topics/delete", DeleteTopicRequest.class, DeleteTopicResponse.class),
+  ALTER_TOPIC_CONFIGS("/cluster/v1/topics/configs", AlterTopicConfigsRequest.class, AlterTopicConfigsResponse.class),
+  CREATE_PARTITIONS("/cluster/v1/topics/partitions", CreatePartitionsRequest.class, CreatePartitionsResponse.class),
+  ELECT_LEADERS("/cluster/v1/partitions/elect", ElectLeadersRequest.class, ElectLeadersResponse.class),
+  REASSIGN_PARTITIONS("/cluster/v1/partitions/reassign", ReassignPartitionsRequest.class,
+      ReassignPartitionsResponse.class),
+  DECOMMISSION_BROKER("/cluster/v1/brokers/decommission", DecommissionBrokerRequest.class,
+      DecommissionBrokerResponse.class),
+  UNREGISTER_BROKER("/cluster/v1/brokers/unregister", UnregisterBrokerRequest.class, UnregisterBrokerResponse.class),
+  CREATE_OFFSETS_TOPIC("/cluster/v1/topics/offsets", CreateOffsetsTopicRequest.class, CreateTopicResponse.class),
+  ALTER_CLUSTER_CONFIGS("/cluster/v1/configs", AlterClusterConfigsRequest.class, AlterTopicConfigsResponse.class),
+  ALTER_SECURITY("/cluster/v1/security", AlterSecurityRequest.class, AlterTopicConfigsResponse.class),
+  UPDATE_FEATURES("/cluster/v1/features", UpdateFeaturesRequest.class, UpdateFeaturesResponse.class);
+
+  private final String path;
+  private final Class<? extends AdminRequest<?>> request;
+  private final Class<? extends AdminResponse> response;
+
+  <R extends AdminResponse> AdminCall(String path, Class<? extends AdminRequest<R>> request, Class<R> response) {
+    this.path = path;
+    this.request = request;
+    this.response = response;
+  }
+
+  /** The call for a request. */
+  public static AdminCall of(AdminRequest<?> request) {
+    return Arrays.stream(values()).filter(call -> call.request == request.getClass()).findFirst().orElseThrow();
+  }
+
+  /** Path on the controllers' internal servers. */
+  public String path() {
+    return path;
+  }
+
+  /** Class of the request. */
+  public Class<? extends AdminRequest<?>> request() {
+    return request;
+  }
+
+  /** Class of the answer. */
+  public Class<? extends AdminResponse> response() {
+    return response;
+  }
+}

@@ -1,0 +1,196 @@
+package io.ottla.common.wire.replica;
+
+import io.ottla.common.security.Caller;
+import io.ottla.common.wire.WireJson;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendRequest;
+import io.ottla.common.wire.replica.ForwardedMessages.ForwardAppendResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The headers that every produce needs several of, fetches and forwarded appends with their answers: as plain fields
+ * for peers that read them, else as JSON. The first byte of a body tells which it is. Answers with an error or a
+ * truncation are rare, and always JSON. Stateless.
+ */
+public final class BinaryHeaders {
+  /** Begins neither JSON nor the length of a {@link BinaryFrame}'s header. Other fields need another mark. */
+  private static final byte MARK = (byte) 0xB1;
+
+  private BinaryHeaders() {
+  }
+
+  /** A header and the record batches behind it. */
+  public record WithBatches<T>(T header, ByteBuffer batches) {}
+
+  /** Whether a body has a binary header; its sender reads one, too. */
+  public static boolean isBinary(byte[] body) {
+    return body.length > 0 && body[0] == MARK;
+  }
+
+  /** The body of a fetch. */
+  public static ByteBuffer write(FetchRequest request, boolean binary) {
+    FetchRequest.Session session = request.session();
+    if (!binary || session == null) {
+      return ByteBuffer.wrap(WireJson.write(request));
+    }
+    FieldWriter out = begin().string(request.clusterId()).int32(request.brokerId()).int64(request.brokerEpoch())
+        .int64(request.requestSeq()).int32(request.maxWaitMs()).int32(request.minBytes()).int32(request.maxBytes())
+        .int32(request.partitions().size());
+    for (FetchRequest.Partition one : request.partitions()) {
+      out.uuid(one.topicId()).int32(one.partition()).uuid(one.replicaIncarnation()).int32(one.currentLeaderEpoch())
+          .int64(one.fetchOffset()).int32(one.lastFetchedEpoch()).int64(one.durableOffset())
+          .int64(one.knownHighWatermark()).int64(one.logStartOffset()).int32(one.maxBytes());
+    }
+    return out.int64(session.id()).int32(session.round()).finish();
+  }
+
+  /** What stands before the batches in the answer to a fetch. */
+  public static ByteBuffer write(FetchResponse response, boolean binary) {
+    if (!binary) {
+      return ByteBuffer.wrap(BinaryFrame.head(response));
+    }
+    FieldWriter out = begin().int32(response.partitions().size());
+    for (FetchResponse.Partition one : response.partitions()) {
+      if (one.error() != null || one.diverging() != null) {
+        return write(response, false);
+      }
+      out.uuid(one.topicId()).int32(one.partition()).int32(one.leaderEpoch()).int64(one.highWatermark())
+          .int64(one.logStartOffset()).int32(one.recordsLength());
+    }
+    return out.flag(response.sessionGoesOn()).finish();
+  }
+
+  /** What stands before the batches of a forwarded append. */
+  public static ByteBuffer write(ForwardAppendRequest request, boolean binary) {
+    if (!binary) {
+      return ByteBuffer.wrap(BinaryFrame.head(request));
+    }
+    FieldWriter out = begin().string(request.clusterId()).int32(request.fromBroker()).int32(request.acks())
+        .int32(request.timeoutMs()).int32(request.items().size());
+    for (ForwardAppendRequest.Item one : request.items()) {
+      out.uuid(one.topicId()).int32(one.partition()).int32(one.length());
+    }
+    List<Caller> clients = request.clients();
+    out.flag(clients != null);
+    if (clients != null) {
+      out.int32(clients.size());
+      for (Caller client : clients) {
+        out.string(client.principal()).int32(client.groups().size());
+        client.groups().forEach(out::string);
+        out.string(client.host());
+      }
+    }
+    return out.finish();
+  }
+
+  /** The answer to a forwarded append. */
+  public static ByteBuffer write(ForwardAppendResponse response, boolean binary) {
+    if (!binary) {
+      return ByteBuffer.wrap(WireJson.write(response));
+    }
+    FieldWriter out = begin().int32(response.items().size());
+    for (ForwardAppendResponse.Item one : response.items()) {
+      if (one.error() != null) {
+        return write(response, false);
+      }
+      Long timeMs = one.timeMs();
+      out.int64(one.baseOffset()).int32(one.leaderEpoch()).flag(timeMs != null);
+      if (timeMs != null) {
+        out.int64(timeMs);
+      }
+      out.flag(one.timeToAll());
+    }
+    return out.finish();
+  }
+
+  private static FieldWriter begin() {
+    return new FieldWriter().int8(MARK);
+  }
+
+  /** Reads a fetch in either form. */
+  public static FetchRequest fetchRequest(byte[] body) throws IOException {
+    if (!isBinary(body)) {
+      return WireJson.read(body, FetchRequest.class);
+    }
+    FieldReader in = new FieldReader(body, 1);
+    return new FetchRequest(in.string(), in.int32(), in.int64(), in.int64(), in.int32(), in.int32(), in.int32(),
+        positions(in), new FetchRequest.Session(in.int64(), in.int32()));
+  }
+
+  private static List<FetchRequest.Partition> positions(FieldReader in) throws IOException {
+    List<FetchRequest.Partition> partitions = new ArrayList<>();
+    for (int left = in.count(); left > 0; left--) {
+      partitions.add(new FetchRequest.Partition(in.uuid(), in.int32(), in.uuid(), in.int32(), in.int64(), in.int32(),
+          in.int64(), in.int64(), in.int64(), in.int32()));
+    }
+    return partitions;
+  }
+
+  /** Reads the answer to a fetch in either form. */
+  public static WithBatches<FetchResponse> fetchResponse(byte[] body) throws IOException {
+    if (!isBinary(body)) {
+      return framed(body, FetchResponse.class);
+    }
+    FieldReader in = new FieldReader(body, 1);
+    List<FetchResponse.Partition> partitions = new ArrayList<>();
+    for (int left = in.count(); left > 0; left--) {
+      partitions.add(new FetchResponse.Partition(in.uuid(), in.int32(), null, in.int32(), in.int64(), in.int64(), null,
+          in.int32()));
+    }
+    return new WithBatches<>(new FetchResponse(partitions, in.flag()), in.rest());
+  }
+
+  /** Reads a forwarded append in either form. */
+  public static WithBatches<ForwardAppendRequest> appendRequest(byte[] body) throws IOException {
+    if (!isBinary(body)) {
+      return framed(body, ForwardAppendRequest.class);
+    }
+    FieldReader in = new FieldReader(body, 1);
+    return new WithBatches<>(new ForwardAppendRequest(in.string(), in.int32(), in.int32(), in.int32(), items(in),
+        in.flag() ? clients(in) : null), in.rest());
+  }
+
+  private static List<ForwardAppendRequest.Item> items(FieldReader in) throws IOException {
+    List<ForwardAppendRequest.Item> items = new ArrayList<>(1);
+    for (int left = in.count(); left > 0; left--) {
+      items.add(new ForwardAppendRequest.Item(in.uuid(), in.int32(), in.int32()));
+    }
+    return items;
+  }
+
+  private static List<Caller> clients(FieldReader in) throws IOException {
+    List<Caller> clients = new ArrayList<>(1);
+    for (int left = in.count(); left > 0; left--) {
+      String principal = in.string();
+      Set<String> groups = new HashSet<>();
+      for (int more = in.count(); more > 0; more--) {
+        groups.add(in.string());
+      }
+      clients.add(new Caller(principal, groups, in.string()));
+    }
+    return clients;
+  }
+
+  /** Reads the answer to a forwarded append in either form. */
+  public static ForwardAppendResponse appendResponse(byte[] body) throws IOException {
+    if (!isBinary(body)) {
+      return WireJson.read(body, ForwardAppendResponse.class);
+    }
+    FieldReader in = new FieldReader(body, 1);
+    List<ForwardAppendResponse.Item> items = new ArrayList<>(1);
+    for (int left = in.count(); left > 0; left--) {
+      items.add(new ForwardAppendResponse.Item(null, null, in.int64(), in.int32(), in.flag() ? in.int64() : null,
+          in.flag(), null));
+    }
+    return new ForwardAppendResponse(items);
+  }
+
+  private static <T> WithBatches<T> framed(byte[] body, Class<T> type) throws IOException {
+    BinaryFrame frame = BinaryFrame.parse(body);
+    return new WithBatches<>(frame.header(type), frame.payload());
+  }
+}

@@ -1,0 +1,65 @@
+package io.ottla.common.wire.replica;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/** Reads what {@link FieldWriter} wrote. No length is believed beyond the bytes that are there. One use. */
+final class FieldReader {
+  private final byte[] bytes;
+  private int at;
+
+  FieldReader(byte[] bytes, int from) {
+    this.bytes = bytes;
+    this.at = from;
+  }
+
+  boolean flag() throws IOException {
+    return bytes[take(1)] != 0;
+  }
+
+  int int32() throws IOException {
+    int from = take(Integer.BYTES);
+    return bytes[from] << 24 | (bytes[from + 1] & 0xff) << 16 | (bytes[from + 2] & 0xff) << 8
+        | (bytes[from + 3] & 0xff);
+  }
+
+  long int64() throws IOException {
+    return (long) int32() << 32 | (int32() & 0xffffffffL);
+  }
+
+  UUID uuid() throws IOException {
+    return new UUID(int64(), int64());
+  }
+
+  /** How many elements follow; none is shorter than two bytes. */
+  int count() throws IOException {
+    int count = int32();
+    if (count < 0 || count > (bytes.length - at) / 2) {
+      throw new IOException(count + " elements in " + (bytes.length - at) + " bytes");
+    }
+    return count;
+  }
+
+  String string() throws IOException {
+    char[] text = new char[count()];
+    int from = take(2 * text.length);
+    for (int i = 0; i < text.length; i++) {
+      text[i] = (char) (bytes[from + 2 * i] << 8 | (bytes[from + 2 * i + 1] & 0xff));
+    }
+    return new String(text);
+  }
+
+  /** What follows the header. */
+  ByteBuffer rest() {
+    return ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
+  }
+
+  private int take(int length) throws IOException {
+    if (length > bytes.length - at) {
+      throw new IOException("the header breaks off after " + bytes.length + " bytes");
+    }
+    at += length;
+    return at - length;
+  }
+}

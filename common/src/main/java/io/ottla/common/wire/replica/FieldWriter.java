@@ -1,0 +1,59 @@
+package io.ottla.common.wire.replica;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.UUID;
+
+/** Writes the fields of a binary header, big-endian. One use. */
+final class FieldWriter {
+  private byte[] bytes = new byte[256];
+  private int at;
+
+  FieldWriter int8(int value) {
+    room(1);
+    bytes[at++] = (byte) value;
+    return this;
+  }
+
+  FieldWriter flag(boolean value) {
+    return int8(value ? 1 : 0);
+  }
+
+  FieldWriter int32(int value) {
+    room(Integer.BYTES);
+    bytes[at] = (byte) (value >> 24);
+    bytes[at + 1] = (byte) (value >> 16);
+    bytes[at + 2] = (byte) (value >> 8);
+    bytes[at + 3] = (byte) value;
+    at += Integer.BYTES;
+    return this;
+  }
+
+  FieldWriter int64(long value) {
+    return int32((int) (value >> 32)).int32((int) value);
+  }
+
+  FieldWriter uuid(UUID value) {
+    return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
+  }
+
+  /** Its length, then its UTF-16 code units: every name arrives as it was, also one that UTF-8 has no bytes for. */
+  FieldWriter string(String value) {
+    int32(value.length()).room(2 * value.length());
+    for (int i = 0; i < value.length(); i++) {
+      bytes[at++] = (byte) (value.charAt(i) >> 8);
+      bytes[at++] = (byte) value.charAt(i);
+    }
+    return this;
+  }
+
+  private void room(int more) {
+    if (at + more > bytes.length) {
+      bytes = Arrays.copyOf(bytes, 2 * (at + more));
+    }
+  }
+
+  ByteBuffer finish() {
+    return ByteBuffer.wrap(bytes, 0, at);
+  }
+}
