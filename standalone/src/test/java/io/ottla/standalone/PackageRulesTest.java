@@ -54,7 +54,7 @@ class PackageRulesTest {
   private static String rowOf(JavaClass type) {
     String name = type.getBaseComponentType().getName();
     return PACKAGES.keySet().stream().filter(row -> name.startsWith(row + "."))
-        .max(Comparator.comparing(String::length)).orElse("");
+        .max(Comparator.comparingInt(String::length)).orElse("");
   }
 
   private static DescribedPredicate<JavaClass> pure() {

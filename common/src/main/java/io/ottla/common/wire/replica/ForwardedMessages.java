@@ -23,14 +23,15 @@ public final class ForwardedMessages {
    * @param clients whose records these are, so that the leader decides again whether they may write; null where there
    *     is nothing to decide, and from older brokers
    */
-  public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs, List<Item> items,
+  public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
+      List<ForwardAppendRequest.Item> items,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {
     /** One batch for one partition. */
     public record Item(UUID topicId, int partition, int length) {}
   }
 
   /** Answers in the order of the request. */
-  public record ForwardAppendResponse(List<Item> items) {
+  public record ForwardAppendResponse(List<ForwardAppendResponse.Item> items) {
     /**
      * @param error null on success; its outcome says whether anything was written
      * @param baseOffset offset of the batch's first record, -1 on error
