@@ -82,7 +82,6 @@
     <unit.tags>!extended</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
-    <ottla.cluster.aot>false</ottla.cluster.aot>
     <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
@@ -193,7 +192,6 @@
             <trimStackTrace>false</trimStackTrace>
             <groups>${it.tags}</groups>
             <systemPropertyVariables>
-              <ottla.cluster.aot>${ottla.cluster.aot}</ottla.cluster.aot>
               <ottla.root>${maven.multiModuleProjectDirectory}</ottla.root>
             </systemPropertyVariables>
           </configuration>
@@ -304,8 +302,6 @@
         <unit.tags>extended | simulation</unit.tags>
         <it.tags>!smoke &amp; !slow</it.tags>
         <ottla.sim.seeds>300</ottla.sim.seeds>
-        <!-- These tests start about a hundred nodes, which pays for training their AOT caches. -->
-        <ottla.cluster.aot>true</ottla.cluster.aot>
       </properties>
     </profile>
     <profile>

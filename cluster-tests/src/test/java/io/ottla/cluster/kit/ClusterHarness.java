@@ -45,8 +45,6 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
   private static final String INITIAL_VOTERS = "controller.quorum.initial.voters";
   /** Most nodes live for seconds only. */
   private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1");
-  /** Whether to train the AOT caches of controller and broker first, which pays off when many clusters follow. */
-  private static final boolean TRAIN_AOT_CACHES = Boolean.getBoolean("ottla.cluster.aot");
 
   private final int controllerCount;
   private final int brokerCount;
@@ -177,7 +175,7 @@ public final class ClusterHarness implements BeforeEachCallback, AfterEachCallba
       add(FIRST_BROKER_ID + i, App.BROKER);
     }
     settings.putIfAbsent(INITIAL_VOTERS, voters());
-    if (trained || (TRAIN_AOT_CACHES && !combined)) {
+    if (trained) {
       train();
     }
     startAll(nodes);
