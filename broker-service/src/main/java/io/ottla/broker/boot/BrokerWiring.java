@@ -55,10 +55,13 @@ public class BrokerWiring {
   }
 
   @Bean
-  InternalServer internalServer(NodeConfig config, SslBundles bundles, Environment environment) {
+  InternalServer internalServer(NodeConfig config, SslBundles bundles, Environment environment,
+      MeterRegistry registry) {
     Listener internal = config.listener(Listener.INTERNAL);
-    return InternalServer.start(internal.host(), internal.port(),
+    InternalServer server = InternalServer.start(internal.host(), internal.port(),
         NodeCredentials.of(config, new PemBundles(bundles, environment)));
+    server.bindTo(registry);
+    return server;
   }
 
   @Bean

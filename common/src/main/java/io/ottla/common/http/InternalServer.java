@@ -3,7 +3,6 @@ package io.ottla.common.http;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.binder.MeterBinder;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataLevel;
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * graceful stop of the client server does not close it. Routes are exact paths; each request runs on a virtual thread.
  * Routes may be added while it runs; until a role has added its routes, callers get 404 and try again.
  */
-public final class InternalServer implements MeterBinder, AutoCloseable {
+public final class InternalServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InternalServer.class);
 
   private final EmbeddedTomcat tomcat;
@@ -67,7 +66,7 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
             "event=internal_listener_open address={}:{} remedy=\"whoever reaches it can take over the cluster: {}\"",
             host, server.port(), credentials.present()
                 ? "start this node again without secret.optional once all nodes have their secrets"
-                : "give all nodes secrets, see docs/security.md");
+                : "give all nodes secrets, see docs/guides/security.md");
       }
       return server;
     } catch (IOException e) {
@@ -91,10 +90,9 @@ public final class InternalServer implements MeterBinder, AutoCloseable {
   }
 
   /**
-   * Registers this node's version, how many callers were refused (every reason at once), and how long the certificate
-   * is good.
+   * Registers the metrics for this node's version, rejected peers and certificate expiry. The server is not a
+   * {@code MeterBinder}, because Spring would then create it, and open its port, before the controller has started.
    */
-  @Override
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("ottla.build.info", () -> 1).tag("version", MetadataLevel.VERSION)
         .tag("level", Integer.toString(MetadataLevel.SUPPORTED.max()))
