@@ -87,7 +87,7 @@ services:
     ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082"]
     volumes: ["broker-3:/var/lib/ottla"]
 
-  # docker compose --profile monitoring up; see docs/monitoring.md
+  # docker compose --profile monitoring up; see docs/guides/monitoring.md
   prometheus:
     image: ${OTTLA_PROMETHEUS:-prom/prometheus:v3.5.0}
     profiles: [monitoring]

@@ -1,4 +1,4 @@
-# Alerts for Prometheus. `page` wants a person at once, `warn` within the day. Each has its line in docs/monitoring.md, made from this file.
+# Alerts for Prometheus. `page` wants a person at once, `warn` within the day. Each has its line in docs/guides/monitoring.md, made from this file.
 # Times are longer than what a restart of one node takes.
 groups:
   - name: cluster
@@ -102,7 +102,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: More than one request in a hundred fails.
-          remedy: The panel "Errors by code" says why; [the codes](rest-api.md#errors).
+          remedy: The panel "Errors by code" says why; [the codes](../reference/rest-api.md#errors).
       - alert: BrokerOverloaded
         expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
         for: 10m

@@ -26,7 +26,7 @@ brokers:
 # Empty: the cluster's default.
 storageClass: ""
 
-# Settings of all nodes as "Nodes" in docs/settings.md names them, e.g. http.max.poll.wait.ms: 30000
+# Settings of all nodes as "Nodes" in docs/reference/settings.md names them, e.g. http.max.poll.wait.ms: 30000
 settings: {}
 
 # The next four values apply to all pods. Each can also be set under `controllers` or `brokers`, which adds to the value here.

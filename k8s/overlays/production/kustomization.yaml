@@ -1,4 +1,4 @@
-# Three controllers and three brokers for data that matters, in the namespace ottla: see "Production" in docs/operations.md for the secrets,
+# Three controllers and three brokers for data that matters, in the namespace ottla: see "Production" in docs/guides/operations.md for the secrets,
 # the certificates and the storage class that it needs first.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization

@@ -22,14 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Renders the Kubernetes examples of docs/operations.md, and compares its figures with the manifests. */
+/** Renders the Kubernetes examples of docs/guides/operations.md, and compares its figures with the manifests. */
 @EnabledIf("io.ottla.deploy.Rendering#toolsAreThere")
 @Tag("extended")
 class KubernetesManualTest {
   private static final long GIB = 1L << 30;
 
   private static String manual() throws IOException {
-    return Files.readString(Rendering.K8S.resolveSibling("docs/operations.md"));
+    return Files.readString(Rendering.K8S.resolveSibling("docs/guides/operations.md"));
   }
 
   /** The first YAML block after a heading. */

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** docs/monitoring.md has every metric and every alert; -Dottla.golden=update rewrites its tables. */
+/** docs/guides/monitoring.md has every metric and every alert; -Dottla.golden=update rewrites its tables. */
 class MonitoringPageTest {
-  private static final Path PAGE = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/monitoring.md");
+  private static final Path PAGE = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/guides/monitoring.md");
 
   @Test
   void thePageListsEveryMetric() throws IOException {

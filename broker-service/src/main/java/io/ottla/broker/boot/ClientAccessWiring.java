@@ -92,7 +92,7 @@ class ClientAccessWiring {
     if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
       LOG.warn(
           "event=open_to_everybody listeners={} meaning=\"whoever reaches these addresses may read, write and delete"
-              + " everything\" remedy=\"docs/security.md, or listeners on 127.0.0.1\"",
+              + " everything\" remedy=\"docs/guides/security.md, or listeners on 127.0.0.1\"",
           open);
     }
   }

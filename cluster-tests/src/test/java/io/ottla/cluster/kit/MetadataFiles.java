@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The files of a controller that does not run, to be damaged; {@code docs/on-disk-format.md} describes them. Reads them
+ * The files of a controller that does not run, to be damaged; {@code docs/internals/on-disk-format.md} describes them. Reads them
  * without the product's code, so that it cannot share its mistakes.
  */
 public final class MetadataFiles {

@@ -49,7 +49,7 @@ final class SettingAdvice {
   static String forUnknown(String name, Function<Setting, String> spelling) {
     return KAFKA_SETTINGS.stream().filter(rule -> rule.names().matcher(name).matches()).map(Rule::advice).findFirst()
         .or(() -> topicDefault(name, spelling)).or(() -> typo(name, spelling))
-        .orElse("docs/settings.md lists all node settings");
+        .orElse("docs/reference/settings.md lists all node settings");
   }
 
   /** Kafka reads the defaults for topics from each broker's settings. Ottla keeps them in the metadata log. */

@@ -171,11 +171,11 @@ class NodeConfigTest {
     assertThat(read(CONTROLLER).formingVoters()).hasSize(3);
   }
 
-  /** The table in docs/settings.md is generated from the catalogue; -Dottla.golden=update rewrites it. */
+  /** The table in docs/reference/settings.md is generated from the catalogue; -Dottla.golden=update rewrites it. */
   @Test
   void thePageListsEverySetting() throws java.io.IOException {
     String root = System.getProperty("ottla.root");
-    Path page = Path.of(root == null ? ".." : root).resolve("docs/settings.md");
+    Path page = Path.of(root == null ? ".." : root).resolve("docs/reference/settings.md");
     StringBuilder table = new StringBuilder(START + "\n| setting | default | meaning |\n|---|---|---|\n");
     for (Setting setting : Setting.all()) {
       String value = setting.defaultValue().isEmpty() ? "–" : "`" + setting.defaultValue() + "`";

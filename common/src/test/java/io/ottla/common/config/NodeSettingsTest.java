@@ -116,7 +116,7 @@ final class NodeSettingsTest {
       --broker.id=1                     | use node.id
       --controller.quorum.voters=1@a:1  | use controller.quorum.initial.voters
       --num.io.threads=8                | remove it
-      --remote.log.storage.enable=true  | docs/settings.md lists all node settings
+      --remote.log.storage.enable=true  | docs/reference/settings.md lists all node settings
       server.properties                 | --spring.config.additional-location=file:server.properties
       """)
   void kafkaSettingsGetTheirCounterpartAndNoDistantGuess(String argument, String advice) {

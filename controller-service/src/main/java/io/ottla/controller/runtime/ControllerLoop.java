@@ -273,7 +273,7 @@ final class ControllerLoop implements RaftListener {
       case RaftNotice.SnapshotRefused refused -> snapshots.refused(raft, refused);
       case RaftNotice.ConfirmedEntriesLost lost -> LOG.error(
           "event=confirmed_entries_lost peer={} confirmed={} missing_from={} its disk lost writes it had forced; it "
-              + "is sent them again, replace the disk (docs/recovery.md)",
+              + "is sent them again, replace the disk (docs/guides/recovery.md)",
           lost.peer(), lost.confirmed(), lost.missing());
       case RaftNotice.ProposalAppended _,RaftNotice.ProposalRefused _ -> {
         // Proposals are answered where they are made.

@@ -8,7 +8,7 @@ package io.ottla.controller.storage;
 public final class StorageCorruptionException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The one repair of a directory that may have forgotten something; docs/recovery.md tells it at length. */
+  /** The one repair of a directory that may have forgotten something; docs/guides/recovery.md tells it at length. */
   private static final String REPAIR =
       " Something this controller once acknowledged may be missing, so it must not vote with"
           + " this directory. As long as a majority of the other controllers is sound: keep a copy of the directory, "
@@ -17,7 +17,7 @@ public final class StorageCorruptionException extends RuntimeException {
           + "is its only"
           + " initial voter; it comes back as an observer under a new directory id. Then"
           + " `ottla quorum add-voter <id>`, and then `ottla quorum remove-voter <id> --directory <old id>`"
-          + " (see docs/recovery.md).";
+          + " (see docs/guides/recovery.md).";
 
   /**
    * Says what was found; the repair is added.

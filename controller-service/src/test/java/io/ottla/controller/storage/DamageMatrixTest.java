@@ -263,7 +263,7 @@ final class DamageMatrixTest {
   @Test
   void operatorsPageHasTheSameTable() throws IOException {
     String root = System.getProperty("ottla.root");
-    Path page = Path.of(root == null ? ".." : root).resolve("docs/recovery.md");
+    Path page = Path.of(root == null ? ".." : root).resolve("docs/guides/recovery.md");
     String text = Files.readString(page);
     String updated = text.substring(0, text.indexOf(START)) + START + "\n" + table() + END
         + text.substring(text.indexOf(END) + END.length());

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * The catalogue of topic settings: names, defaults, what is valid and what it does. Whatever it accepts a log can
- * apply; {@link TopicSettings} reads the values. The table in docs/settings.md is made from it.
+ * apply; {@link TopicSettings} reads the values. The table in docs/reference/settings.md is made from it.
  */
 public final class TopicConfigs {
   // Names of settings. The catalogue below describes each of them.

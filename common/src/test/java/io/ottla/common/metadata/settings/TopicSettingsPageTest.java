@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** docs/settings.md has every setting of the catalogue; -Dottla.golden=update rewrites its table. */
+/** docs/reference/settings.md has every setting of the catalogue; -Dottla.golden=update rewrites its table. */
 class TopicSettingsPageTest {
   private static final String START = "<!-- topic settings: written by mvn -pl common test -Dottla.golden=update -->";
   private static final String END = "<!-- /topic settings -->";
@@ -15,7 +15,7 @@ class TopicSettingsPageTest {
   @Test
   void thePageListsEveryTopicSetting() throws IOException {
     String root = System.getProperty("ottla.root");
-    Path page = Path.of(root == null ? ".." : root).resolve("docs/settings.md");
+    Path page = Path.of(root == null ? ".." : root).resolve("docs/reference/settings.md");
     StringBuilder table = new StringBuilder(START + "\n| setting | default | takes | does |\n|---|---|---|---|\n");
     TopicConfigs.all().values().forEach(key -> table.append(row(key)));
     table.append(END);
