@@ -20,14 +20,14 @@ groups:
         labels: {severity: page}
         annotations:
           summary: If one more controller fails, there is no active one.
-          remedy: "`ottla quorum status` names the one that does not answer; start it, or [replace it](recovery.md#the-repair)."
+          remedy: "`ottla quorum status` names the one that does not answer; start it, or [replace it](recovery.md#repairing-a-controller)."
       - alert: OfflinePartitions
         expr: max by (cluster) (ottla_controller_partitions{state="offline"}) > 0
         for: 30s
         labels: {severity: page}
         annotations:
           summary: Partitions have no leader; their records can be neither written nor read.
-          remedy: "`ottla status` names the brokers that are down; start them. When they are gone for good, see [recovery](recovery.md#a-partition-that-nobody-can-lead)."
+          remedy: "`ottla status` names the brokers that are down; start them. When they are gone for good, see [recovery](recovery.md#offline-partitions)."
       - alert: UnderMinIsr
         expr: max by (cluster) (ottla_controller_partitions{state="under_min_isr"}) > 0
         for: 2m
@@ -127,20 +127,20 @@ groups:
         labels: {severity: warn}
         annotations:
           summary: Somebody calls the internal listener who has not the right secret.
-          remedy: A node with an old secret, or a stranger; see [security](security.md).
+          remedy: A node with an old secret, or a stranger; see [security](../reference/security.md).
       - alert: LoginsFail
         expr: sum by (cluster) (rate(ottla_auth_total{result="failure"}[5m])) > 5
         for: 5m
         labels: {severity: warn}
         annotations:
           summary: Many logins have a wrong password or key.
-          remedy: A program with an old password, or somebody who guesses; see [security](security.md#clients).
+          remedy: A program with an old password, or somebody who guesses; see [security](../reference/security.md#clients).
       - alert: CertificateExpires
         expr: ottla_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warn}
         annotations:
           summary: A certificate of a node ends within two weeks.
-          remedy: Renew its files; see [TLS](security.md#tls).
+          remedy: Renew its files; see [TLS](../reference/security.md#tls).
 
   - name: nodes
     rules:

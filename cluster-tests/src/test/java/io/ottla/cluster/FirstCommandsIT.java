@@ -26,8 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
  * and nothing else. What a page shows below a command has to come out of it; "…" stands for anything.
  */
 class FirstCommandsIT {
-  private static final List<String> PAGES = List.of("README.md", "docs/reference/command-line.md", "docs/reference/rest-api.md",
-      "docs/reference/settings.md", "docs/guides/operations.md");
+  private static final List<String> PAGES = List.of("README.md", "docs/reference/command-line.md",
+      "docs/reference/rest-api.md", "docs/reference/settings.md", "docs/guides/operations.md",
+      "docs/guides/troubleshooting.md");
   private static final Pattern BLOCK = Pattern.compile("^```console\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
   private static final String PROMPT = "$ ";
   private static final int MINUTES = 6;
@@ -57,7 +58,12 @@ class FirstCommandsIT {
 
   @Test
   void theSecurityWalkThroughTurnsAnOpenClusterIntoASecuredOne() throws Exception {
-    follow(List.of("docs/guides/security.md"), " --controllers 1 --brokers 2");
+    follow(List.of("docs/guides/securing-a-cluster.md"), " --controllers 1 --brokers 2");
+  }
+
+  @Test
+  void theTutorialLosesNoRecordWhenALeaderIsKilled() throws Exception {
+    follow(List.of("docs/getting-started/tutorial.md"), "");
   }
 
   /** @param size options for the first command, which starts the cluster */
