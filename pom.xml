@@ -83,6 +83,8 @@
     <unit.tags>!extended</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
+    <!-- The number of test JVMs in the modules that Maven builds while no other module can be built. -->
+    <test.forks>2</test.forks>
     <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
@@ -303,6 +305,7 @@
       <properties>
         <unit.tags>extended | simulation</unit.tags>
         <it.tags>!smoke &amp; !slow</it.tags>
+        <test.forks>1</test.forks>
         <ottla.sim.seeds>300</ottla.sim.seeds>
       </properties>
     </profile>
@@ -312,7 +315,14 @@
       <properties>
         <unit.tags>slow</unit.tags>
         <it.tags>slow</it.tags>
+        <test.forks>1</test.forks>
       </properties>
+    </profile>
+    <profile>
+      <!-- Several tests update the same page, so they must not run concurrently. -->
+      <id>golden</id>
+      <activation><property><name>ottla.golden</name></property></activation>
+      <properties><test.forks>1</test.forks></properties>
     </profile>
     <profile>
       <!-- A test that is named with -Dtest runs in full, whatever its tags are. -->
@@ -320,6 +330,7 @@
       <activation><property><name>test</name></property></activation>
       <properties>
         <unit.tags>any() | none()</unit.tags>
+        <test.forks>1</test.forks>
         <ottla.sim.seeds>300</ottla.sim.seeds>
       </properties>
     </profile>
@@ -327,7 +338,10 @@
       <!-- `mvn verify -Dit.test=BackupIT` runs that integration test, whatever its tags are, and no unit tests. -->
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties><it.tags>any() | none()</it.tags></properties>
+      <properties>
+        <it.tags>any() | none()</it.tags>
+        <test.forks>1</test.forks>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -10,6 +10,7 @@
   <name>Ottla :: cluster-tests</name>
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
+    <forkCount>${test.forks}</forkCount>
     <!-- Simulations run for minutes. -->
     <test.compiler.level>4</test.compiler.level>
     <!-- Only tests live here, so target/classes, which is on their path, does not exist. -->

@@ -11,6 +11,7 @@
   <description>Ids, errors, ports, record batches, metadata, wire records, and the HTTP plumbing both services share.</description>
 
   <properties>
+    <forkCount>${test.forks}</forkCount>
     <check.excludes>
       **/*ArchitectureTest.java, **/boot/**, **/config/**, **/http/**
     </check.excludes>

@@ -31,6 +31,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Revocation, quotas and disconnects as an HTTP client sees them. */
 @Timeout(120)
+@Tag("extended")
 class RequestAccessApiTest {
   private static final String V2 = "application/vnd.kafka.v2+json";
   private static final String RECORDS = "application/vnd.kafka.json.v2+json";
