@@ -1,5 +1,6 @@
 # promtool test rules monitoring/alerts-test.yml
-# Each alert sees a cluster that is ill, for which it fires, and one that is well, or restarts a node, for which it does not.
+# Each test has an unhealthy cluster ("ill"), for which the alert must fire, and a cluster that is healthy or only
+# restarts a node ("well"), for which it must not fire.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:

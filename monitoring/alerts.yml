@@ -1,5 +1,6 @@
-# Alerts for Prometheus. `page` wants a person at once, `warn` within the day. Each has its line in docs/guides/monitoring.md, made from this file.
-# Times are longer than what a restart of one node takes.
+# Prometheus alerting rules. Severity `page` needs immediate attention; `warn` needs attention within a day.
+# The alert table in docs/guides/monitoring.md is generated from this file, and links are relative to that page.
+# The `for` durations are longer than the restart of a single node.
 groups:
   - name: cluster
     rules:
@@ -8,8 +9,8 @@ groups:
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: Topics, settings and leaders cannot change; records go on being written and read where leaders live.
-          remedy: "`ottla quorum status`; start the controllers that are down, a majority must run. If one says that its files are damaged, see [recovery](recovery.md)."
+          summary: The cluster has no active controller, so topics, settings and leaders cannot change. Partitions with a live leader still serve producers and consumers.
+          remedy: Run `ottla quorum status` and start the controllers that are down. A majority must be running. If a controller reports corrupt files, see [Recovery](recovery.md).
       - alert: QuorumMarginGone
         expr: >-
           sum by (cluster, instance) (
@@ -19,22 +20,22 @@ groups:
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: If one more controller fails, there is no active one.
-          remedy: "`ottla quorum status` names the one that does not answer; start it, or [replace it](recovery.md#repairing-a-controller)."
+          summary: If one more controller fails, the quorum loses its majority and the cluster has no active controller.
+          remedy: Run `ottla quorum status` to find the unresponsive controller. Start it or [replace it](recovery.md#repairing-a-controller).
       - alert: OfflinePartitions
         expr: max by (cluster) (ottla_controller_partitions{state="offline"}) > 0
         for: 30s
         labels: {severity: page}
         annotations:
-          summary: Partitions have no leader; their records can be neither written nor read.
-          remedy: "`ottla status` names the brokers that are down; start them. When they are gone for good, see [recovery](recovery.md#offline-partitions)."
+          summary: Some partitions have no leader. Clients can neither produce to them nor consume from them.
+          remedy: Run `ottla status` and start the brokers that are down. If the brokers are permanently lost, see [Recovery](recovery.md#offline-partitions).
       - alert: UnderMinIsr
         expr: max by (cluster) (ottla_controller_partitions{state="under_min_isr"}) > 0
         for: 2m
         labels: {severity: page}
         annotations:
-          summary: Partitions refuse records, since too few replicas are in sync.
-          remedy: "`ottla status` names the brokers that are down; start them."
+          summary: Some partitions reject writes because fewer than `min.insync.replicas` replicas are in sync.
+          remedy: Run `ottla status` and start the brokers that are down.
       - alert: UnderReplicated
         expr: >-
           max by (cluster) (ottla_controller_partitions{state="under_replicated"}) > 0
@@ -42,55 +43,55 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: Some replicas lack records that others have.
-          remedy: A broker is down, or too slow. The panel "Followers behind" shows whose followers wait; look at the disk and the network of the others.
+          summary: Some partitions have replicas that are out of sync.
+          remedy: Check whether a broker is down or slow. The panel "Follower lag" shows which leaders have lagging followers. Check the disks and network of those followers.
       - alert: BrokerFenced
         expr: max by (cluster) (ottla_controller_brokers{state="fenced"}) > 0
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: The controllers do not hear from a broker.
-          remedy: "`ottla status` names it. When it is gone for good, `ottla brokers decommission`."
+          summary: A broker is fenced because the controllers do not receive its heartbeats.
+          remedy: Run `ottla status` to find the broker. If it is permanently lost, run `ottla brokers decommission`.
       - alert: UncleanElection
         expr: sum by (cluster) (increase(ottla_controller_unclean_elections_total[10m])) > 0
         labels: {severity: page}
         annotations:
-          summary: A leader was elected that may lack acknowledged records.
-          remedy: Somebody asked for it. `event=unclean_election` in the log of the active controller names the partitions; tell those who read them.
+          summary: An unclean election chose a leader that may lack acknowledged records.
+          remedy: An operator requested the election, or the topic's settings allow it. Search the active controller's log for `event=unclean_election` to find the partitions, and notify the owners of their consumers.
       - alert: ReplicaAlarm
         expr: sum by (cluster, instance, kind) (increase(ottla_replica_alarms_total[10m])) > 0
         labels: {severity: page}
         annotations:
-          summary: Committed records are gone from a replica.
-          remedy: Keep the disk. `event=alarm` in the broker's log says what happened; `ottla partitions describe TOPIC --digests` compares the replicas.
+          summary: A replica has lost committed records.
+          remedy: Preserve the disk. Search the broker's log for `event=alarm` to find the cause. Compare the replicas with `ottla partitions describe TOPIC --digests`.
       - alert: IsrChurn
         expr: sum by (cluster, instance) (rate(ottla_isr_changes_total{kind="shrink"}[10m])) > 0.05
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: Replicas fall out of sync again and again.
-          remedy: Look at the time of forced writes, at pauses of the JVM, and at the network of the followers.
+          summary: Replicas repeatedly drop out of the ISR.
+          remedy: Check the followers' fsync latency, JVM pauses and network.
       - alert: ElectionStorm
         expr: sum by (cluster) (increase(ottla_raft_elections_total{result=~"won|lost"}[10m])) > 6
         labels: {severity: warn}
         annotations:
-          summary: The controllers elect a leader again and again.
-          remedy: Their disks or processors are too slow for the election timeout; look at forced writes and at CPU limits.
+          summary: The controllers repeatedly elect a new leader.
+          remedy: The controllers' disks or CPUs are too slow for the election timeout. Check their fsync latency and CPU limits.
       - alert: MetadataLag
-        # Not what the broker believes: it may be cut off from the controllers.
+        # Uses the controllers' commit index, because a broker that cannot reach them underestimates its own lag.
         expr: max by (cluster) (ottla_raft_commit_index) - on (cluster) group_right () ottla_metadata_applied_index > 1000
         for: 2m
         labels: {severity: warn}
         annotations:
-          summary: A broker does not know the newest topics, settings and leaders.
-          remedy: It is slow, or cut off from the controllers; look into its log.
+          summary: A broker's metadata (topics, settings and leaders) is out of date.
+          remedy: The broker is slow or cannot reach the controllers. Check its log.
       - alert: GroupLagGrows
         expr: deriv(sum by (cluster, group, topic) (ottla_group_lag_records)[15m:1m]) > 0
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: A consumer group reads more slowly than others write.
-          remedy: "`ottla groups describe GROUP`; start more consumers, as many as there are partitions, or find out why they are slow."
+          summary: A consumer group's lag is growing because the group consumes more slowly than producers write.
+          remedy: Run `ottla groups describe GROUP`. Add consumers, up to the number of partitions, or find out why the consumers are slow.
 
   - name: requests
     rules:
@@ -101,8 +102,8 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: More than one request in a hundred fails.
-          remedy: The panel "Errors by code" says why; [the codes](../reference/rest-api.md#errors).
+          summary: More than 1% of requests fail with a server error.
+          remedy: Check the panel "Errors by code" and look up the [error codes](../reference/rest-api.md#errors).
       - alert: BrokerOverloaded
         expr: sum by (cluster, instance) (rate(ottla_errors_total{code="42902"}[5m])) > 0.1
         for: 10m
@@ -119,28 +120,28 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: One write in a hundred takes more than half a second.
-          remedy: The panel "Parts of a request" says where. `remote` is forced writes and followers that are behind, `local` the leader's disk, `queue` earlier batches of the partition.
+          summary: The p99 produce latency is above 500 ms.
+          remedy: Find the slow phase in the panel "Request latency by phase". `remote` indicates slow fsyncs or lagging followers, `local` the leader's disk, and `queue` a wait for earlier batches of the partition.
 
       - alert: NodeRefused
         expr: sum by (cluster, instance, reason) (increase(ottla_node_auth_refused_total[10m])) > 0
         labels: {severity: warn}
         annotations:
-          summary: Somebody calls the internal listener who has not the right secret.
-          remedy: A node with an old secret, or a stranger; see [security](../reference/security.md).
+          summary: The internal listener rejected a request that failed node authentication.
+          remedy: Look for a node with an outdated secret or for an unauthorized caller. See [Security](../reference/security.md#authentication-failures).
       - alert: LoginsFail
         expr: sum by (cluster) (rate(ottla_auth_total{result="failure"}[5m])) > 5
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: Many logins have a wrong password or key.
-          remedy: A program with an old password, or somebody who guesses; see [security](../reference/security.md#clients).
+          summary: Many authentication attempts fail with a wrong password or API key.
+          remedy: Look for a client with an outdated password or for password guessing. See [Security](../reference/security.md#clients).
       - alert: CertificateExpires
         expr: ottla_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warn}
         annotations:
-          summary: A certificate of a node ends within two weeks.
-          remedy: Renew its files; see [TLS](../reference/security.md#tls).
+          summary: A node's certificate expires within two weeks.
+          remedy: Renew the certificate files. See [TLS](../reference/security.md#tls).
 
   - name: nodes
     rules:
@@ -149,34 +150,34 @@ groups:
         for: 3m
         labels: {severity: warn}
         annotations:
-          summary: A node does not answer on its management port.
-          remedy: Start it; its log says why it ended.
+          summary: A node does not respond on its management port.
+          remedy: Start the node. Check its log to find out why it exited.
       - alert: NodeRestarts
         expr: changes(process_start_time_seconds{job="ottla"}[15m]) > 3
         labels: {severity: warn}
         annotations:
-          summary: A node ends again and again.
-          remedy: The last lines of its log, before each start, say why.
+          summary: A node restarts repeatedly.
+          remedy: Check the last lines of the node's log before each restart.
       - alert: LogDirOffline
         expr: ottla_log_dirs_offline > 0 or ottla_log_dir_bytes{kind="total"} == 0
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: A log directory cannot be used; its replicas are elsewhere only.
-          remedy: "`event=alarm kind=LOG_DIRECTORY_OFFLINE` in the broker's log names it; replace the disk, and start the broker again."
+          summary: A log directory is offline. Its partitions are available only from replicas on other brokers.
+          remedy: Search the broker's log for `event=alarm kind=LOG_DIRECTORY_OFFLINE` to find the directory. Replace the disk and restart the broker.
       - alert: JournalCorrupt
         expr: ottla_journal_corruptions_total > 0 unless ottla_journal_corruptions_total offset 1h > 0
         labels: {severity: page}
         annotations:
           summary: A broker found its journal corrupt at startup and may have lost acknowledged records.
-          remedy: "Check the disk; `event=alarm kind=JOURNAL_CORRUPT` in the broker's log has the details. The broker catches up from the leaders. A partition without another complete replica needs an unclean election."
+          remedy: Check the disk, and search the broker's log for `event=alarm kind=JOURNAL_CORRUPT`. The broker catches up from the leaders. A partition without another complete replica needs an unclean election.
       - alert: DiskFull
         expr: min by (cluster, instance, dir) (ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"}) < 0.05
         for: 1m
         labels: {severity: page}
         annotations:
-          summary: Soon there is no room for records; the partitions there refuse them then.
-          remedy: Shorten `retention.ms` or `retention.bytes` of the largest topics, or move partitions to other brokers.
+          summary: A log directory has less than 5% free space. When the disk is full, its partitions reject writes.
+          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers.
       - alert: DiskFills
         expr: >-
           ottla_log_dir_bytes{kind="free"} / ignoring (kind) ottla_log_dir_bytes{kind="total"} < 0.15
@@ -184,8 +185,8 @@ groups:
         for: 15m
         labels: {severity: warn}
         annotations:
-          summary: A disk is nearly full, or will be within four hours.
-          remedy: As for `DiskFull`.
+          summary: A log directory has less than 15% free space, or is predicted to be full within four hours.
+          remedy: Reduce `retention.ms` or `retention.bytes` of the largest topics, or reassign partitions to other brokers.
       - alert: SlowDisk
         expr: >-
           histogram_quantile(0.99, sum by (cluster, instance, le) (
@@ -193,19 +194,19 @@ groups:
         for: 10m
         labels: {severity: warn}
         annotations:
-          summary: Forced writes take more than a tenth of a second.
-          remedy: Another program uses the disk, or it is about to fail. On controllers it endangers the leader.
+          summary: The p99 fsync latency is above 100 ms.
+          remedy: Check whether another process is using the disk or the disk is failing. A slow disk can cause the active controller to lose its leadership.
       - alert: FewFileDescriptors
         expr: process_files_open_files{job="ottla"} / process_files_max_files{job="ottla"} > 0.8
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A node can hardly open more files or connections.
-          remedy: Raise the limit of open files; each connection needs one descriptor, and each open log segment three.
+          summary: A node uses more than 80% of its file descriptor limit.
+          remedy: Raise the open file limit. Each connection needs one descriptor, and each open log segment needs three.
       - alert: ClockWrong
         expr: abs(ottla_clock_offset_seconds) > 10
         for: 5m
         labels: {severity: warn}
         annotations:
-          summary: A broker's clock does not agree with those of most others, whose time its records get.
-          remedy: Set the clock of its host, and see that it is kept right (`timedatectl`, `chronyc tracking`).
+          summary: A broker's clock differs from the clocks of most other brokers. The broker uses their time for record timestamps.
+          remedy: Correct the clock of the broker's host, and check that time synchronization works (`timedatectl`, `chronyc tracking`).
