@@ -22,9 +22,6 @@ import org.junit.jupiter.api.Test;
 @Tag("extended")
 class AlertRulesTest {
   private static final Pattern OWN = Pattern.compile("\\bottla_[a-z_]+");
-  /** Brokers have these whose clients talk TLS or log in. */
-  private static final Set<String> OF_SECURITY = Set.of("ottla_certificate_expiry_timestamp_seconds",
-      "ottla_auth_total");
   private static final Pattern OF_HISTOGRAM = Pattern.compile("_(bucket|count|sum|max)$");
 
   @Test
@@ -41,8 +38,7 @@ class AlertRulesTest {
       }
     }
     Set<String> known = OwnMetrics.all().keySet();
-    named.removeIf(name -> known.contains(name) || OF_SECURITY.contains(name)
-        || known.contains(OF_HISTOGRAM.matcher(name).replaceFirst("")));
+    named.removeIf(name -> known.contains(name) || known.contains(OF_HISTOGRAM.matcher(name).replaceFirst("")));
     assertThat(named).as("metrics that no node has").isEmpty();
   }
 

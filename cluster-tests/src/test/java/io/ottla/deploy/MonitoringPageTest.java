@@ -7,23 +7,46 @@ import io.micrometer.core.instrument.Meter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/guides/monitoring.md has every metric and every alert; -Dottla.golden=update rewrites its tables. */
 class MonitoringPageTest {
   private static final Path PAGE = Path.of(System.getProperty("ottla.root", "..")).resolve("docs/guides/monitoring.md");
+  private static final Pattern METER = Pattern.compile("\\.builder\\(\\s*\"(ottla\\.[a-z.]+)\"[,)]");
 
   @Test
   void thePageListsEveryMetric() throws IOException {
-    StringBuilder table = new StringBuilder("| metric | by | says |\n|---|---|---|\n");
-    OwnMetrics.all().forEach((name, metric) -> table.append("| `" + name + "` | " + metric.by() + " | " + metric.says()
+    StringBuilder table = new StringBuilder("| Metric | Labels | Description |\n|---|---|---|\n");
+    OwnMetrics.all().forEach((name, metric) -> table.append("| `" + name + "` | " + metric.by() + " | " + metric.description()
         + (metric.type() == Meter.Type.TIMER ? " (histogram)" : "") + " |\n"));
     requireTable("metrics", table.toString());
   }
 
+  /** The table is generated from the classes that {@link OwnMetrics} names, so a new class could be missing there. */
+  @Test
+  void everyMeterInTheSourcesIsInTheTable() throws IOException {
+    Set<String> declared = new TreeSet<>();
+    for (String module : List.of("common", "controller-service", "broker-service")) {
+      try (Stream<Path> files = Files.walk(Script.ROOT.resolve(module + "/src/main/java"))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          METER.matcher(Files.readString(file)).results().forEach(one -> declared.add(one.group(1).replace('.', '_')));
+        }
+      }
+    }
+    Set<String> listed = OwnMetrics.all().keySet();
+
+    assertThat(declared).contains("ottla_auth")
+        .allSatisfy(name -> assertThat(listed).anyMatch(one -> one.startsWith(name)));
+  }
+
   @Test
   void thePageListsEveryAlert() throws IOException {
-    StringBuilder table = new StringBuilder("| alert | | means | do |\n|---|---|---|---|\n");
+    StringBuilder table = new StringBuilder("| Alert | Severity | Meaning | Action |\n|---|---|---|---|\n");
     for (JsonNode alert : AlertRules.all()) {
       JsonNode says = alert.path("annotations");
       table

@@ -21,6 +21,23 @@ import io.ottla.controller.metrics.QuorumMetrics;
 import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.ottla.broker.boot.TestCertificate;
+import io.ottla.broker.security.Access;
+import io.ottla.broker.security.Authenticator;
+import io.ottla.broker.security.Throttle;
+import io.ottla.common.config.ClientSecurity;
+import io.ottla.common.config.NodeSettings;
+import io.ottla.common.http.Tls;
+import io.ottla.common.security.SecurityImage;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStore;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.web.server.Ssl.ClientAuth;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +52,8 @@ import java.util.UUID;
 final class OwnMetrics {
   private static final int FEW = 8;
 
-  /** What a metric says, and the values of its labels that are known before there is any traffic. */
-  record Metric(Meter.Type type, String says, SortedMap<String, SortedSet<String>> labels) {
+  /** The description of a metric, and the values of its labels that are known before there is any traffic. */
+  record Metric(Meter.Type type, String description, SortedMap<String, SortedSet<String>> labels) {
     /** Labels with their values, where these are the same on every node. */
     String by() {
       return String.join("; ", labels.entrySet().stream().map(Metric::label).toList());
@@ -68,6 +85,7 @@ final class OwnMetrics {
     new ErrorCounters(registry);
     new GroupMemoryMetrics(GroupMemory.unlimited(), () -> 0).bindTo(registry);
     new GroupMetrics(registry, unasked(BrokerView.class), () -> null, unasked(RecordGateway.class)).close();
+    bindSecurity(registry);
     SortedMap<String, Metric> all = new TreeMap<>();
     for (Meter meter : registry.getMeters()) {
       Meter.Id id = meter.getId();
@@ -80,7 +98,30 @@ final class OwnMetrics {
     return all;
   }
 
-  /** Registering asks for no value. */
+  /** Registers the metrics of a broker that has TLS and every authentication mechanism enabled. */
+  private static void bindSecurity(MeterRegistry registry) {
+    ClientSecurity settings = NodeSettings.read(Map.of("process.roles", "broker", "node.id", "1",
+        "controller.quorum.bootstrap.servers", "127.0.0.1:1", "ssl.bundle.client", "web", "authentication.mechanisms",
+        "basic,bearer,mtls", "sasl.oauthbearer.expected.issuer", "issuer", "sasl.oauthbearer.expected.audience",
+        "ottla", "sasl.oauthbearer.jwks.endpoint.url", "https://127.0.0.1:1/keys")).security();
+    new Authenticator(settings, () -> SecurityImage.EMPTY, null, () -> 0, () -> 0, registry);
+    new Access(settings, () -> SecurityImage.EMPTY, registry);
+    new Throttle(() -> SecurityImage.EMPTY, () -> 0, registry);
+    new Tls("ssl.bundle.client", "web", new DefaultSslBundleRegistry("web", bundle()), ClientAuth.NONE)
+        .bindTo(registry);
+  }
+
+  private static SslBundle bundle() {
+    try {
+      TestCertificate own = TestCertificate.of("metrics");
+      PemSslStore keys = PemSslStore.of(List.of(own.certificate()), (PrivateKey) own.key());
+      return SslBundle.of(new PemSslStoreBundle(keys, null));
+    } catch (IOException | GeneralSecurityException | InterruptedException e) {
+      throw new IllegalStateException("Cannot create a certificate", e);
+    }
+  }
+
+  /** Returns a stand-in that fails if registering a metric reads a value from it. */
   private static <T> T unasked(Class<T> type) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
       throw new UnsupportedOperationException(method.toString());

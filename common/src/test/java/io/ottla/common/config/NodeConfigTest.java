@@ -176,7 +176,7 @@ class NodeConfigTest {
   void thePageListsEverySetting() throws java.io.IOException {
     String root = System.getProperty("ottla.root");
     Path page = Path.of(root == null ? ".." : root).resolve("docs/reference/settings.md");
-    StringBuilder table = new StringBuilder(START + "\n| setting | default | meaning |\n|---|---|---|\n");
+    StringBuilder table = new StringBuilder(START + "\n| Setting | Default | Description |\n|---|---|---|\n");
     for (Setting setting : Setting.all()) {
       String value = setting.defaultValue().isEmpty() ? "–" : "`" + setting.defaultValue() + "`";
       table.append("| `").append(setting.name()).append("` | ").append(value).append(" | ").append(setting.meaning())
