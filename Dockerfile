@@ -1,32 +1,33 @@
-# One image for every role; OTTLA_PROCESS_ROLES decides what a container is.
+# All roles use this image. OTTLA_PROCESS_ROLES selects the roles of a container.
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 RUN mvn -B -q -Dmaven.test.skip=true package -pl controller-service,broker-service,standalone,cli -am
-# Unpacked, because nested jars cannot use the JVM's class data sharing.
+# The applications are unpacked, because the JVM cannot use class data sharing with nested jars.
 RUN for app in controller-service broker-service standalone; do \
       java -Djarmode=tools -jar $app/target/$app-*-exec.jar extract --destination /dist/$app && \
       mv /dist/$app/$app-*-exec.jar /dist/$app/app.jar || exit 1; \
     done && cp cli/target/cli-*-exec.jar /dist/cli.jar
 
 FROM eclipse-temurin:25-jre
-# 10001 owns the data directory, so that a new named volume belongs to it too.
+# User 10001 owns the data directory, so that a new named volume gets the same owner.
 RUN groupadd --gid 10001 ottla && useradd --uid 10001 --gid 10001 --no-create-home --shell /usr/sbin/nologin ottla \
     && mkdir -p /var/lib/ottla && chown 10001:10001 /var/lib/ottla
 COPY --from=build /dist /opt/ottla
 COPY docker/bin /opt/ottla/bin
-# Each application's AOT cache belongs to exactly this JVM and these jars, so it is made here. The training run ends when the application
-# context is complete: no port is bound, no quorum formed, nothing written.
+# An AOT cache is valid only for the exact JVM and jars that created it, so the caches are created in this stage. Each
+# training run exits as soon as the application context is initialised. It does not bind a port, form a quorum or write
+# data.
 RUN /opt/ottla/bin/train
-# Nodes sort the operating system's failures by its words, so it speaks English.
+# Nodes classify operating system errors by their message text, so the locale must produce English messages.
 ENV LC_ALL=C.UTF-8 \
     OTTLA_LOG_DIRS=/var/lib/ottla \
     PATH=/opt/ottla/bin:$PATH
 USER 10001:10001
 WORKDIR /var/lib/ottla
 VOLUME /var/lib/ottla
-# client, internal, management
+# The client, internal and management ports.
 EXPOSE 8082 9090 9091
 HEALTHCHECK --interval=2s --timeout=100s --retries=3 --start-period=10m CMD ["/opt/ottla/bin/healthcheck", "readiness", "20", "60"]
-# start replaces itself by java, so that java is process 1 and hears SIGTERM.
+# The start script uses exec, so the JVM runs as PID 1 and receives SIGTERM.
 ENTRYPOINT ["/opt/ottla/bin/start"]

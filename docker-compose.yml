@@ -1,24 +1,27 @@
-# Three controllers and three brokers: docker compose up --build --wait
-# Brokers answer on 127.0.0.1:8081 to 8083. `down` keeps the data, `down -v` removes it.
-# All volumes are on one disk here: replicas protect from the loss of processes, not of that disk.
+# Runs three controllers and three brokers: docker compose up --build --wait
+# The brokers listen on 127.0.0.1:8081 to 8083. `down` keeps the data, and `down -v` deletes it.
+# All volumes are on the same disk, so replication protects against process failures but not against loss of that disk.
 x-node: &node
   image: ottla:${OTTLA_TAG:-dev}
-  pull_policy: never # controller-1 builds the image; no registry has it
+  pull_policy: never # The controller-1 service builds the image, which is not in any registry.
   user: "10001:10001"
   read_only: true
-  tmpfs: ["/tmp:rw,exec,nosuid,nodev,size=64m,mode=1777"] # exec: compression libraries are unpacked there
+  # The exec option is required because the compression libraries are unpacked into /tmp.
+  tmpfs: ["/tmp:rw,exec,nosuid,nodev,size=64m,mode=1777"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   restart: unless-stopped
-  # The soft default of newer engines is 1024. More than the host allows would keep the container from starting.
+  # Newer Docker engines default to a soft limit of 1024. If the value exceeds the host's limit, the container does not
+  # start.
   ulimits:
     nofile:
       soft: ${OTTLA_NOFILE:-16384}
       hard: ${OTTLA_NOFILE:-16384}
   logging: {driver: json-file, options: {max-size: 20m, max-file: "5"}}
-  # Readiness, so that `up --wait` ends when the cluster takes a produce. Nobody waits for anybody's health: controllers need each other
-  # to become ready, and brokers look for controllers until they find them. Docker's part of a check costs more than
-  # the question: it waits up to 20 s for a node on its way, and rests a minute when the last answer was yes.
+  # The health check tests readiness, so `up --wait` returns when the cluster accepts produce requests. No service
+  # depends on the health of another: controllers need each other to become ready, and brokers retry until they reach
+  # the controllers. Docker's overhead for starting a check exceeds the cost of the request. Each check therefore waits
+  # up to 20 s for a node to become ready, and first sleeps for 60 s if the previous check succeeded.
   healthcheck:
     test: ["CMD", "/opt/ottla/bin/healthcheck", "readiness", "20", "60"]
     interval: 2s
@@ -28,20 +31,23 @@ x-node: &node
 
 x-cluster: &cluster
   OTTLA_CONTROLLER_QUORUM_INITIAL_VOTERS: 1@controller-1:9090,2@controller-2:9090,3@controller-3:9090
-  # Six nodes share this machine with whatever else it does, and can go without a processor for seconds. That must not look like a failure;
-  # a node that really ends is noticed by its closed connections, long before these times are over.
+  # Six nodes share this machine with other workloads, so a node may get no CPU time for several seconds. The timeouts
+  # are long enough that such a pause is not treated as a failure. If a node really exits, its closed connections reveal
+  # the failure long before these timeouts expire.
   OTTLA_CONTROLLER_QUORUM_HEARTBEAT_INTERVAL_MS: "250"
   OTTLA_CONTROLLER_QUORUM_REQUEST_TIMEOUT_MS: "1500"
   OTTLA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MIN_MS: "2000"
   OTTLA_CONTROLLER_QUORUM_CHECK_QUORUM_WINDOW_MS: "3000"
   OTTLA_CONTROLLER_QUORUM_ELECTION_TIMEOUT_MAX_MS: "4000"
   OTTLA_BROKER_SESSION_TIMEOUT_MS: "9000"
-  # Protects the published loopback ports from DNS rebinding. An older image ignores the setting in this form, so a rollback still starts.
+  # Protects the published loopback ports from DNS rebinding. An older image ignores the setting in this form, so the
+  # nodes still start after a rollback.
   SPRING_APPLICATION_JSON: '{"http.allowed.hosts":"localhost"}'
 
 x-controller: &controller
   <<: *node
-  stop_grace_period: 60s # the default of 10 s would kill it, and the next start would have to recover
+  # With the default of 10 s, Docker would kill the node, and the next start would have to run recovery.
+  stop_grace_period: 60s
   networks: [internal]
   deploy: {resources: {limits: {memory: 512m, cpus: "1"}}}
 
@@ -54,7 +60,7 @@ x-broker: &broker
 services:
   controller-1:
     <<: *controller
-    build: . # on one service only, or the same image is built six times
+    build: . # If every service had this key, Compose would build the same image six times.
     hostname: controller-1
     environment: {<<: *cluster, OTTLA_PROCESS_ROLES: controller, OTTLA_NODE_ID: "1"}
     volumes: ["controller-1:/var/lib/ottla"]
@@ -87,7 +93,7 @@ services:
     ports: ["127.0.0.1:${OTTLA_PORT_3:-8083}:8082"]
     volumes: ["broker-3:/var/lib/ottla"]
 
-  # docker compose --profile monitoring up; see docs/guides/monitoring.md
+  # To start Prometheus and Grafana, run `docker compose --profile monitoring up`. See docs/guides/monitoring.md.
   prometheus:
     image: ${OTTLA_PROMETHEUS:-prom/prometheus:v3.5.0}
     profiles: [monitoring]
@@ -100,7 +106,8 @@ services:
     image: ${OTTLA_GRAFANA:-grafana/grafana:12.1.0}
     profiles: [monitoring]
     restart: unless-stopped
-    environment: {GF_AUTH_ANONYMOUS_ENABLED: "true"} # to look; changes want the password
+    # Anonymous users can view dashboards. Changes require the password.
+    environment: {GF_AUTH_ANONYMOUS_ENABLED: "true"}
     networks: [client]
     ports: ["127.0.0.1:${OTTLA_GRAFANA_PORT:-3000}:3000"]
     volumes:

@@ -14,7 +14,7 @@
   <version>0.2.0</version>
   <packaging>pom</packaging>
   <name>Ottla</name>
-  <description>A Kafka-architecture (KRaft) log cluster that speaks plain HTTP.</description>
+  <description>A Kafka-architecture (KRaft) log cluster with a plain HTTP interface.</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>
@@ -41,7 +41,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-12-26T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Spring Boot 3.5 gets no free patches any more, so the newest ones of what it brings are named here. -->
+    <!-- Spring Boot 3.5 no longer receives free patches, so these properties select the latest patch releases of its
+         dependencies. -->
     <tomcat.version>10.1.63</tomcat.version>
     <netty.version>4.1.141.Final</netty.version>
     <jackson-bom.version>2.21.10</jackson-bom.version>
@@ -59,7 +60,7 @@
     <fastcsv.version>4.2.0</fastcsv.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <!-- The libraries, and the versions, that kafka-clients itself brings along. -->
+    <!-- These are the libraries and versions that kafka-clients depends on. -->
     <zstd.version>1.5.7-17</zstd.version>
     <lz4.version>1.11.2</lz4.version>
     <snappy.version>1.1.10.7</snappy.version>
@@ -68,7 +69,7 @@
     <archunit.version>1.5.0</archunit.version>
     <wiremock.version>3.13.2</wiremock.version>
     <kubernetes-model.version>6.14.0</kubernetes-model.version>
-    <!-- Its 21 describes Kubernetes 1.30, the oldest that k8s/ is for. -->
+    <!-- Client version 21 models Kubernetes 1.30, the oldest version that k8s/ supports. -->
     <kubernetes-client.version>21.0.2</kubernetes-client.version>
     <helm-java.version>0.0.21</helm-java.version>
 
@@ -79,7 +80,7 @@
     <enforcer-plugin.version>3.7.0</enforcer-plugin.version>
 
     <formatter.config>${maven.multiModuleProjectDirectory}/build-config/eclipse-formatter.xml</formatter.config>
-    <!-- What the default build runs: JUnit tag expressions, and the seeds of a simulation. The profiles change them. -->
+    <!-- The JUnit tag expressions and simulation seeds of the default build. The profiles override them. -->
     <unit.tags>!extended</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
@@ -89,7 +90,7 @@
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
     <argLine/>
-    <!-- Most test runs end before the optimising compiler has paid for itself. -->
+    <!-- Most test runs are too short to benefit from the optimising JIT compiler. -->
     <test.compiler.level>1</test.compiler.level>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -Xshare:auto</test.jvm.args>
   </properties>
@@ -117,7 +118,8 @@
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
       <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version></dependency>
-      <!-- The dump tool, and the libraries that it needs for segments and indexes. It brings along all of Kafka, Connect included. -->
+      <!-- Only Kafka's dump tool and the libraries that it needs for segments and indexes are used. By default, the
+           artifact pulls in all of Kafka, including Connect. -->
       <dependency>
         <groupId>org.apache.kafka</groupId><artifactId>kafka-tools</artifactId><version>${kafka.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -138,7 +140,7 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.wiremock</groupId><artifactId>wiremock-standalone</artifactId><version>${wiremock.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model</artifactId><version>${kubernetes-model.version}</version></dependency>
-      <!-- Only its model, for which Gson is enough. -->
+      <!-- Only the model classes are used, and they need only Gson. -->
       <dependency>
         <groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><version>${kubernetes-client.version}</version>
         <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
@@ -150,7 +152,8 @@
 
   <dependencies>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
-    <!-- Spring's and Reactor's class files name its annotations; without it javac warns. -->
+    <!-- Spring's and Reactor's class files refer to the JSR 305 annotations. Without this library, javac prints
+         warnings. -->
     <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><version>3.0.2</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
@@ -169,7 +172,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- javac ends before the optimising compiler has paid for itself. -->
+              <!-- A javac run is too short to benefit from the optimising JIT compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
@@ -226,8 +229,8 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Says in one line that a JDK is missing; the toolchains plugin's own message speaks of toolchains.xml. It looks in the same
-             places, so it fails only where that one would fail too. -->
+        <!-- This rule reports a missing JDK in one line, whereas the error of the toolchains plugin refers to
+             toolchains.xml. The rule searches the same locations, so it fails only if that plugin would also fail. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
         <version>${enforcer-plugin.version}</version>
@@ -240,7 +243,7 @@
             <configuration>
               <rules>
                 <evaluateBeanshell>
-                  <message>A JDK 25 or newer is needed and none was found in JAVA_HOME, beside this Maven or under /usr/lib/jvm: install one (for instance Temurin 25) or set JAVA_HOME.</message>
+                  <message>A JDK 25 or newer is needed and none was found in JAVA_HOME, in Maven's own Java installation or under /usr/lib/jvm: install one (for instance Temurin 25) or set JAVA_HOME.</message>
                   <condition><![CDATA[
                     boolean isNew(home) {
                       release = new java.io.File(home, "release");
@@ -282,8 +285,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- It is not marked as thread-safe, but it first runs alone, in this parent, and later only reads its cache.
-             .mvn/jvm.config turns off the warning that a parallel build would print for every module. -->
+        <!-- This plugin is not marked as thread-safe, but it first runs alone, in this parent POM, and later only reads
+             its cache. .mvn/jvm.config turns off the warning that a parallel build would print for every module. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>${toolchains-plugin.version}</version>

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# The loss of a broker: 1,000 partitions on three real brokers; one is killed, and the leaders it had are counted until all are back.
+# Measures the loss of a broker in a cluster of three real brokers with 1,000 partitions. The benchmark kills one broker
+# and counts the partitions that it led until all of them have a leader again.
 #   benchmarks/broker-loss.sh [--partitions 1000] [--kills 3] [--json FILE]
-#   OTTLA_BENCH_KEEP=1   keep data and logs, not only after a failure
+#   OTTLA_BENCH_KEEP=1   keep the data and logs after a successful run too
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

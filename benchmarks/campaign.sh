@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Fault injection: three controllers and three brokers of their own under load and under every fault there is; then the history of what clients saw is judged.
+# Fault-injection test. It starts a dedicated cluster of three controllers and three brokers, injects every supported
+# fault under load, and then checks the history that the clients observed.
 #   benchmarks/campaign.sh --seed 7 --minutes 10 [--faults KILL,STOP,CUT] [--combined]
-#   benchmarks/campaign.sh --mode ROLLING --rounds 2      each node after the other is restarted; no request may fail
-#   benchmarks/campaign.sh --small-disks                  each node on a small file system of its own, which gets really full; needs root
-#   OTTLA_BENCH_KEEP=1   keep data, logs and history, not only after a failure
-# The test is FaultInjectionIT in cluster-tests, which names all options.
+#   benchmarks/campaign.sh --mode ROLLING --rounds 2   restart the nodes one at a time; no request may fail
+#   benchmarks/campaign.sh --small-disks               give each node a small file system that fills up; requires root
+#   OTTLA_BENCH_KEEP=1   keep the data, logs and history after a successful run too
+# The test is FaultInjectionIT in cluster-tests, which lists all options.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -14,7 +15,7 @@ clean_up() {
   local status=$? disk
   for disk in "$data"/disks/*; do
     [ -f "$disk" ] || continue
-    umount -l "$data/$(basename "$disk")" || true # the file system itself stays in the image
+    umount -l "$data/$(basename "$disk")" || true # The image file keeps the contents of the file system.
   done
   clean_up_processes $status
 }

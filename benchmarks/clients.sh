@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Clients for Java, Python and TypeScript, generated from the API's own description: they compile, and each creates a topic, writes a record and
-# reads it with a consumer. A language whose tools are missing is skipped, and named at the end.
+# Generates Java, Python and TypeScript clients from the OpenAPI description and checks that they compile. Each client
+# then creates a topic, produces a record and consumes it. If the tools for a language are missing, the script skips
+# that language and reports it at the end.
 #   benchmarks/clients.sh [options of `ottla up`]
-#   OTTLA_URL=http://host:8082   a broker that runs, instead of a cluster of its own; its topics java, python and typescript must not exist
-#   GENERATOR_VERSION=7.27.0     another OpenAPI Generator; Maven fetches each one once
+#   OTTLA_URL=http://host:8082   use a running broker instead of starting a cluster; the topics java, python and
+#                                typescript must not exist
+#   GENERATOR_VERSION=7.27.0     the OpenAPI Generator version; Maven downloads each version once
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -64,4 +66,4 @@ for language in java python typescript; do
     *) echo "the client for $language failed" >&2 && exit 1 ;;
   esac
 done
-echo "works: ${passed[*]:-none}; skipped, since tools are missing: ${skipped[*]:-none}"
+echo "passed: ${passed[*]:-none}; skipped because tools are missing: ${skipped[*]:-none}"

@@ -1,7 +1,8 @@
 # shellcheck shell=bash disable=SC2034 # The scripts that source this file use its variables.
-# Sourced by run.sh, failover.sh, scale.sh, campaign.sh and broker-loss.sh: a cluster of its own, on its own ports and directory, gone afterwards in every case.
-#   OTTLA_BENCH_DIR        where its data goes (default: .ottla in this checkout; choose a real disk, not a RAM disk)
-#   OTTLA_BENCH_BASE_PORT  first of the hundred ports it uses (default: 28000)
+# The benchmark scripts source this file. It provides a temporary cluster with its own ports and directory, which is
+# always stopped when the script exits.
+#   OTTLA_BENCH_DIR        the data directory (default: .ottla in this checkout); use a real disk, not a RAM disk
+#   OTTLA_BENCH_BASE_PORT  the first of the 100 ports that the cluster uses (default: 28000)
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 parent=${OTTLA_BENCH_DIR:-$root/.ottla}
 base_port=${OTTLA_BENCH_BASE_PORT:-28000}
@@ -22,7 +23,8 @@ find_java() {
 
 java=$(find_java)
 
-# Packages the named modules if a source of theirs is newer. Told by the plain jars: executable ones all carry the same date.
+# Packages the given modules if a source file is newer than the build. The check uses the plain jars, because all
+# executable jars have the same timestamp.
 build() {
   local module built sources
   for module in "$@"; do
@@ -36,7 +38,8 @@ build() {
   done
 }
 
-# Starts the cluster with the given options of `ottla up`; leaves its directory in $data and its start-up time in $start_seconds.
+# Starts the cluster with the given `ottla up` options. Sets $data to its directory and $start_seconds to its startup
+# time.
 # shellcheck disable=SC2120 # The options are optional.
 start_cluster() {
   mkdir -p "$parent"
@@ -46,7 +49,7 @@ start_cluster() {
   start_seconds=$(sed -n 's/.*serve, after \([0-9.]*\) s.*/\1/p' "$data/up.txt")
 }
 
-# After a failure the stopped cluster's directory stays, with its logs.
+# Stops the cluster. After a failure, its directory and logs are kept.
 stop_cluster() {
   local status=$?
   if [ $status -eq 0 ]; then
@@ -54,11 +57,12 @@ stop_cluster() {
   else
     "$root/ottla" down --data-dir "$data" >&2
     echo "failed; logs and data are in $data" >&2
-  fi || echo "the cluster in $data may still run" >&2
+  fi || echo "the cluster in $data may still be running" >&2
   exit $status
 }
 
-# For measurements that start their processes themselves, and stop them: this is for one that was killed. Data of a failure stay.
+# Some benchmarks start and stop their own processes. This function kills the processes that remain if such a benchmark
+# is killed. The data is kept after a failure.
 clean_up_processes() {
   local status=${1:-$?} pid
   for pid in "$data"/run/*.pid; do
@@ -69,7 +73,7 @@ clean_up_processes() {
   exit "$status"
 }
 
-# Memory of the nodes that `ottla up` has started in a directory.
+# Prints the total resident memory, in MiB, of the nodes that `ottla up` started in the given directory.
 resident_mib() {
   cat "$1"/run/*.pid | xargs ps -o rss= -p | awk '{kib += $1} END {print int(kib / 1024)}'
 }

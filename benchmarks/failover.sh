@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
-# Failover: the active controller gets SIGKILL, SIGSTOP and SIGTERM under topic creations, the leader of a partition SIGKILL and SIGTERM under produce,
-# fifty times each (about forty minutes), after a hundred creations on each broker. Prints the gaps clients saw, and fails if anything they were told is not true.
+# Measures failover. The benchmark first creates 100 topics through each broker. It then sends SIGKILL, SIGSTOP and
+# SIGTERM to the active controller while topics are being created, and SIGKILL and SIGTERM to a partition leader under
+# produce load. Each case runs 50 times, and the whole run takes about 40 minutes. The benchmark prints the periods of
+# unavailability that clients observed, and fails if any response to a client turns out to be incorrect.
 #   benchmarks/failover.sh [options of `ottla up`] [-- --kills N --kinds CONTROLLER_KILL,LEADER_TERM --json FILE]
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -9,6 +11,6 @@ up=()
 while [ $# -gt 0 ] && [ "$1" != -- ]; do up+=("$1") && shift; done
 [ $# -eq 0 ] || shift
 
-start_cluster "${up[@]}" # builds what is out of date first
+start_cluster "${up[@]}" # This first rebuilds outdated modules.
 build benchmarks
 "$java" -Xmx256m -XX:+UseSerialGC -jar "$jar" failover --root "$root" --data-dir "$data" "$@"

@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# Ottla beside Apache Kafka: the rows of `ottla bench`, on Kafka (3 controllers, 3 brokers, its defaults) with Kafka's own client and on Ottla over HTTP,
-# with the ratio for each row. Both clusters run and are loaded in turn, row by row, so that both meet the same machine; they are gone afterwards.
-#   benchmarks/kafka.sh [options of Ottla's cluster] [-- options of the load]
+# Compares Ottla with Apache Kafka. The script runs each workload of `ottla bench` on Kafka (3 controllers, 3 brokers,
+# default settings) with Kafka's own client and on Ottla over HTTP, and prints the ratio. Both clusters stay up and each
+# workload runs on one and then on the other, so that both see the same machine conditions. Both clusters are removed
+# afterwards.
+#   benchmarks/kafka.sh [Ottla cluster options] [-- load options]
 #   benchmarks/kafka.sh -- --seconds 5 --repeat 5 --json ottla.json
-#   KAFKA_VERSION=4.4.0   another version than that of the client in the build; Maven fetches each one once
+#   KAFKA_VERSION=4.4.0   the Kafka version (default: the build's client version); Maven downloads each version once
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
@@ -34,7 +36,7 @@ POM
   mv "$libs.new" "$libs"
 }
 
-# Kafka's own flags; in the background, where a Ctrl-C does not reach it.
+# Starts a JVM with Kafka's own flags. The JVM runs in the background, so it does not receive Ctrl-C.
 kafka() { # MEMORY CLASS ARGUMENTS
   "$java" "-Xmx$1" "-Xms$1" -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 \
     -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -cp "$libs/*" "${@:2}" >>"$data/kafka.log" 2>&1 &
@@ -55,7 +57,7 @@ offsets.topic.replication.factor=3
 CONF
 }
 
-# Waits for a command in a way that lets this script hear signals meanwhile.
+# Runs a command in the background and waits for it, so that this script can handle signals in the meantime.
 attended() {
   "$@" &
   load_pid=$!
@@ -66,7 +68,7 @@ attended() {
 nodes=() load_pid=
 stop_kafka() {
   [ ${#nodes[@]} -gt 0 ] || return 0
-  kill -9 "${nodes[@]}" 2>/dev/null || true # its data go as well
+  kill -9 "${nodes[@]}" 2>/dev/null || true # SIGKILL is sufficient, because Kafka's data is discarded.
   wait "${nodes[@]}" 2>/dev/null || true
   nodes=()
 }
@@ -81,7 +83,7 @@ clean_up() {
   exit $status
 }
 
-"$root/ottla" bench --help >/dev/null # builds what is out of date
+"$root/ottla" bench --help >/dev/null # This rebuilds outdated modules.
 "$java" -cp "$root/.ottla/dist/cli.jar" "$root/benchmarks/kafka/FreePorts.java" "${controllers[@]}" "${brokers[@]}"
 [ -d "$libs" ] || fetch
 mkdir -p "$parent"
@@ -108,4 +110,4 @@ attended "$java" -Xmx1g -Dorg.slf4j.simpleLogger.defaultLogLevel=error -cp "$roo
   "$root/benchmarks/kafka/KafkaBench.java" "${load[@]}" --data "$data" --version-of-kafka "$version" \
   --bootstrap "127.0.0.1:${brokers[0]},127.0.0.1:${brokers[1]},127.0.0.1:${brokers[2]}" --url "$urls"
 echo
-echo "Ottla's nodes take $(resident_mib "$data/ottla") MiB, resident"
+echo "Ottla's nodes use $(resident_mib "$data/ottla") MiB of resident memory"

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>benchmarks</artifactId>
   <name>Ottla :: benchmarks</name>
-  <description>Measurements of failovers and of large clusters, JMH micro-benchmarks; run on demand, never in CI.</description>
+  <description>Failover and large-cluster benchmarks, and JMH micro-benchmarks. They run on demand, never in CI.</description>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>common</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId></dependency>

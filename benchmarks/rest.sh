@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# At rest: what 3 + 3 nodes without clients take, beside the bare HTTP exchanges of their Raft heartbeats.
+# Measures the CPU and memory usage of an idle cluster of 3 controllers and 3 brokers. For comparison, it also measures
+# the CPU cost of the bare HTTP exchanges of their Raft heartbeats.
 #   benchmarks/rest.sh [--settle 120] [--seconds 30]
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
@@ -8,4 +9,4 @@ build benchmarks
 start_cluster
 "$java" -Xmx256m -XX:+UseSerialGC -jar "$jar" rest "$@" "$data"/run/*.pid
 echo
-echo "The nodes take $(resident_mib "$data") MiB, resident"
+echo "The nodes use $(resident_mib "$data") MiB of resident memory"

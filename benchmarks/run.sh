@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Load: one-record and 100-record produce, then a drain, on a fresh local cluster of 3 + 3 nodes. The same as `./ottla bench`, which also
-# loads servers that run; its --help names all options.
-#   benchmarks/run.sh [options of the cluster] [-- options of the load]
-#   benchmarks/run.sh --set durability=os -- --seconds 30 --json figures.json
+# Load test on a new local cluster of 3 controllers and 3 brokers. It sends produce requests with 1 and with 100
+# records, and then consumes the records. The script is equivalent to `./ottla bench`, which can also test running
+# servers. `./ottla bench --help` lists all options.
+#   benchmarks/run.sh [cluster options] [-- load options]
+#   benchmarks/run.sh --set durability=os -- --seconds 30 --json results.json
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Scale: three real controllers with the metadata of 1,000 topics of 100 partitions, on brokers that only heartbeat. Prints what creation,
-# failover, snapshots, a broker's start and the loss of a broker cost, and the memory it takes.
-#   benchmarks/scale.sh [options of the measurement]
-#   benchmarks/scale.sh --topics 100 --kills 3 --json figures.json
-#   OTTLA_BENCH_KEEP=1   keep the data and logs, not only after a failure
+# Scalability test of three real controllers that hold the metadata of 1,000 topics with 100 partitions each. The
+# brokers only send heartbeats. The benchmark prints the cost of topic creation, failover, snapshots, broker startup and
+# broker loss, and the memory usage.
+#   benchmarks/scale.sh [benchmark options]
+#   benchmarks/scale.sh --topics 100 --kills 3 --json results.json
+#   OTTLA_BENCH_KEEP=1   keep the data and logs after a successful run too
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# New partitions: 100 topics of 10, then one of 1,000 until each of its partitions has taken a write; as their floor, changes of a setting.
+# Measures partition creation. The benchmark creates 100 topics with 10 partitions each. It then creates one topic with
+# 1,000 partitions and waits until each of them has accepted a write. It also times setting changes as a lower bound.
 #   benchmarks/topics.sh [--rounds 3]
-#   OTTLA_URL=http://host:8082   a broker that runs, instead of a cluster of its own
+#   OTTLA_URL=http://host:8082   use a running broker instead of starting a cluster
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 

@@ -10,7 +10,7 @@
   <name>Ottla :: broker-service</name>
   <description>The brokers: partition logs, replication, and the REST API for clients.</description>
   <properties>
-    <!-- Password hashes and the simulation of replicas take minutes without it. -->
+    <!-- Without the optimising JIT compiler, password hashing and the replica simulation take minutes. -->
     <test.compiler.level>4</test.compiler.level>
     <!-- The tests log megabytes. Their output is in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -41,7 +41,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The disk in memory, for simulations of whole clusters. -->
+        <!-- The test jar provides the in-memory disk for whole-cluster simulations. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>

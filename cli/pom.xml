@@ -29,7 +29,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One self-contained jar: the launcher starts it with an AOT cache, which wants a class path of one entry. -->
+        <!-- The CLI is one self-contained jar, because the launcher starts it with an AOT cache, which needs a class
+             path with a single entry. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
@@ -59,7 +60,7 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>${start-class}</mainClass>
-                  <!-- `consume` asks the system's poll() whether anybody still reads its output. -->
+                  <!-- `consume` uses the poll() system call to detect that the reader has closed its output. -->
                   <manifestEntries><Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access></manifestEntries>
                 </transformer>
               </transformers>

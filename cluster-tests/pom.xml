@@ -11,9 +11,9 @@
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
     <forkCount>${test.forks}</forkCount>
-    <!-- Simulations run for minutes. -->
+    <!-- Simulations run for minutes, so they benefit from the optimising JIT compiler. -->
     <test.compiler.level>4</test.compiler.level>
-    <!-- Only tests live here, so target/classes, which is on their path, does not exist. -->
+    <!-- This module contains only tests, so target/classes, which is on their class path, does not exist. -->
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape,-path</java.lints>
   </properties>
   <dependencies>
@@ -23,14 +23,14 @@
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>cli</artifactId><scope>test</scope></dependency>
-    <!-- Only so that the archive is there: a test unpacks it. -->
+    <!-- This dependency only ensures that the archive is built first, because a test unpacks it. -->
     <dependency><groupId>io.ottla</groupId><artifactId>distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.commonmark</groupId><artifactId>commonmark</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.kubernetes</groupId><artifactId>client-java-api</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><scope>test</scope></dependency>
-    <!-- Helm itself, as a library for this system; tests that need it are passed over on others. -->
+    <!-- Helm as a native library for this platform. On other platforms, the tests that need it are skipped. -->
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><scope>test</scope></dependency>
@@ -39,7 +39,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- *IT run on the packaged services, which the reactor has built before this module. -->
+        <!-- The integration tests (*IT) run the packaged services, which the reactor builds before this module. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>

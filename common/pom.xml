@@ -8,7 +8,7 @@
   </parent>
   <artifactId>common</artifactId>
   <name>Ottla :: common</name>
-  <description>Ids, errors, ports, record batches, metadata, wire records, and the HTTP plumbing both services share.</description>
+  <description>Code shared by both services: IDs, errors, port interfaces, record batches, metadata, wire records and HTTP support.</description>
 
   <properties>
     <forkCount>${test.forks}</forkCount>

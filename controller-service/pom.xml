@@ -8,7 +8,7 @@
   </parent>
   <artifactId>controller-service</artifactId>
   <name>Ottla :: controller-service</name>
-  <description>The controllers: Raft quorum, metadata decisions, and their HTTP surface.</description>
+  <description>The controllers: Raft quorum, metadata management, and their HTTP API.</description>
 
   <properties>
     <check.excludes>
@@ -27,7 +27,8 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The ports' contract suites, for the simulator's own logs and vote files. -->
+        <!-- The test jar provides the contract tests of the port interfaces, which also run against the simulator's
+             logs and vote files. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions><execution><goals><goal>test-jar</goal></goals></execution></executions>

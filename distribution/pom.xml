@@ -11,13 +11,13 @@
   <artifactId>distribution</artifactId>
   <packaging>pom</packaging>
   <name>Ottla :: distribution</name>
-  <description>The archive for machines without the checkout: launcher, applications, licence, short manual.</description>
+  <description>The binary distribution: the launcher, the applications, the licence and a short manual.</description>
 
   <properties>
     <apps>${project.build.directory}/apps</apps>
   </properties>
 
-  <!-- Only so that they are built first; the files are taken from their target directories. -->
+  <!-- These dependencies only set the build order. The files are copied from the modules' target directories. -->
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>standalone</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>cli</artifactId></dependency>

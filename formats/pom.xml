@@ -10,7 +10,7 @@
 
   <artifactId>formats</artifactId>
   <name>Ottla :: formats</name>
-  <description>From what people send to keys and values, and back: encodings, JSON, CSV. Shared by the brokers and the command line.</description>
+  <description>Converts user data (encodings, JSON, CSV) to and from record keys and values. Shared by the brokers and the CLI.</description>
 
   <dependencies>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>

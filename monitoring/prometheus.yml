@@ -1,5 +1,6 @@
-# Prometheus for the cluster of docker-compose.yml: docker compose --profile monitoring up
-# Elsewhere change the targets, and `cluster`, by which alerts and dashboard tell clusters apart.
+# Prometheus configuration for the cluster in docker-compose.yml: docker compose --profile monitoring up
+# For another deployment, change the targets and the `cluster` label, which the alerts and the dashboard use to
+# distinguish clusters.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

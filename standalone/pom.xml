@@ -8,7 +8,7 @@
   </parent>
   <artifactId>standalone</artifactId>
   <name>Ottla :: standalone</name>
-  <description>Both roles in one JVM (process.roles=controller,broker).</description>
+  <description>Runs a controller and a broker in one JVM (process.roles=controller,broker).</description>
   <dependencies>
     <dependency><groupId>io.ottla</groupId><artifactId>controller-service</artifactId></dependency>
     <dependency><groupId>io.ottla</groupId><artifactId>broker-service</artifactId></dependency>

@@ -12,7 +12,7 @@ import org.openapitools.client.model.ProduceRequest;
 import org.openapitools.client.model.Record;
 import org.openapitools.client.model.SubscriptionRequest;
 
-/** A topic, a record and a consumer, through the client that was generated for Java. Argument: URL of a broker. */
+/** Creates a topic, then produces and consumes a record with the generated client. The argument is a broker URL. */
 public final class RoundTrip {
   private RoundTrip() {
   }

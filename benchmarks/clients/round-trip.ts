@@ -1,4 +1,4 @@
-/** A topic, a record and a consumer, through the client that was generated for TypeScript. Argument: URL of a broker. */
+/** Creates a topic, then produces and consumes a record with the generated client. The argument is a broker URL. */
 import { Configuration, ConsumersApi, MetadataApi, RecordsApi } from './client';
 
 async function main(): Promise<void> {

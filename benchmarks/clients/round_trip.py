@@ -1,4 +1,4 @@
-"""A topic, a record and a consumer, through the client that was generated for Python. Argument: URL of a broker."""
+"""Creates a topic, then produces and consumes a record with the generated client. The argument is a broker URL."""
 import sys
 
 import openapi_client as ottla

@@ -7,7 +7,8 @@ spec:
   replicas: 3
   serviceName: broker-internal
   podManagementPolicy: Parallel
-  # Kubernetes would count only pods with a higher number as missing, and could restart a second one: k8s/rollout restarts them.
+  # A rolling update by Kubernetes would count only pods with a higher ordinal as unavailable, so it could restart a pod
+  # while another pod is down. k8s/rollout restarts the pods instead.
   updateStrategy: {type: OnDelete}
   minReadySeconds: 10
   revisionHistoryLimit: 5
@@ -23,7 +24,7 @@ spec:
     spec:
       serviceAccountName: ottla-broker
       automountServiceAccountToken: false
-      # Injected variables like BROKER_PORT=tcp://... would look like settings.
+      # A node would mistake injected variables such as BROKER_PORT=tcp://... for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 180
       securityContext:
@@ -52,7 +53,8 @@ spec:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: OTTLA_ADVERTISED_LISTENERS, value: "INTERNAL://$(POD_NAME).broker-internal:9090,CLIENT://$(POD_NAME).broker-internal:8082"}
-            # The node's zone, where the cluster copies it to the pod; empty means no rack.
+            # The rack is the zone of the Kubernetes node, if Kubernetes copies the zone label to the pod. An empty
+            # value means that the broker has no rack.
             - name: OTTLA_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
           envFrom:
@@ -61,7 +63,8 @@ spec:
             - {name: client, containerPort: 8082}
             - {name: internal, containerPort: 9090}
             - {name: management, containerPort: 9091}
-          # Only "has the JVM come up": recovery of a large log is a state of a live node and may take longer.
+          # This probe checks only that the JVM has started. Recovery of a large log may take longer, and the node
+          # counts as live during recovery.
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
@@ -76,12 +79,14 @@ spec:
             periodSeconds: 3
             timeoutSeconds: 3
             failureThreshold: 2
-          # Endpoints are removed asynchronously: requests still come for a moment after the pod was told to stop.
+          # Kubernetes removes endpoints asynchronously, so requests still arrive for a short time after pod termination
+          # begins.
           lifecycle:
             preStop: {sleep: {seconds: 5}}
           resources:
-            # No CPU limit: throttling looks like a stalled process.
-            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises it.
+            # There is no CPU limit, because a throttled node looks like a stalled process.
+            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises
+            # it.
             requests: {cpu: 200m, memory: 1Gi}
             limits: {memory: 1Gi}
           securityContext:

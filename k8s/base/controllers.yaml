@@ -6,9 +6,10 @@ metadata:
 spec:
   replicas: 3
   serviceName: controller-internal
-  # Controllers need each other to become ready: one after the other they would never start.
+  # Controllers need each other to become ready, so a sequential start would never complete.
   podManagementPolicy: Parallel
-  # Kubernetes would count only pods with a higher number as missing, and could restart a second one: k8s/rollout restarts them.
+  # A rolling update by Kubernetes would count only pods with a higher ordinal as unavailable, so it could restart a pod
+  # while another pod is down. k8s/rollout restarts the pods instead.
   updateStrategy: {type: OnDelete}
   minReadySeconds: 10
   revisionHistoryLimit: 5
@@ -24,7 +25,7 @@ spec:
     spec:
       serviceAccountName: ottla-controller
       automountServiceAccountToken: false
-      # Injected variables like BROKER_PORT=tcp://... would look like settings.
+      # A node would mistake injected variables such as BROKER_PORT=tcp://... for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -58,7 +59,8 @@ spec:
           ports:
             - {name: internal, containerPort: 9090}
             - {name: management, containerPort: 9091}
-          # Only "has the JVM come up": recovery of a large log is a state of a live node and may take longer.
+          # This probe checks only that the JVM has started. Recovery of a large log may take longer, and the node
+          # counts as live during recovery.
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
@@ -74,8 +76,9 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           resources:
-            # No CPU limit: throttling looks like a stalled process.
-            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises it.
+            # There is no CPU limit, because a throttled node looks like a stalled process.
+            # The CPU request is small so that all six pods fit on one node with 2 CPUs. The production overlay raises
+            # it.
             requests: {cpu: 100m, memory: 512Mi}
             limits: {memory: 512Mi}
           securityContext:

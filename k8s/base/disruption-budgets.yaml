@@ -1,4 +1,4 @@
-# One at a time. A pod that is broken anyway must not block the draining of its node.
+# Only one pod of each role may be evicted at a time. A pod that is already unhealthy must not block a node drain.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

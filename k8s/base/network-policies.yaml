@@ -1,4 +1,5 @@
-# Controllers are strictly internal. The internal port of every node is for nodes; management is for the kubelet and whoever scrapes metrics.
+# Clients cannot reach the controllers. The internal port of every node accepts connections only from other nodes. The
+# management port serves the kubelet and metrics scrapers.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# No rights at all: nodes never talk to the Kubernetes API.
+# The nodes never call the Kubernetes API, so they have no permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,4 +1,5 @@
-# Names of the nodes among each other. Not-ready pods are published: peers must find each other before anybody can become ready.
+# A headless Service provides the DNS names that nodes use to reach each other. It also publishes pods that are not
+# ready, because nodes must reach their peers before they can become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -23,7 +24,7 @@ spec:
   ports:
     - {name: internal, port: 9090, targetPort: internal}
 ---
-# What clients use. Any broker answers any request, so no affinity.
+# The Service for clients. Any broker can serve any request, so no session affinity is needed.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,36 +1,41 @@
-# What `kubectl apply -k k8s` makes. values-dev.yaml and values-production.yaml are the two overlays. One release a namespace: node names
-# are fixed, as volumes belong to them.
+# The defaults create the same cluster as `kubectl apply -k k8s`. values-dev.yaml and values-production.yaml correspond
+# to the two overlays. Install only one release per namespace: the node names are fixed, because each volume belongs to
+# a node name.
 image:
   repository: ottla
   tag: 0.2.0
-  # sha256:...; used instead of the tag
+  # An image digest (sha256:...). If set, it is used instead of the tag.
   digest: ""
   pullPolicy: IfNotPresent
 # Secrets for a private registry, e.g. [{name: my-registry}]
 imagePullSecrets: []
 
-# 3 or 5; 0 makes a single node that is controller and broker. When it grows to 5: `ottla quorum add-voter 4`, then 5.
+# The number of controllers must be 3 or 5, or 0 for a single node that is both controller and broker. After scaling to
+# 5, run `ottla quorum add-voter 4` and then `ottla quorum add-voter 5`.
 controllers:
   replicas: 3
   cpu: 100m
   memory: 512Mi
   storage: 10Gi
 
-# Before there are fewer: `ottla brokers decommission`.
+# Run `ottla brokers decommission` before you reduce the number of brokers.
 brokers:
   replicas: 3
   cpu: 200m
   memory: 1Gi
   storage: 50Gi
 
-# Empty: the cluster's default.
+# If empty, the volumes use the cluster's default StorageClass.
 storageClass: ""
 
-# Settings of all nodes as "Nodes" in docs/reference/settings.md names them, e.g. http.max.poll.wait.ms: 30000
+# Settings for all nodes, with the names listed under "Nodes" in docs/reference/settings.md. Example:
+# http.max.poll.wait.ms: 30000
 settings: {}
 
-# The next four values apply to all pods. Each can also be set under `controllers` or `brokers`, which adds to the value here.
-# Environment variables in Kubernetes' format, e.g. [{name: JAVA_GC, value: G1}]. They replace variables of the chart with the same name.
+# The next four values apply to all pods. Each can also be set under `controllers` or `brokers`, which adds to the value
+# here.
+# Environment variables in Kubernetes' format, e.g. [{name: JAVA_GC, value: G1}]. They replace variables of the chart
+# with the same name.
 extraEnv: []
 nodeSelector: {}
 tolerations: []
@@ -42,20 +47,27 @@ podMonitor:
   # Labels that the podMonitorSelector of your Prometheus requires.
   labels: {}
 
-# Never two nodes of a role on a host.
+# If true, two nodes with the same role never run on the same host.
 oneNodePerHost: false
-# "": wherever; spread: evenly over the zones there are; strict: over three zones, or not at all.
+# Controls how pods are placed across zones.
+#   ""      No constraint applies.
+#   spread  Pods are spread evenly over the available zones.
+#   strict  Pods must be spread over three zones, or they are not scheduled.
 zones: ""
 priorityClassName: ""
 
-# Nodes answer only holders of the secrets ottla-broker-secret and ottla-controller-secret.
+# If true, nodes accept internal requests only from peers that hold the shared secrets in ottla-broker-secret and
+# ottla-controller-secret.
 nodeSecrets: false
-# Nodes talk TLS to each other with the certificates in the secrets ottla-controller-internal-tls and ottla-broker-internal-tls. Needs nodeSecrets.
+# Enables TLS between nodes with the certificates in the Secrets ottla-controller-internal-tls and
+# ottla-broker-internal-tls. Requires nodeSecrets.
 nodeTls: false
-# Clients talk TLS with the certificate in the secret ottla-tls.
+# Enables TLS for clients with the certificate in the Secret ottla-tls.
 tls: false
-# Clients log in, and may do what access control lists allow. Needs tls, and first the user admin with the password in the secret ottla-admin.
+# Enables client authentication and ACLs. Requires tls. Before you enable it, create the user admin and store its
+# password in the Secret ottla-admin.
 login: false
 
-# Only pods with the label ottla-client: "true" reach the brokers, and only the namespace `monitoring` metrics.
+# If true, only pods with the label ottla-client: "true" can connect to the brokers, and only pods in the namespace
+# `monitoring` can scrape metrics.
 closedNetwork: false

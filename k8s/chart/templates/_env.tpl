@@ -1,8 +1,8 @@
 {{/*
 The environment of a node's container: the chart's own variables, the settings, and extraEnv. Each name appears once.
 
-Settings are part of the pod template and not of a ConfigMap. A pod keeps its old template until k8s/rollout replaces it, and its
-container must be able to restart in the meantime, but Helm deletes the ConfigMaps of the previous revision.
+Settings are part of the pod template and not of a ConfigMap. A pod keeps its old template until k8s/rollout replaces
+it, and its container must be able to restart in the meantime, but Helm deletes the ConfigMaps of the previous revision.
 */}}
 {{- define "ottla.env" -}}
 {{- $variables := dict }}
@@ -46,8 +46,8 @@ container must be able to restart in the meantime, but Helm deletes the ConfigMa
 {{- end }}
 
 {{/*
-Adds the settings in .from to .into. `--set settings.num.partitions=3` produces nested maps. They are added last, so that --set overrides
-the key `num.partitions` of a values file.
+Adds the settings in .from to .into. `--set settings.num.partitions=3` produces nested maps. They are added last, so
+that --set overrides the key `num.partitions` of a values file.
 */}}
 {{- define "ottla.flatten" -}}
 {{- range $nested := list false true }}
@@ -75,7 +75,8 @@ the key `num.partitions` of a values file.
   valueFrom: {fieldRef: {fieldPath: metadata.name}}
 {{- if $broker }}
 - {name: OTTLA_ADVERTISED_LISTENERS, value: "INTERNAL://$(POD_NAME).broker-internal:9090,CLIENT://$(POD_NAME).broker-internal:8082"}
-# The node's zone, where the cluster copies it to the pod; empty means no rack.
+# The rack is the zone of the Kubernetes node, if Kubernetes copies the zone label to the pod. An empty value means that
+# the broker has no rack.
 - name: OTTLA_BROKER_RACK
   valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
 {{- else }}
@@ -99,7 +100,8 @@ the key `num.partitions` of a values file.
 - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_CERTIFICATE, value: /run/secrets/tls/tls.crt}
 - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_PRIVATEKEY, value: /run/secrets/tls/tls.key}
 - {name: SPRING_SSL_BUNDLE_PEM_WEB_RELOADONUPDATE, value: "true"}
-# For `ottla` inside the pod, which k8s/rollout runs: nothing leaves the pod there.
+# The plaintext loopback listener is for the `ottla` commands that k8s/rollout runs inside the pod. Their traffic does
+# not leave the pod.
 - {name: OTTLA_LISTENERS, value: "CLIENT://0.0.0.0:8082,CONFLUENT://127.0.0.1:8083,INTERNAL://0.0.0.0:9090"}
 - {name: OTTLA_LISTENER_SECURITY_PROTOCOL_MAP, value: "CONFLUENT:PLAINTEXT"}
 - {name: OTTLA_SERVER, value: "http://127.0.0.1:8083"}

@@ -1,4 +1,4 @@
-{{/* Labels of an object of a role; given "component". */}}
+{{/* The labels of an object that belongs to a role. The argument is the value of the "component" label. */}}
 {{- define "ottla.labels" -}}
 app.kubernetes.io/name: ottla
 app.kubernetes.io/component: {{ . }}
@@ -11,7 +11,8 @@ app.kubernetes.io/managed-by: Helm
 {{- end }}
 
 {{/*
-A string, boolean or number as text. Helm reads every number of a values file as a float, and would print 5242880 as 5.24288e+06.
+Formats a string, boolean or number as text. Helm reads every number in a values file as a float, and would print
+5242880 as 5.24288e+06.
 */}}
 {{- define "ottla.text" -}}
 {{- if and (kindIs "float64" .) (eq (toString (floor .)) (toString .)) }}

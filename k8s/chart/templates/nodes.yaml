@@ -1,19 +1,19 @@
 {{- $values := .Values }}
 {{- $combined := eq (int .Values.controllers.replicas) 0 }}
 {{- if and $combined (ne (int .Values.brokers.replicas) 1) }}
-{{- fail "controllers.replicas: 0 is for a single node: set brokers.replicas to 1" }}
+{{- fail "controllers.replicas: 0 is valid only for a single-node cluster; set brokers.replicas to 1" }}
 {{- end }}
 {{- if and .Values.login (not .Values.tls) }}
-{{- fail "login: passwords would go over the network in plain text; set tls as well" }}
+{{- fail "login: without TLS, clients would send passwords in plain text; set tls as well" }}
 {{- end }}
 {{- if and .Values.nodeTls (not .Values.nodeSecrets) }}
-{{- fail "nodeTls: certificates do not tell controllers from brokers; set nodeSecrets as well, or nodeTls: false" }}
+{{- fail "nodeTls: certificates do not distinguish controllers from brokers; set nodeSecrets as well, or set nodeTls to false" }}
 {{- end }}
 {{- range $role := $combined | ternary (list "broker") (list "controller" "broker") }}
 {{- $broker := eq $role "broker" }}
 {{- $nodes := $broker | ternary $values.brokers $values.controllers }}
 ---
-# No rights at all: nodes never talk to the Kubernetes API.
+# The nodes never call the Kubernetes API, so they have no permissions.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -21,7 +21,8 @@ metadata:
   labels: {{- include "ottla.labels" $role | nindent 4 }}
 automountServiceAccountToken: false
 ---
-# Names of the nodes among each other. Not-ready pods are published: peers must find each other before anybody can become ready.
+# A headless Service provides the DNS names that nodes use to reach each other. It also publishes pods that are not
+# ready, because nodes must reach their peers before they can become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -35,7 +36,7 @@ spec:
     - {name: internal, port: 9090, targetPort: internal}
 {{- if not $combined }}
 ---
-# One at a time. A pod that is broken anyway must not block the draining of its node.
+# Only one pod of each role may be evicted at a time. A pod that is already unhealthy must not block a node drain.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -97,14 +98,15 @@ metadata:
 spec:
   replicas: {{ $nodes.replicas }}
   serviceName: {{ $role }}-internal
-  # Controllers need each other to become ready: one after the other they would never start.
+  # Controllers need each other to become ready, so a sequential start would never complete.
   podManagementPolicy: Parallel
-  # Kubernetes would count only pods with a higher number as missing, and could restart a second one: k8s/rollout restarts them.
+  # A rolling update by Kubernetes would count only pods with a higher ordinal as unavailable, so it could restart a pod
+  # while another pod is down. k8s/rollout restarts the pods instead.
   updateStrategy: {type: {{ $combined | ternary "RollingUpdate" "OnDelete" }}}
   minReadySeconds: 10
   revisionHistoryLimit: 5
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
-  # Pod broker-101 has node.id 101, pod controller-1 has 1.
+  # The pod ordinal is the node ID: broker-101 has node.id 101, and controller-1 has node.id 1.
   ordinals: {start: {{ $broker | ternary 101 1 }}}
   selector:
     matchLabels: {{ include "ottla.selector" $role }}
@@ -128,7 +130,7 @@ spec:
       {{- end }}
       serviceAccountName: ottla-{{ $role }}
       automountServiceAccountToken: false
-      # Injected variables like BROKER_PORT=tcp://... would look like settings.
+      # A node would mistake injected variables such as BROKER_PORT=tcp://... for settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: {{ $broker | ternary 180 60 }}
       {{- with $values.priorityClassName }}
@@ -182,7 +184,8 @@ spec:
             {{- end }}
             - {name: internal, containerPort: 9090}
             - {name: management, containerPort: 9091}
-          # Only "has the JVM come up": recovery of a large log is a state of a live node and may take longer.
+          # This probe checks only that the JVM has started. Recovery of a large log may take longer, and the node
+          # counts as live during recovery.
           startupProbe:
             httpGet: {path: /actuator/health/liveness, port: management}
             periodSeconds: 1
@@ -198,12 +201,13 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           {{- if $broker }}
-          # Endpoints are removed asynchronously: requests still come for a moment after the pod was told to stop.
+          # Kubernetes removes endpoints asynchronously, so requests still arrive for a short time after pod termination
+          # begins.
           lifecycle:
             preStop: {sleep: {seconds: 5}}
           {{- end }}
           resources:
-            # No CPU limit: throttling looks like a stalled process.
+            # There is no CPU limit, because a throttled node looks like a stalled process.
             requests: {cpu: {{ $nodes.cpu | quote }}, memory: {{ $nodes.memory }}}
             limits: {memory: {{ $nodes.memory }}}
           securityContext:
@@ -223,7 +227,7 @@ spec:
             - {name: tls, mountPath: /run/secrets/tls, readOnly: true}
             {{- end }}
             {{- if and $broker $values.login }}
-            # `ottla` in the pods, which k8s/rollout runs, logs in with it.
+            # k8s/rollout runs `ottla` in the pods, and the CLI authenticates with this password.
             - {name: admin, mountPath: /run/secrets/ottla-admin, readOnly: true}
             {{- end }}
       volumes:
@@ -264,7 +268,7 @@ spec:
         resources: {requests: {storage: {{ $nodes.storage }}}}
 {{- end }}
 ---
-# What clients use. Any broker answers any request, so no affinity.
+# The Service for clients. Any broker can serve any request, so no session affinity is needed.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,6 +1,7 @@
 {{- /*
-Earlier versions of this chart stored the settings in a ConfigMap. Helm would delete it during the upgrade, and pods that k8s/rollout has
-not replaced yet could no longer restart. This template keeps such a ConfigMap in the release for as long as a pod refers to it.
+Earlier versions of this chart stored the settings in a ConfigMap. Helm would delete it during the upgrade, and pods
+that k8s/rollout has not replaced yet could no longer restart. This template keeps such a ConfigMap in the release for
+as long as a pod refers to it.
 */}}
 {{- $used := dict }}
 {{- if .Release.IsUpgrade }}

@@ -12,7 +12,7 @@ spec:
             - {name: OTTLA_AUTHORIZER, value: acl}
             - {name: OTTLA_SUPER_USERS, value: "User:admin"}
           volumeMounts:
-            # `ottla` in the pods, which k8s/rollout runs, logs in with it.
+            # k8s/rollout runs `ottla` in the pods, and the CLI authenticates with this password.
             - {name: admin, mountPath: /run/secrets/ottla-admin, readOnly: true}
       volumes:
         - name: admin

@@ -8,6 +8,6 @@ spec:
       containers:
         - name: controller
           env:
-            # They decide again what brokers ask of them for clients.
+            # Controllers also authorize the requests that brokers forward on behalf of clients.
             - {name: OTTLA_AUTHORIZER, value: acl}
             - {name: OTTLA_SUPER_USERS, value: "User:admin"}

@@ -1,5 +1,6 @@
-# Clients log in with passwords or API keys, and may do what access control lists allow. Needs components/tls, and first the user admin with
-# the password in the secret ottla-admin: see "Production" in docs/guides/operations.md.
+# Clients authenticate with passwords or API keys, and ACLs authorize their requests. Requires components/tls. Before
+# you enable this component, create the user admin and store its password in the Secret ottla-admin. See "Production" in
+# docs/guides/operations.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,6 @@
-# Nodes answer only those that hold the cluster's secrets: ottla-broker-secret with the key broker.secret, and for controllers
-# ottla-controller-secret with the key controller.secret. Brokers must not have the second: it gives a vote.
+# Nodes accept internal requests only from peers that hold the cluster's shared secrets. All nodes need the Secret
+# ottla-broker-secret with the key broker.secret. Controllers also need ottla-controller-secret with the key
+# controller.secret. Brokers must not have the controller secret, because it allows its holder to vote in the quorum.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,5 +1,7 @@
-# The certificates of nodes, for clusters with cert-manager: kubectl -n ottla apply -f k8s/components/node-tls/cert-manager.yaml
-# An authority of the cluster's own vouches for them. It keeps its key, so that nodes with old and new certificates believe each other.
+# Node certificates for clusters that run cert-manager:
+#   kubectl -n ottla apply -f k8s/components/node-tls/cert-manager.yaml
+# A dedicated certificate authority (CA) signs the certificates. The CA keeps its private key on renewal, so that nodes
+# with old and new certificates trust each other.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata: {name: ottla-self}
@@ -28,7 +30,8 @@ spec:
   secretName: ottla-controller-internal-tls
   dnsNames: ["*.controller-internal"]
   usages: [digital signature, server auth, client auth]
-  privateKey: {algorithm: ECDSA, encoding: PKCS8, rotationPolicy: Always} # `ottla` reads only this encoding
+  # The `ottla` CLI reads only the PKCS8 encoding.
+  privateKey: {algorithm: ECDSA, encoding: PKCS8, rotationPolicy: Always}
   issuerRef: {name: ottla-internal}
 ---
 apiVersion: cert-manager.io/v1

@@ -1,4 +1,5 @@
-# A PodMonitor with which the Prometheus Operator scrapes every node. Requires the operator's custom resource definitions.
+# A PodMonitor with which the Prometheus Operator scrapes every node. Requires the operator's custom resource
+# definitions.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -12,7 +12,8 @@ spec:
             - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_CERTIFICATE, value: /run/secrets/tls/tls.crt}
             - {name: SPRING_SSL_BUNDLE_PEM_WEB_KEYSTORE_PRIVATEKEY, value: /run/secrets/tls/tls.key}
             - {name: SPRING_SSL_BUNDLE_PEM_WEB_RELOADONUPDATE, value: "true"}
-            # For `ottla` inside the pod, which k8s/rollout runs: nothing leaves the pod there.
+            # The plaintext loopback listener is for the `ottla` commands that k8s/rollout runs inside the pod. Their
+            # traffic does not leave the pod.
             - {name: OTTLA_LISTENERS, value: "CLIENT://0.0.0.0:8082,CONFLUENT://127.0.0.1:8083,INTERNAL://0.0.0.0:9090"}
             - {name: OTTLA_LISTENER_SECURITY_PROTOCOL_MAP, value: "CONFLUENT:PLAINTEXT"}
             - {name: OTTLA_SERVER, value: "http://127.0.0.1:8083"}

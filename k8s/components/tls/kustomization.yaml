@@ -1,5 +1,6 @@
-# Clients talk TLS with the certificate in the secret ottla-tls (tls.crt, tls.key; as cert-manager writes it), which is renewed without a
-# restart. Its names: ottla, ottla.NAMESPACE, ottla.NAMESPACE.svc, and those that clients outside use.
+# Enables TLS for clients. The certificate is in the Secret ottla-tls (tls.crt and tls.key, as cert-manager writes
+# them). It must be valid for ottla, ottla.NAMESPACE, ottla.NAMESPACE.svc and the host names that external clients use.
+# Brokers load a renewed certificate without a restart.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

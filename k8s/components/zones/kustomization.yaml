@@ -1,4 +1,5 @@
-# For clusters with three zones or more: the pods of each role are spread over three zones. A pod that would break this rule stays Pending.
+# For clusters with three zones or more: the pods of each role are spread over three zones. A pod that would break this
+# rule stays Pending.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -4,7 +4,7 @@ metadata:
   name: broker
 spec:
   replicas: 1
-  updateStrategy: {type: RollingUpdate} # nobody else could be disturbed
+  updateStrategy: {type: RollingUpdate} # The cluster has no other node that a restart could disrupt.
   template:
     spec:
       affinity: null

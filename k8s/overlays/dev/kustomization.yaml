@@ -1,4 +1,5 @@
-# One node that is controller and broker: kubectl apply -k k8s/overlays/dev. For trying things out: a restart interrupts clients.
+# Runs a single node that is both controller and broker: kubectl apply -k k8s/overlays/dev
+# This overlay is for experiments, because a restart interrupts clients.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -11,7 +12,8 @@ configMapGenerator:
 patches:
   - target: {kind: StatefulSet, name: broker}
     path: combined-node.yaml
-  # What belongs to controllers of their own, and budgets: one node can only be drained by stopping it.
+  # Delete the resources of the dedicated controllers. Also delete the disruption budgets, because a drain has to stop
+  # the only node.
   - target: {name: controller|controller-internal|ottla-controller}
     patch: |
       $patch: delete

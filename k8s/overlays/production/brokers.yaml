@@ -8,12 +8,14 @@ spec:
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution: null
-          # Never two on a host: it would take a majority, or all replicas of a partition, with it.
+          # Two pods of this role never share a host, because the loss of that host would take down a majority of the
+          # controllers or all replicas of a partition.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: ottla, app.kubernetes.io/component: broker}
-      # Evenly over the zones there are; components/zones makes it a rule where there are three.
+      # Pods are spread evenly over the available zones. With three zones, components/zones makes this a hard
+      # requirement.
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
@@ -23,7 +25,8 @@ spec:
       containers:
         - name: broker
           resources:
-            # 45 % is heap, for requests under way; the rest keeps the newest records in the page cache, for followers and consumers.
+            # The heap takes 45% of the memory and holds in-flight requests. The rest keeps the newest records in the
+            # page cache for followers and consumers.
             requests: {cpu: "2", memory: 4Gi}
             limits: {memory: 4Gi}
   volumeClaimTemplates:
@@ -33,6 +36,7 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         volumeMode: Filesystem
-        # A class of yours: block storage near the node, allowVolumeExpansion, volumeBindingMode WaitForFirstConsumer.
+        # You must provide this StorageClass. Use block storage close to the node, with allowVolumeExpansion and
+        # volumeBindingMode WaitForFirstConsumer.
         storageClassName: ottla
         resources: {requests: {storage: 500Gi}}

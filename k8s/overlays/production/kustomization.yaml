@@ -1,5 +1,5 @@
-# Three controllers and three brokers for data that matters, in the namespace ottla: see "Production" in docs/guides/operations.md for the secrets,
-# the certificates and the storage class that it needs first.
+# Runs three controllers and three brokers for production data in the namespace ottla. The Secrets, certificates and
+# StorageClass must exist first. See "Production" in docs/guides/operations.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: ottla
@@ -10,7 +10,7 @@ components:
   - ../../components/node-secrets
   - ../../components/node-tls
   - ../../components/tls
-# Better by digest: kustomize edit set image ottla=registry.example.com/ottla@sha256:...
+# Prefer to pin the image by digest: kustomize edit set image ottla=registry.example.com/ottla@sha256:...
 images:
   - name: ottla
     newTag: 0.2.0

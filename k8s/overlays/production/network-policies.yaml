@@ -1,4 +1,5 @@
-# Clients carry the label ottla-client, in whatever namespace; metrics are fetched from the namespace monitoring. The kubelet always may.
+# Client pods must have the label ottla-client and can be in any namespace. Metrics can be scraped from the namespace
+# monitoring. The kubelet always has access.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -138,7 +138,7 @@ class RolloutTest {
     kubernetes.lags("broker-102");
     Run run = rollout(3);
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.said()).contains("gave up waiting: the cluster can do without broker-101",
+    assertThat(run.said()).contains("gave up waiting: broker-101 can be restarted safely",
         "orders:0 would lose its leader");
     assertThat(kubernetes.restarted()).isEmpty();
   }
