@@ -62,18 +62,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The groups of one partition of the offsets topic, for one leadership of this broker: calls are carried out one after
- * the other, and answered when what they rest on is committed. Calls that wait for a change take no thread. Any thread.
+ * Runs the coordinator of one partition of the offsets topic for one leader epoch of this broker. Requests execute one
+ * at a time, and each response is sent once the records that it depends on are committed. A request that waits for a
+ * group change does not occupy a thread. Thread-safe.
  */
 final class CoordinatorShard {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShard.class);
   /**
-   * How long a member's next call waits for word whether the client has the answer of its last poll. A client calls
-   * again when it has, so the word is on its way, or the broker that would send it is gone: then the poll delivers the
-   * same records again.
+   * How long a member's next request waits for the confirmation of its last poll. A client sends its next request after
+   * it has received the poll's response, so either the confirmation is in flight or the broker that served the poll has
+   * failed. In the second case, the next poll delivers the same records again.
    */
   private static final long CONFIRMATION_MS = 500;
-  /** Word that has not come by then does not come. */
+  /** A confirmation that has not arrived after this time is considered lost. */
   private static final long FORGOTTEN_MS = 60_000;
   private static final long FAILURE_LOG_INTERVAL_MS = 10_000;
 
@@ -83,7 +84,7 @@ final class CoordinatorShard {
   private final GroupCoordinator groups;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition confirmation = lock.newCondition();
-  /** Members whose last poll delivered something, until it is known whether the client has it. */
+  /** The members whose last poll delivered records that are not confirmed yet, each with the time of the delivery. */
   private final Map<MemberName, Long> unconfirmed = new HashMap<>();
   private final Map<String, List<PendingCall>> waiting = new HashMap<>();
   private List<Runnable> answers = new ArrayList<>();
@@ -93,10 +94,10 @@ final class CoordinatorShard {
   private record MemberName(String group, String member) {}
 
   /**
-   * It refuses calls until {@link #load} is done.
+   * Creates a shard that rejects requests until {@link #load} has completed.
    *
-   * @param rebalances counts how often a member came, went, or got other partitions
-   * @param memory is charged with the state of the groups; the caller closes it
+   * @param rebalances counts how often a member joins, leaves, or has its assignment changed
+   * @param memory the account that is charged with the state of the groups; the caller must close it
    */
   CoordinatorShard(Leadership leadership, GroupSettings settings, Supplier<Now> time, LongAdder rebalances,
       GroupMemory.Account memory) {
@@ -107,16 +108,17 @@ final class CoordinatorShard {
         new OffsetsLog(leadership, () -> time.get().epochMs()), settings, memory);
   }
 
-  // ---- life
+  // ---- lifecycle
 
   int epoch() {
     return leadership.epoch();
   }
 
   /**
-   * Replays the partition, and gives up as soon as the state does not fit into memory. Call it once; it blocks.
+   * Replays the partition's log, and aborts as soon as the state does not fit into memory. This method blocks and must
+   * be called only once.
    *
-   * @return false if it gave up for that reason
+   * @return false if the load was aborted for lack of memory
    */
   boolean load(BooleanSupplier fits) {
     long beganMs = time.get().monotonicMs();
@@ -136,7 +138,8 @@ final class CoordinatorShard {
       close();
       return true;
     } catch (RuntimeException e) {
-      // Another version of this program may read it: these groups have no coordinator until one leads the partition.
+      // Another broker version may be able to read the log. These groups have no coordinator until such a broker leads
+      // the partition.
       LOG.error("event=groups_not_loaded partition={} epoch={} reason=\"{}\"", leadership, epoch(), e.getMessage(), e);
       return true;
     }
@@ -161,8 +164,8 @@ final class CoordinatorShard {
   }
 
   /**
-   * Closes the shard so that its memory can be freed, and returns its last list of groups; null, and no change, if it
-   * is not serving.
+   * Closes the shard so that its memory can be freed, and returns its final list of groups. If the shard is not serving
+   * requests, returns null and leaves the shard open.
    */
   @Nullable
   Answer<List<GroupDescription.Summary>> closeForUnloading() {
@@ -184,7 +187,7 @@ final class CoordinatorShard {
     return new GroupRecord(key == null ? new byte[0] : key, record.value());
   }
 
-  /** Whether another one has to take its place, though this broker may still lead. */
+  /** Returns whether the shard is closed. If this broker still leads the partition, a new shard must replace it. */
   boolean isClosed() {
     lock.lock();
     try {
@@ -194,20 +197,20 @@ final class CoordinatorShard {
     }
   }
 
-  /** The leadership is over. */
+  /** Closes the shard when the leadership ends, and fails all waiting requests. */
   void close() {
     lock.lock();
     try {
       groups.close();
       List<PendingCall> left = waiting.values().stream().flatMap(List::stream).toList();
       waiting.clear();
-      left.forEach(this::carryOut); // they are told so
+      left.forEach(this::carryOut); // the closed coordinator rejects them
     } finally {
       unlock();
     }
   }
 
-  /** Time has gone on, or topics have changed. */
+  /** Applies the latest metadata, runs the coordinator's timer if {@code tick} is set, and resumes waiting requests. */
   void update(KnownTopics known, boolean tick) {
     lock.lock();
     try {
@@ -250,7 +253,7 @@ final class CoordinatorShard {
     }
   }
 
-  /** What has waited long enough is told how things are. */
+  /** Completes each request whose wait has timed out with the group's current state. */
   private void answerOverdue() {
     long nowMs = time.get().monotonicMs();
     List<PendingCall> due = waiting.values().stream().flatMap(List::stream).filter(call -> call.isDue(nowMs)).toList();
@@ -260,9 +263,11 @@ final class CoordinatorShard {
     });
   }
 
-  // ---- calls
+  // ---- requests
 
-  /** Carries out a call when its turn has come. */
+  /**
+   * Executes a request under the shard's lock. A member's request first waits for the confirmation of its last poll.
+   */
   CompletableFuture<Object> call(GroupCall<?> call, KnownTopics known) throws InterruptedException {
     PendingCall pending = new PendingCall(call, time.get().monotonicMs() + call.waitMs());
     lock.lockInterruptibly();
@@ -310,7 +315,7 @@ final class CoordinatorShard {
     }
   }
 
-  /** Whether a call that waits for something has not got it yet. */
+  /** Returns whether the request is a long poll whose condition is not met yet. */
   private static boolean isUnchanged(GroupCall<?> call, Object value) {
     return switch (call) {
       case AwaitAssignment _ -> value instanceof Assignment assignment && !assignment.complete();
@@ -327,8 +332,8 @@ final class CoordinatorShard {
   }
 
   /**
-   * Lets calls look again that wait in groups where something has changed. What they take or give up changes the group
-   * in turn.
+   * Re-executes the waiting requests of all groups that have changed. These requests may acquire or release partitions,
+   * which changes the group again.
    */
   private void resumeChanged() {
     for (Set<String> changed = groups.takeChangedGroups(); !changed.isEmpty(); changed = groups.takeChangedGroups()) {
@@ -342,7 +347,7 @@ final class CoordinatorShard {
     }
   }
 
-  /** Releases the lock, then gives the answers that have been decided. */
+  /** Releases the lock, and then sends the responses that were prepared under it. */
   private void unlock() {
     List<Runnable> decided = answers;
     answers = new ArrayList<>();
@@ -391,7 +396,7 @@ final class CoordinatorShard {
     if (answer.result() instanceof Accepted<?>(Set<?> allowed) && !allowed.isEmpty()) {
       unconfirmed.put(new MemberName(deliver.group(), deliver.member()), now.monotonicMs());
     }
-    // the poll does not wait for another assignment any more
+    // The poll has ended, so stop its wait for a new assignment.
     waiting.getOrDefault(deliver.group(), List.of()).stream()
         .filter(call -> call.call() instanceof AwaitChange wait && wait.poll() == deliver.poll()).toList()
         .forEach(call -> {

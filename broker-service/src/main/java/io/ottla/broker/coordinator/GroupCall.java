@@ -18,11 +18,11 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a broker asks of a group's coordinator. The same record goes all the way, as JSON where the coordinator is
- * another broker, so names stay as they are. What each does is said at the methods of
- * {@link io.ottla.broker.group.GroupCoordinator}.
+ * A request from a broker to a group's coordinator. If the coordinator is on another broker, the record is sent as
+ * JSON, so its names must not change. The methods of {@link io.ottla.broker.group.GroupCoordinator} document each
+ * operation.
  *
- * @param <A> the answer
+ * @param <A> the type of the response
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "call")
 @JsonSubTypes({@JsonSubTypes.Type(value = GroupCall.CreateMember.class, name = "create"),
@@ -45,115 +45,116 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = GroupCall.DescribeGroup.class, name = "describe-group"),
     @JsonSubTypes.Type(value = GroupCall.DeleteGroup.class, name = "delete-group")})
 public sealed interface GroupCall<A> {
-  /** Stands for the epoch of a broker that does not know its own yet. */
+  /** The placeholder epoch of a broker that does not know its broker epoch yet. */
   long NO_BROKER = 0;
 
-  /** The group, whose name says which coordinator is asked. */
+  /** Returns the group id, which determines the coordinator that receives the request. */
   String group();
 
-  /** How long the coordinator may wait for something to change before it answers. */
+  /** Returns how long the coordinator may wait for a change before it responds. */
   default long waitMs() {
     return 0;
   }
 
   /**
-   * Whether the response grows with the stored state, so that it must be charged to the memory budget. Such a call
-   * changes nothing.
+   * Returns whether the response grows with the stored state and must therefore be charged to the memory budget. Such
+   * requests are read-only.
    */
   default boolean hasLargeResponse() {
     return this instanceof Committed || this instanceof DescribeGroup || this instanceof ListGroups;
   }
 
   /**
-   * A call for one member. It takes its turn: the client must have the answer of the member's last poll, or not get it
-   * any more.
+   * A request on behalf of one member. The coordinator delays it until the response to the member's last poll has
+   * either reached the client or is considered lost.
    */
   sealed interface OfMember<A> extends GroupCall<A> {
     String member();
   }
 
-  /** A member comes. */
+  /** Adds a member to a group. */
   record CreateMember(String group, String member, MemberSettings settings) implements OfMember<Assignment> {}
 
-  /** A member goes. */
+  /** Removes a member from its group. */
   record DeleteMember(String group, String member) implements OfMember<Boolean> {}
 
-  /** A member with its settings. */
+  /** Returns a member's description, including its settings. */
   record DescribeMember(String group, String member) implements OfMember<MemberDescription> {}
 
-  /** Replaces what a member reads. */
+  /** Replaces a member's subscription. */
   record Subscribe(String group, String member, Subscription subscription) implements OfMember<Assignment> {}
 
-  /** What a member reads, as soon as it has all that it is to have. */
+  /** Returns a member's assignment as soon as it is complete, or after {@code waitMs}. */
   record AwaitAssignment(String group, String member, long waitMs) implements OfMember<Assignment> {}
 
   /**
-   * Begins a poll.
+   * Starts a poll.
    *
-   * @param poll its name, chosen at random: the same again is the same poll
-   * @param server the epoch of the broker that serves it, whose polls end with it
-   * @param withinMs when it must have ended; the member's session goes on meanwhile
-   * @param received the last poll whose response the client has, if the client names it; see {@link Poll#checksReceipt}
+   * @param poll the poll's random id; a request with the same id is a retry of the same poll
+   * @param server the epoch of the broker that serves the poll; the poll ends if that broker goes out of service
+   * @param withinMs the time within which the poll must end; the member's session does not expire during this time
+   * @param received the id of the last poll whose response the client received, if the client specifies it; see
+   *     {@link Poll#checksReceipt}
    */
   record BeginPoll(String group, String member, long poll, long server, long withinMs, @Nullable Long received)
       implements
         OfMember<Poll> {}
 
   /**
-   * A poll waits for another assignment than it has.
+   * Waits, on behalf of an open poll, until the member's assignment changes.
    *
-   * @param epoch of the one it has
+   * @param epoch the epoch of the assignment that the poll currently uses
    */
   record AwaitChange(String group, String member, long poll, long epoch, long waitMs) implements GroupCall<Poll> {}
 
   /**
-   * Ends a poll; the answer are the partitions whose records the client may have. If there are any, {@link Confirm}
-   * follows.
+   * Ends a poll and returns the partitions whose records may be sent to the client. If there are any, a {@link Confirm}
+   * request follows.
    */
   record Deliver(String group, String member, long poll, List<Read> read)
       implements
         GroupCall<SortedSet<TopicIdPartition>> {}
 
-  /** Records of one partition that were read for a poll. */
+  /** The range of records that a poll has read from one partition. */
   record Read(TopicIdPartition partition, Position from, Position next) {}
 
   /**
-   * The answer of a poll has gone to the client.
+   * Reports whether the response to a poll was sent to the client.
    *
-   * @param received false when it certainly did not arrive
+   * @param received false if the response certainly did not reach the client
    */
   record Confirm(String group, String member, long poll, boolean received) implements GroupCall<Boolean> {}
 
-  /** A member is to read on elsewhere. */
+  /** Sets a member's position in some of its partitions. */
   record Seek(String group, String member, List<Target> targets) implements OfMember<Assignment> {}
 
-  /** Where to read on in a partition. */
+  /** The position to seek to in one partition. */
   record Target(TopicPartition partition, Position position) {}
 
-  /** The reset policy has found where to begin. */
+  /** Sets the start positions that a member's offset reset policy has chosen. */
   record StartAt(String group, String member, List<Start> starts) implements GroupCall<Assignment> {}
 
-  /** Where to begin in a part of an assignment. */
+  /** The start position for one partition of an assignment. */
   record Start(Part part, Position position) {}
 
-  /** Commits offsets of a member. */
+  /** Commits the given offsets on behalf of a member. */
   record Commit(String group, String member, List<OffsetCommit> offsets) implements OfMember<Boolean> {}
 
-  /** Commits all that was delivered to a member. */
+  /** Commits the offsets of all records that were delivered to a member. */
   record CommitDelivered(String group, String member) implements OfMember<Boolean> {}
 
   /**
-   * Commits without a member.
+   * Commits offsets for a group without acting as one of its members.
    *
-   * @param user the authenticated user whose half of the memory limit applies, if any
+   * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
    */
   record CommitForGroup(String group, List<OffsetCommit> offsets, @Nullable String user) implements GroupCall<Boolean> {
-    /** A commit that counts for no user. */
+    /** Creates a commit that is not charged to any user. */
     public CommitForGroup(String group, List<OffsetCommit> offsets) {
       this(group, offsets, null);
     }
 
-    /** Returns this commit for a user. */
+    /** Returns a copy of this commit that is charged to the given user. */
     public CommitForGroup by(@Nullable String principal) {
       return new CommitForGroup(group, offsets, principal);
     }
@@ -165,32 +166,32 @@ public sealed interface GroupCall<A> {
    * @param withStarts whether to include start positions; an older coordinator ignores this and returns only commits
    */
   record Committed(String group, boolean withStarts) implements GroupCall<List<OffsetCommit>> {
-    /** Returns only commits. */
+    /** Creates a request for committed offsets only, without start positions. */
     public Committed(String group) {
       this(group, false);
     }
   }
 
-  /** Deletes a group's offsets in a topic that none of its members reads. */
+  /** Deletes a group's offsets for a topic, provided that no member consumes the topic. */
   record DeleteOffsets(String group, String topic) implements GroupCall<Boolean> {}
 
   /**
-   * All groups of some partitions of the offsets topic. The broker must coordinate each of them, so that none is left
-   * out.
+   * Lists the groups in some partitions of the offsets topic. The request fails unless the broker coordinates all of
+   * these partitions, so that no group is omitted.
    *
-   * @param partitions their numbers
+   * @param partitions the partition numbers
    */
   record ListGroups(List<Integer> partitions) implements GroupCall<List<GroupDescription.Summary>> {
-    /** No group in particular. */
+    /** Returns an empty id, because the request is not for a specific group. */
     @Override
     public String group() {
       return "";
     }
   }
 
-  /** A group with its members. */
+  /** Describes a group and its members. */
   record DescribeGroup(String group) implements GroupCall<GroupDescription> {}
 
-  /** Deletes a group in which no member reads. */
+  /** Deletes a group, provided that none of its members is consuming. */
   record DeleteGroup(String group) implements GroupCall<Boolean> {}
 }

@@ -46,18 +46,16 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.TreeSet;
 
-/**
- * Calls for coordinators, and their answers, between brokers. Fields that are not known here are ignored. Any thread.
- */
+/** The JSON codec for coordinator requests and responses between brokers. Unknown fields are ignored. Thread-safe. */
 public final class GroupCallJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy().addMixIn(Subscription.class, Typed.class);
-  /** The serializer's buffers, their concatenation, and the frame. */
+  /** A large response is in memory three times: in the serializer's buffers, their concatenation, and the frame. */
   private static final int COPIES = 3;
 
   private GroupCallJson() {
   }
 
-  /** How a subscription is told from others; the core knows nothing of JSON. */
+  /** A Jackson mix-in with the type tags of subscriptions, which keeps JSON annotations out of the group package. */
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "to")
   @JsonSubTypes({@JsonSubTypes.Type(value = Subscription.None.class, name = "nothing"),
       @JsonSubTypes.Type(value = Subscription.Names.class, name = "names"),
@@ -66,15 +64,16 @@ public final class GroupCallJson {
   @JsonIgnoreProperties("shared")
   private interface Typed {}
 
-  /** A call, or an answer. */
+  /** Serializes a request or a response. */
   public static JsonNode write(Object value) {
     return MAPPER.valueToTree(value);
   }
 
   /**
-   * Returns a response that is serialized without a tree, and charges the buffers for it first.
+   * Returns a node that serializes the response without building a JSON tree. The buffers for the serialization are
+   * charged to {@code memory} first.
    *
-   * @throws io.ottla.common.error.OttlaException BUSY if the budget has no memory for them
+   * @throws io.ottla.common.error.OttlaException BUSY if the buffers do not fit into the memory budget
    */
   public static JsonNode writeLarge(Object response, HeldMemory memory) {
     long[] bytes = {0};

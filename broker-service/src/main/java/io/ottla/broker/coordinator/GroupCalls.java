@@ -2,15 +2,15 @@ package io.ottla.broker.coordinator;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Takes calls to the coordinators of one broker. Any thread that may wait a moment. */
+/** Sends requests to the group coordinators on one broker. Thread-safe; the calling thread may block briefly. */
 @FunctionalInterface
 public interface GroupCalls {
   /**
-   * Calls a group's coordinator once. The answer fails with an {@link io.ottla.common.error.OttlaException} only:
-   * NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS when another broker, or another moment, is the right one. Its
-   * dependents must be short.
+   * Sends a request to a group's coordinator, without retries. The future fails only with an
+   * {@link io.ottla.common.error.OttlaException}. NOT_COORDINATOR means that the request must go to another broker, and
+   * COORDINATOR_LOAD_IN_PROGRESS that it must be retried later. Callbacks on the future must be short.
    *
-   * @param timeoutMs when to give up on another broker, beside what the call itself waits for
+   * @param timeoutMs how long to wait for a remote broker, in addition to the request's own wait time
    */
   <A> CompletableFuture<A> call(GroupCall<A> call, long timeoutMs);
 }

@@ -32,16 +32,17 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a coordinator for each partition of the offsets topic that this broker leads, from soon after the leadership
- * begins until it ends. One thread looks after them: it follows the metadata, and ends sessions. That thread takes no
- * lock of a partition itself, because a hung disk can block the holder; it starts {@link PartitionTasks}. Any thread.
+ * Runs a group coordinator for each partition of the offsets topic that this broker leads. A coordinator starts shortly
+ * after the leadership begins and stops when it ends. One background thread applies metadata changes and expires
+ * sessions. That thread never takes a partition's lock, because a hung disk can block the lock's holder; it delegates
+ * the work to {@link PartitionTasks}. Thread-safe.
  */
 public final class GroupCoordinatorService implements GroupCalls, MetadataListener, AutoCloseable {
   private static final long TICK_MS = 1_000;
-  /** How exactly calls that wait at a coordinator are answered in time. */
+  /** The interval of the background thread, and thus the precision of the timeouts of waiting requests. */
   private static final long LOOK_MS = 250;
   private static final long MINUTE_MS = 60_000;
-  /** Each load holds a page of the log in memory. */
+  /** Limits memory use, because each load holds one page of the log in memory. */
   private static final int CONCURRENT_LOADS = 8;
   /**
    * A load starts without a permit after this time, so a hung disk does not keep the groups of other disks from
@@ -70,9 +71,9 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private long tickedMs;
 
   /**
-   * Starts no thread yet.
+   * Creates the service without starting its thread.
    *
-   * @param leaderships this broker's leadership of a partition, if it has one
+   * @param leaderships returns this broker's leadership of a partition, or null if the broker is not the leader
    * @param memory the budget for the state of all groups that this broker coordinates
    */
   public GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
@@ -97,7 +98,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     thread.start();
   }
 
-  /** To be told after the replicas, so that they have their new roles. */
+  /** Must be called after the replicas have applied the delta, so that they already have their new roles. */
   @Override
   public void onDelta(MetadataDelta delta) {
     known = known.after(delta);
@@ -117,7 +118,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     }
   }
 
-  /** Begins and ends coordinators as leaderships do, and lets all know what is new. */
+  /** Starts and stops coordinators to match this broker's leaderships, and passes the latest metadata to each one. */
   void look() {
     KnownTopics now = known;
     TopicImage topic = now.image().offsetsTopic().orElse(null);
@@ -174,7 +175,8 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
 
   /** Starts to load a partition that has no coordinator in memory. */
   private void load(TopicIdPartition id, MetadataImage image, BooleanSupplier fits) {
-    Leadership leadership = leaderships.apply(id); // asked again, now that the old coordinator writes nothing more
+    // Read the leadership again, now that the old coordinator has stopped writing.
+    Leadership leadership = leaderships.apply(id);
     if (leadership == null || closed) {
       return;
     }
@@ -192,7 +194,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
         loads.release(permitted ? 1 : 0);
       }
       if (before != null) {
-        before.close(); // only now, so that its bytes count toward the limits during the load
+        before.close(); // closed after the load, so that its bytes count toward the limits until then
       }
       news.release();
     });
@@ -212,7 +214,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     return (int) partitions.values().stream().filter(OffsetsPartition::isUnloaded).count();
   }
 
-  /** Returns a view for monitoring, whose calls do not cause a partition to be loaded or to stay in memory. */
+  /** Returns a view for monitoring. Its requests neither load a partition nor keep it in memory. */
   public GroupCalls forMonitoring() {
     return new GroupCalls() {
       @Override
@@ -222,7 +224,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     };
   }
 
-  /** How often a member of a group here came, went, or got other partitions. */
+  /** Returns how often a member of a group on this broker has joined, left, or had its assignment changed. */
   public long rebalances() {
     return rebalances.sum();
   }
@@ -245,7 +247,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     return route(call, true);
   }
 
-  @SuppressWarnings("unchecked") // each call is answered with the type that it declares
+  @SuppressWarnings("unchecked") // each response has the type that its request declares
   private <A> CompletableFuture<A> route(GroupCall<A> call, boolean fromClient) {
     KnownTopics now = known;
     if (call instanceof GroupCall.ListGroups list) {
@@ -262,7 +264,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
         new OttlaException(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."));
   }
 
-  @SuppressWarnings("unchecked") // what the call declares
+  @SuppressWarnings("unchecked") // the result has the type that the request declares
   private CompletableFuture<List<Object>> list(GroupCall.ListGroups call, KnownTopics now) {
     List<CompletableFuture<Object>> parts = call.partitions().stream().map(one -> call(call, one, now, false)).toList();
     CompletableFuture<List<Object>> all = new CompletableFuture<>();
@@ -294,7 +296,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     }
   }
 
-  /** Ends all coordinators. */
+  /** Stops the background thread and closes all coordinators. */
   @Override
   public void close() {
     closed = true;
@@ -303,14 +305,14 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     partitions.values().forEach(OffsetsPartition::close);
   }
 
-  /** Which topics a consumer may read. */
+  /** Decides which topics a consumer is authorized to read. */
   @FunctionalInterface
   public interface ReadRights {
     /**
-     * Whether it may read this one.
+     * Returns whether the consumer may read the topic.
      *
-     * @param image what the metadata say of rights
-     * @param consumer its settings, which say whose it is
+     * @param image the current security metadata, including the ACLs
+     * @param consumer the consumer's settings, which identify its owner
      */
     boolean allow(SecurityImage image, MemberSettings consumer, String topic);
   }

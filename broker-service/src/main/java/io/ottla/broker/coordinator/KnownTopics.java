@@ -12,11 +12,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What coordinators know of the metadata.
+ * The metadata snapshot that the group coordinators use.
  *
- * @param image the newest
- * @param topics the same object for as long as no topic comes, goes or grows, and no right changes
- * @param rights which topics consumers may read
+ * @param image the latest metadata image
+ * @param topics the topics of the image. The instance is reused until a topic is created, deleted or given more
+ *     partitions, or the security metadata or cluster settings change
+ * @param rights decides which topics a consumer may read
  */
 record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
 
@@ -33,13 +34,19 @@ record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
     return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), rights), rights);
   }
 
-  /** Whether a broker still serves clients; one that is newer than the image does. */
+  /**
+   * Returns whether the broker with this epoch still serves clients. An epoch newer than the image counts as in
+   * service.
+   */
   boolean isInService(long brokerEpoch) {
     return brokerEpoch == GroupCall.NO_BROKER || brokerEpoch > image.index() || image.brokers().values().stream()
         .anyMatch(broker -> broker.brokerEpoch() == brokerEpoch && broker.active());
   }
 
-  /** Topics of an image. Compared by identity. Patterns do not match the internal topic; who names it gets it. */
+  /**
+   * The topics of one metadata image, compared by identity. Patterns never match the offsets topic, but a consumer can
+   * subscribe to it by name.
+   */
   private static final class ImageTopics implements Topics {
     private final MetadataImage image;
     private final ReadRights rights;

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * A partition of the offsets topic, as its coordinator writes it.
+ * The {@link GroupLog} that appends a coordinator's records to its partition of the offsets topic.
  *
- * @param timeMs the time for records
+ * @param timeMs supplies the record timestamps
  */
 record OffsetsLog(Leadership leadership, LongSupplier timeMs) implements GroupLog {
-  /** With the largest record of a group well below what the topic takes. */
+  /** The target batch size. Even with the largest group record, a batch stays well below the topic's size limit. */
   private static final int BATCH_BYTES = 512 * 1024;
   private static final int FIRST_BYTES = 512;
 
@@ -34,7 +34,9 @@ record OffsetsLog(Leadership leadership, LongSupplier timeMs) implements GroupLo
     return append(batch, end);
   }
 
-  /** @param before end of the batches that went before, -1 if this is the first */
+  /**
+   * @param before the end offset of the preceding batches of this append, or -1 for the first batch
+   */
   private long append(BatchBuilder batch, long before) {
     try {
       long end = leadership.append(batch.build());

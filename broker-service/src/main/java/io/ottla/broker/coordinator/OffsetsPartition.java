@@ -10,14 +10,14 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition of the offsets topic that this broker leads, for one load of its groups. The groups are in memory unless
- * {@link PartitionSwapper} has unloaded them. Thread-safe.
+ * A partition of the offsets topic that this broker leads. Each load of the partition's groups creates a new instance.
+ * The groups are in memory unless {@link PartitionSwapper} has unloaded them. Thread-safe.
  */
 final class OffsetsPartition {
   private final Leadership leadership;
   private final GroupMemory.Account memory;
   private volatile @Nullable CoordinatorShard shard;
-  /** The groups as they were when they were unloaded; null if the partition was never loaded completely. */
+  /** The list of groups at the time of unloading; null if the partition was never loaded completely. */
   private volatile @Nullable Answer<?> lastList;
   private volatile boolean loading = true;
   private volatile boolean closed;
@@ -36,7 +36,9 @@ final class OffsetsPartition {
     return leadership.epoch();
   }
 
-  /** Loads the groups, or leaves the partition unloaded as soon as they do not fit. Blocks. */
+  /**
+   * Loads the groups, blocking until done. If they do not fit into memory, aborts and leaves the partition unloaded.
+   */
   void load(BooleanSupplier fits) {
     CoordinatorShard groups = shard;
     if (groups != null && !groups.load(() -> !closed && fits.getAsBoolean())) {
@@ -46,7 +48,7 @@ final class OffsetsPartition {
     loading = false;
   }
 
-  /** Drops the groups from memory. To their consumers this looks like a change of the coordinator. */
+  /** Evicts the groups from memory. To their consumers, this looks like a coordinator failover. */
   void unload() {
     CoordinatorShard groups = shard;
     Answer<?> list = groups == null ? null : groups.closeForUnloading();
@@ -67,12 +69,12 @@ final class OffsetsPartition {
     return shard == null;
   }
 
-  /** Whether a client has sent a request while the partition was unloaded. */
+  /** Returns whether a client has sent a request while the partition was unloaded. */
   boolean isRequested() {
     return requested;
   }
 
-  /** Whether the size and the groups of an unloaded partition are known. */
+  /** Returns whether the size and the group list of an unloaded partition are known. */
   boolean isMeasured() {
     return lastList != null;
   }
@@ -85,7 +87,7 @@ final class OffsetsPartition {
     return usedMs;
   }
 
-  /** Whether the coordinator has failed and must be loaded again. */
+  /** Returns whether the coordinator has failed and must be loaded again. */
   boolean hasFailed() {
     CoordinatorShard groups = shard;
     return groups != null && groups.isClosed();
@@ -117,7 +119,7 @@ final class OffsetsPartition {
       pending.give(list, leadership);
     } else {
       pending.fail(new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-          "The group's coordinator is loading. It has more group state than fits into its memory. Retry the request."));
+          "The group's coordinator is loading. Its group state does not all fit into memory. Retry the request."));
     }
     return pending.answer();
   }

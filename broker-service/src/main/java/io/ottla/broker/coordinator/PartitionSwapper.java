@@ -31,12 +31,12 @@ final class PartitionSwapper {
           .filter(partition -> !partition.isUnloaded() && partition.bytes() > 0)
           .map(partition -> Map.entry(partition.usedMs(), partition)) // the time may change during the sort
           .sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
-      // The most recently used partition stays whatever its size, or its groups could never be deleted.
+      // The most recently used partition stays loaded regardless of its size, so that its groups can be deleted.
       for (int i = 0; i < loaded.size() - 1 && !memory.canKeepLoaded(0); i++) {
         loaded.get(i).unload();
       }
       if (!memory.canKeepLoaded(0) && loaded.stream().filter(partition -> !partition.isUnloaded()).count() > 1) {
-        return Optional.empty(); // a partition cannot be unloaded before it serves
+        return Optional.empty(); // a partition cannot be unloaded until its coordinator is serving
       }
     }
     return unloaded(partitions, OffsetsPartition::isRequested)

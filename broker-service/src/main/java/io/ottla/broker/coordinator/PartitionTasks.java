@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
 /**
- * A bulkhead for the upkeep of the partitions of the offsets topic, which can block on a hung disk. Each partition has
- * at most one task in flight, and the caller waits for the tasks only for a short time. Thread-safe.
+ * A bulkhead for maintenance tasks on the partitions of the offsets topic, which can block on a hung disk. Each
+ * partition has at most one task in flight, and the caller waits only briefly for the tasks. Thread-safe.
  */
 final class PartitionTasks {
   private final Executor executor;
@@ -22,8 +22,8 @@ final class PartitionTasks {
   }
 
   /**
-   * Runs the task for each partition that has none in flight. A task that outlasts the wait continues in the
-   * background.
+   * Runs the task for each given partition that has no task in flight. A task that is still running when the caller
+   * stops waiting continues in the background.
    */
   void run(Collection<Integer> partitions, IntConsumer task) {
     CountDownLatch remaining = new CountDownLatch(partitions.size());

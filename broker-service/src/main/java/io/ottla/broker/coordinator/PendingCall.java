@@ -8,13 +8,15 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import java.util.concurrent.CompletableFuture;
 
-/** A call at its coordinator, until it is answered. */
+/** A request that its coordinator has received but not yet responded to. */
 final class PendingCall {
   private final GroupCall<?> call;
   private final long deadlineMs;
   private final CompletableFuture<Object> answer = new CompletableFuture<>();
 
-  /** @param deadlineMs when it waits no longer for something to change */
+  /**
+   * @param deadlineMs the time at which the request stops waiting for a group change
+   */
   PendingCall(GroupCall<?> call, long deadlineMs) {
     this.call = call;
     this.deadlineMs = deadlineMs;
@@ -28,18 +30,18 @@ final class PendingCall {
     return answer;
   }
 
-  /** Whether nobody waits for it any more, or only for any answer. */
+  /** Returns whether the request should stop waiting, because its future is already done or its deadline has passed. */
   boolean isDue(long nowMs) {
     return answer.isDone() || nowMs >= deadlineMs;
   }
 
-  /** Gives an answer out, once nothing that it rests on can be lost. */
+  /** Completes the request with this result once the records that the result depends on are committed. */
   void give(Answer<?> decided, Leadership leadership) {
     leadership.committed(decided.offset()).thenAccept(committed -> {
       if (!committed || !(decided.appended() || leadership.isCertain())) {
         fail(decided.appended()
-            ? new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator changed before the answer.")
-            : new OttlaException(ErrorCode.NOT_COORDINATOR, "This broker may not coordinate the group any more."));
+            ? new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator changed before the request was committed, so the outcome is unknown.")
+            : new OttlaException(ErrorCode.NOT_COORDINATOR, "This broker may no longer be the group's coordinator."));
         return;
       }
       switch (decided.result()) {

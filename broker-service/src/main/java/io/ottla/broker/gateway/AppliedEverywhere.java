@@ -19,9 +19,9 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.time.MonotonicClock;
 
 /**
- * Acknowledges a change of the metadata once every broker in service has applied it, so that a client's next request
- * finds the change in force on any broker. A broker that does not answer is waited for until it is fenced; when it
- * comes back it first catches up.
+ * A barrier that waits until every unfenced broker has applied a metadata change, so that a client's next request sees
+ * the change on any broker. An unresponsive broker is waited for until it is fenced or the wait times out. A fenced
+ * broker catches up with the metadata before it serves clients again.
  */
 public final class AppliedEverywhere {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedEverywhere.class);
@@ -33,17 +33,16 @@ public final class AppliedEverywhere {
   private final Peers peers;
   private final MonotonicClock clock;
 
-  /** Asks other brokers. */
+  /** Queries how far other brokers have applied the metadata log. */
   @FunctionalInterface
   public interface Peers {
     /**
-     * Whether the broker at an INTERNAL endpoint has applied an entry, or does so within that time; false also when it
-     * does not answer.
+     * Completes with true if the broker at this INTERNAL endpoint has applied the entry at {@code index}, or applies it
+     * within {@code maxWaitMs}. Completes with false otherwise, including when the broker does not respond.
      */
     CompletableFuture<Boolean> haveApplied(Endpoint at, long index, long maxWaitMs);
   }
 
-  /** Knows the brokers from {@code view}. */
   public AppliedEverywhere(BrokerView view, Peers peers, MonotonicClock clock) {
     this.view = view;
     this.peers = peers;
@@ -51,14 +50,14 @@ public final class AppliedEverywhere {
   }
 
   /**
-   * Waits, but not for ever: the change is committed, and a broker that has not applied it yet asks the controllers
-   * when a request names something unknown.
+   * Waits until all unfenced brokers have applied the entry at this index. A timeout is not an error: the change is
+   * committed, and a lagging broker queries the controllers when a request names something that it does not know.
    */
   void await(long index) {
     long deadlineMs = clock.millis() + PATIENCE_MS;
     Set<Integer> done = new HashSet<>(Set.of(view.brokerId()));
     try {
-      // The others are asked while this broker itself applies it.
+      // Query the other brokers while this broker applies the change.
       Map<Integer, CompletableFuture<Boolean>> asked = ask(view.image(), index, done);
       view.awaitIndex(index, Duration.ofMillis(PATIENCE_MS));
       note(asked, done);
@@ -78,7 +77,7 @@ public final class AppliedEverywhere {
     }
   }
 
-  /** Asks the brokers in service that have not said yes. */
+  /** Queries the unfenced brokers that have not yet confirmed the change. */
   private Map<Integer, CompletableFuture<Boolean>> ask(MetadataImage image, long index, Set<Integer> done) {
     Map<Integer, CompletableFuture<Boolean>> asked = new HashMap<>();
     for (BrokerRegistration broker : image.brokers().values()) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * that topic. Every request is idempotent, so it is retried after an unknown outcome.
  */
 public final class ClusterGroupGateway implements GroupGateway {
-  /** Longer than another broker takes to lead the partition and to load its groups. */
+  /** The total time for retries. It exceeds the time that a new leader needs to take over and load its groups. */
   private static final long PATIENCE_MS = 10_000;
   private static final long ATTEMPT_MS = 5_000;
   /** The time between two checks for a new coordinator while a response is outstanding. */
@@ -46,10 +46,10 @@ public final class ClusterGroupGateway implements GroupGateway {
   private final BooleanSupplier clientWaits;
 
   /**
-   * @param local the coordinators on this broker, null while it starts
-   * @param peers a peer's coordinators by its INTERNAL endpoint
-   * @param clientWaits whether the client is still connected. A client that has disconnected may have sent a newer
-   *     request, which an older one must not overwrite
+   * @param local supplies the coordinators on this broker, or null while the broker starts
+   * @param peers returns the coordinators of the broker at an INTERNAL endpoint
+   * @param clientWaits returns whether the client is still connected. A client that has disconnected may have sent a
+   *     newer request, which an older request must not overwrite
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
       Function<Endpoint, GroupCalls> peers,
@@ -63,7 +63,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // what the call declares
+  @SuppressWarnings("unchecked") // the result has the type that the request declares
   public <A> A call(GroupCall<A> call) {
     if (call instanceof GroupCall.Committed && view.image().offsetsTopic().isEmpty()) {
       return (A) List.of(); // a query does not create the topic
@@ -86,7 +86,7 @@ public final class ClusterGroupGateway implements GroupGateway {
     return repeat(new GroupCall.ListGroups(List.of()), this::groups);
   }
 
-  @SuppressWarnings("unchecked") // what the call declares
+  @SuppressWarnings("unchecked") // the result has the type that the request declares
   private <A> A repeat(GroupCall<A> call, Function<MetadataImage, A> attempt) {
     long deadlineMs = clock.millis() + PATIENCE_MS;
     OttlaException unknown = null;
@@ -97,7 +97,7 @@ public final class ClusterGroupGateway implements GroupGateway {
         return attempt.apply(image);
       } catch (OttlaException e) {
         if (unknown != null && isGone(call, e.code())) {
-          return (A) Boolean.TRUE; // by an earlier attempt
+          return (A) Boolean.TRUE; // an earlier attempt performed the deletion
         }
         boolean refused = e.code().outcome() == Outcome.REFUSED;
         unknown = refused ? unknown : e;
@@ -141,7 +141,7 @@ public final class ClusterGroupGateway implements GroupGateway {
         () -> !epoch(view.image(), partition).equals(epoch(image, partition)));
   }
 
-  /** Asks each broker that coordinates groups once, all at the same time. */
+  /** Lists all groups by sending one request to each coordinating broker in parallel. */
   private List<GroupDescription.Summary> groups(MetadataImage image) {
     SortedMap<Integer, List<Integer>> coordinators = coordinators(image);
     try {
@@ -153,11 +153,11 @@ public final class ClusterGroupGateway implements GroupGateway {
           .sorted(Comparator.comparing(GroupDescription.Summary::group)).toList();
     } catch (OttlaException e) {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
-          "Some groups are not known now, since their coordinator cannot be asked: " + e.getMessage());
+          "Cannot list all groups, because a coordinator is unavailable: " + e.getMessage());
     }
   }
 
-  /** The brokers that lead partitions of the offsets topic, and which. */
+  /** Returns the partitions of the offsets topic, grouped by the id of their leader. */
   private static SortedMap<Integer, List<Integer>> coordinators(MetadataImage image) {
     SortedMap<Integer, List<Integer>> byLeader = new TreeMap<>();
     image.offsetsTopic().ifPresent(topic -> {
@@ -173,13 +173,16 @@ public final class ClusterGroupGateway implements GroupGateway {
     long deadlineMs = clock.millis() + timeoutMs;
     while (!Futures.await(response, LOOK_MS)) {
       if (clock.millis() >= deadlineMs || isObsolete.getAsBoolean()) {
-        throw new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator does not answer.");
+        throw new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator did not respond.");
       }
     }
     return Futures.result(response);
   }
 
-  /** The partition of the offsets topic that the group belongs to. */
+  /**
+   * Returns the group's partition of the offsets topic. If that topic does not exist yet, the method throws; it creates
+   * the topic first unless the request needs an existing group.
+   */
   private TopicIdPartition partition(GroupCall<?> call, MetadataImage image) {
     Optional<TopicImage> topic = image.offsetsTopic();
     if (topic.isEmpty()) {
@@ -188,7 +191,7 @@ public final class ClusterGroupGateway implements GroupGateway {
         throw new OttlaException(ErrorCode.GROUP_ID_NOT_FOUND, "Consumer group not found.");
       }
       admin.administer(new CreateOffsetsTopicRequest());
-      throw new OttlaException(ErrorCode.NOT_COORDINATOR, "The first consumer group is being made room for.");
+      throw new OttlaException(ErrorCode.NOT_COORDINATOR, "The offsets topic is being created. Retry the request.");
     }
     return new TopicIdPartition(topic.get().id(),
         GroupCoordinator.partitionOf(call.group(), topic.get().partitions().size()));

@@ -51,12 +51,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Produce and read from this broker: records are placed ({@link ProduceRequest}), joined into batches per partition
- * ({@link PartitionBatcher}) and sent to the leader ({@link InFlightBatch}), here or elsewhere. Any thread that may
- * block.
+ * Serves the produce and fetch requests that this broker receives. Produced records are assigned to partitions
+ * ({@link ProduceRequest}), batched per partition ({@link PartitionBatcher}) and sent to the local or remote leader
+ * ({@link InFlightBatch}). Thread-safe; methods block.
  */
 public final class ClusterRecordGateway implements RecordGateway {
-  /** A read beyond the end waits for records that do not exist yet, so infrequent checks are enough. */
+  /** The poll interval of a read beyond the log end. Its records do not exist yet, so infrequent checks are enough. */
   private static final long BEYOND_END_POLL_MS = 50;
   private static final int NO_LEADER_EPOCH = -1;
 
@@ -72,11 +72,12 @@ public final class ClusterRecordGateway implements RecordGateway {
   private final Map<TopicIdPartition, PartitionBatcher> batchers;
 
   /**
-   * @param local the partitions this broker leads, null while it starts
-   * @param peers a peer's partitions by its INTERNAL endpoint and the callers that requests to it must name
-   * @param producerIds under which batches are sent, so that they can be sent again
-   * @param queued told how many nanoseconds each batch has waited for its turn
-   * @param loop for sending small batches
+   * @param local supplies the partitions that this broker leads, or null while the broker starts
+   * @param peers returns the partitions of the broker at an INTERNAL endpoint, for requests on behalf of the given
+   *     callers
+   * @param producerIds the source of the producer ids that make batch retries idempotent
+   * @param queued receives each batch's queue time in nanoseconds
+   * @param loop the event loop that sends small batches
    */
   public ClusterRecordGateway(BrokerView view, Supplier<@Nullable PartitionService> local,
       BiFunction<Endpoint, List<Caller>, PartitionService> peers,
@@ -106,7 +107,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.queued = shared.queued;
   }
 
-  /** Returns a gateway that shares this one's batches, and names these callers in the requests that it forwards. */
+  /** Returns a gateway that forwards requests on behalf of these callers. It shares its batchers with this gateway. */
   public RecordGateway forCallers(List<Caller> callers) {
     return new ClusterRecordGateway(this, callers);
   }
@@ -224,7 +225,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private static void requireId(String topic, @Nullable UUID wanted, UUID id) {
     if (wanted != null && !wanted.equals(id)) {
       throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "Topic " + topic + " with id " + wanted
-          + " was deleted. The topic that has the name now has offsets of its own; read it from offset=earliest, with "
+          + " was deleted. The new topic of that name has different offsets; read it from offset=earliest, with "
           + "topic_id="
           + id + ".");
     }
@@ -262,7 +263,9 @@ public final class ClusterRecordGateway implements RecordGateway {
     return router.pollsEnded();
   }
 
-  /** @param all whether to read also the partitions that the command does not name */
+  /**
+   * @param all whether to also read the partitions that the command does not list
+   */
   private TopicRead topicRead(TopicReadCommand command, boolean all, HeldMemory memory) {
     TopicImage topic = topic(view.image(), command.topic());
     requireId(command.topic(), command.topicId(), topic.id());
@@ -316,7 +319,9 @@ public final class ClusterRecordGateway implements RecordGateway {
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic " + name + " not found."));
   }
 
-  /** @param before the bytes that the memory held before these batches, which are released */
+  /**
+   * @param before the bytes that {@code memory} held before the fetch; the memory of the fetched batches is released
+   */
   private static ReadResult page(ReadCommand command, UUID topicId, ReadOutcome.Ok found, long before,
       HeldMemory memory) {
     RecordPage page = new RecordPage(command.maxBytes(), command.maxRecords(), memory);
@@ -335,10 +340,13 @@ public final class ClusterRecordGateway implements RecordGateway {
     }
   }
 
-  /** A leader verifies checksums when it reads, so the corruption happened in transit. */
+  /**
+   * Creates the error for a corrupt batch. The leader verifies checksums on read, so the corruption happened in
+   * transit.
+   */
   private static OttlaException damagedOnTheWay(ReadOutcome.Ok found) {
     return new OttlaException(ErrorCode.STORAGE_ERROR,
-        "The records from offset " + found.startOffset() + " on arrived damaged from their leader; read them again.");
+        "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the read.");
   }
 
   private PartitionBatcher batcher(TopicIdPartition partition) {
@@ -346,7 +354,7 @@ public final class ClusterRecordGateway implements RecordGateway {
         key -> new PartitionBatcher(key, router, sender, producerIds, limits, queued));
   }
 
-  /** Whether at least that many requests wait for a batch to one partition; for tests. */
+  /** Returns whether at least {@code count} requests are queued for the partition. Visible for testing. */
   boolean waiting(TopicIdPartition partition, int count) {
     PartitionBatcher batcher = batchers.get(partition);
     return batcher != null && batcher.waiting() >= count;

@@ -49,7 +49,7 @@ public final class ControllerAdminGateway implements AdminGateway {
   private final @Nullable List<Caller> clients;
 
   /**
-   * @param random chooses topic ids; used by many threads at once
+   * @param random generates topic ids; must be thread-safe
    * @param clients the callers that the controller must authorize, or null if there are none
    */
   public ControllerAdminGateway(ControllerCalls controllers, BrokerView view, AppliedEverywhere applied,

@@ -7,12 +7,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Blocking waits of a request's thread. */
+/** Helpers that block a request's thread on a future. */
 public final class Futures {
   private Futures() {
   }
 
-  /** Waits for at most this long, and returns whether the future has completed, normally or not. */
+  /** Waits at most {@code maxWaitMs}, and returns whether the future has completed, normally or exceptionally. */
   public static boolean await(CompletableFuture<?> future, long maxWaitMs) {
     try {
       future.get(maxWaitMs, TimeUnit.MILLISECONDS);

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Creates gateways that act for given callers. The gateways authorize nothing, so protocol adapters must not use them.
- * They name the callers in every request that they forward, and the receiving node authorizes that request again. An
- * empty list stands for the broker itself. Thread-safe.
+ * Creates gateways that act on behalf of given callers. The gateways perform no authorization, so protocol adapters
+ * must not use them directly. They include the callers in every request that they forward, and the receiving node
+ * authorizes that request again. An empty list of callers means the broker itself. Thread-safe.
  */
 public interface GatewayFactory {
   RecordGateway records(List<Caller> callers);

@@ -1,8 +1,10 @@
 package io.ottla.broker.gateway;
 
 /**
- * @param maxBatchBytes largest batch a lane makes of several requests
- * @param leaderWaitMs how long a read without a wait of its own may look for a leader
+ * The batching and timeout limits of the record gateway.
+ *
+ * @param maxBatchBytes the maximum size of a batch that combines several requests
+ * @param leaderWaitMs how long a read may wait for the partition to have a leader, even if its own timeout is shorter
  */
 public record GatewayLimits(int batchesInFlightPerPartition, int maxBatchBytes, int leaderWaitMs) {
   public static GatewayLimits standard(int messageMaxBytes) {

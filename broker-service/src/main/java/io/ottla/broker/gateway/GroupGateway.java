@@ -6,29 +6,31 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Consumer groups through any broker: calls go to the group's coordinator, wherever that is. Any thread that may block.
+ * The consumer group operations, which any broker serves by routing each request to the group's coordinator.
+ * Thread-safe; methods block.
  */
 public interface GroupGateway {
   /**
-   * Calls the coordinator, and repeats what may be repeated until one serves, for some seconds.
+   * Sends a request to the coordinator. Retriable failures are retried for several seconds.
    *
-   * @throws io.ottla.common.error.OttlaException with the coordinator's refusal
+   * @throws io.ottla.common.error.OttlaException if the coordinator rejects the request
    */
   <A> A call(GroupCall<A> call);
 
   /**
-   * Calls the coordinator once, for callers that have more to wait for. Fails with an
-   * {@link io.ottla.common.error.OttlaException}.
+   * Sends a request to the coordinator asynchronously and without retries, so that the caller can also wait for other
+   * events. The future fails with an {@link io.ottla.common.error.OttlaException}.
    */
   <A> CompletableFuture<A> begin(GroupCall<A> call);
 
-  /** The epoch of this broker, with which its polls end. */
+  /** Returns this broker's epoch. The polls that this broker serves end when that epoch goes out of service. */
   long brokerEpoch();
 
   /**
-   * All groups by name, from every coordinator.
+   * Returns the groups of all coordinators, sorted by name.
    *
-   * @throws io.ottla.common.error.OttlaException LEADER_NOT_AVAILABLE when one cannot be asked for some seconds
+   * @throws io.ottla.common.error.OttlaException LEADER_NOT_AVAILABLE if a coordinator stays unavailable for several
+   *     seconds
    */
   List<GroupDescription.Summary> groups();
 

@@ -50,7 +50,7 @@ public final class LeaderRouter {
     this.callers = callers;
   }
 
-  /** Returns a router that names these callers in the requests that it forwards. */
+  /** Returns a router that forwards requests on behalf of these callers. */
   public LeaderRouter forCallers(List<Caller> others) {
     return new LeaderRouter(view, local, peers, clock, polls, others);
   }
@@ -80,7 +80,10 @@ public final class LeaderRouter {
     return clock.millis();
   }
 
-  /** Completes with the first of these futures, or when polls end. A caller that stops waiting must complete it. */
+  /**
+   * Returns a future that completes when any of these futures completes or {@link #endPolls} is called. A caller that
+   * stops waiting must complete the returned future.
+   */
   public CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> answers) {
     return polls.any(answers);
   }
@@ -107,7 +110,7 @@ public final class LeaderRouter {
             answer = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
           }
           yield Futures.await(answer, remaining(deadlineMs) + ANSWER_GRACE_MS) ? answer.join()
-              : new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not answer in time.");
+              : new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time.");
         }
       };
       // A read changes nothing, so it is also retried after an unknown outcome.
@@ -148,8 +151,8 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns whether a new leader may accept a rejected request. Disk space, and memory that the client itself holds, do
-   * not become free while the client waits.
+   * Returns whether a rejected request should be retried, because a new leader may accept it. STORAGE_FULL and BUSY are
+   * not retried: neither disk space nor the memory that the request itself holds is freed while the client waits.
    */
   public static boolean mayTryAgain(ErrorCode code) {
     return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
@@ -157,8 +160,9 @@ public final class LeaderRouter {
   }
 
   /**
-   * Returns whether to retry after an unknown outcome. An internal error would recur. A gap in the sequence can come
-   * from a broker that does not know yet that it was deposed and elected again, and lacks the batches in between.
+   * Returns whether to retry after an unknown outcome. An internal error is not retried, because it would recur. A
+   * sequence gap after an unknown outcome is retried: it can come from a broker that does not know yet that it was
+   * deposed and re-elected, and that lacks the batches written in between.
    */
   public static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)

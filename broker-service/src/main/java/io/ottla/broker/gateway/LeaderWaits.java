@@ -21,7 +21,7 @@ public final class LeaderWaits {
 
   private record Wait(int leader, UUID topicId, List<ReadPosition> ends) {}
 
-  /** Completes when the leader has new records, or after the timeout. */
+  /** Returns a future that completes when the leader has new records, or after the timeout. */
   public CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
       long maxWaitMs) {
     Wait wait = new Wait(leader, topicId, ends);
@@ -38,7 +38,7 @@ public final class LeaderWaits {
   }
 
   /**
-   * A leader takes long over this answer. Until it comes, or is given up, no other reader needs to wait for that
+   * Marks a leader as slow until this overdue response arrives or fails. Meanwhile, other reads do not wait for that
    * leader.
    */
   public void markSlow(int leader, CompletableFuture<?> answer) {
@@ -51,7 +51,7 @@ public final class LeaderWaits {
     return answer != null && (!answer.isDone() || !unanswered.remove(leader, answer));
   }
 
-  /** Number of waits at leaders; for tests. */
+  /** Returns the number of outstanding waits. Visible for testing. */
   int size() {
     return waits.size();
   }

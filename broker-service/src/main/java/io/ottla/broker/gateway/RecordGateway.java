@@ -22,68 +22,72 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface RecordGateway {
   /**
-   * Writes the records and waits for the acks. Results are in the order of the records; one record's failure does not
-   * fail the others.
+   * Writes the records and waits for the requested acknowledgements. The results are in the order of the records. The
+   * failure of one record does not fail the others.
    *
-   * @param memory holds the records, and takes what the batches need
-   * @throws io.ottla.common.error.OttlaException when the topic is unknown, or there is no memory: nothing was written
+   * @param memory the request's memory, which holds the records and is also charged for the batches
+   * @throws io.ottla.common.error.OttlaException if the topic is unknown or no memory is available; nothing was written
    */
   List<RecordResult> produce(ProduceCommand command, HeldMemory memory);
 
   /**
-   * Reads committed records, waiting for the first as long as the command allows; an empty result is not an error.
+   * Reads committed records from one partition, and waits up to the command's timeout for the first record. An empty
+   * result is not an error.
    *
-   * @param memory holds the records afterwards; if it is short, fewer records are returned
+   * @param memory is charged with the returned records; if memory is low, fewer records are returned
    */
   ReadResult read(ReadCommand command, HeldMemory memory);
 
-  /** As {@link #read}, but the batches are not taken apart; the command's bytes are theirs. */
+  /**
+   * Reads like {@link #read}, but returns whole batches without decoding them. The command's byte limits apply to the
+   * batches.
+   */
   BatchPage readBatches(ReadCommand command, HeldMemory memory);
 
   /**
-   * Reads committed records of all partitions of a topic, waiting for the first as long as the command allows.
+   * Reads committed records from all partitions of a topic, and waits up to the command's timeout for the first record.
    *
-   * @param memory holds the records afterwards; if it is short, fewer records are returned
+   * @param memory is charged with the returned records; if memory is low, fewer records are returned
    */
   TopicReadResult readTopic(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Reads once, only at the positions of the command, and does not wait for a leader. The result lists the unavailable
-   * partitions; if all are unavailable, the method throws.
+   * Reads only the partitions that the command has positions for, without waiting for records or for a leader. The
+   * result lists the unavailable partitions; if all are unavailable, the method throws.
    */
   TopicReadResult look(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Completes when {@link #look} may find new records, when this broker is about to stop, or after the timeout. A
-   * caller that stops waiting must complete the future.
+   * Returns a future that completes when {@link #look} may find new records, when this broker is about to stop, or
+   * after the timeout. A caller that stops waiting must complete the future.
    *
-   * @param command with offsets as positions
+   * @param command a command whose positions are all absolute offsets
    */
   CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs);
 
-  /** Whether this broker is about to stop, so that clients should wait at another broker. */
+  /** Returns whether this broker is about to stop, so that clients should poll another broker. */
   boolean pollsEnded();
 
   /** Returns the readable ranges of partitions of a topic. A partition whose leader does not respond is left out. */
   Map<Integer, PartitionOffsets> ranges(String topic, List<Integer> partitions, HeldMemory memory);
 
-  /** The readable range of a partition, as its leader knows it. */
+  /** Returns the readable offset range of a partition, as reported by its leader. */
   PartitionOffsets offsets(String topic, int partition);
 
   /**
-   * Finds the first committed record at or after a time.
+   * Finds the first committed record whose timestamp is at or after the given time.
    *
-   * @param timestamp milliseconds since 1970, from 0 to {@link
-   *     io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#MAX_TIMESTAMP}
+   * @param timestamp milliseconds since the epoch, from 0 to
+   *     {@link io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#MAX_TIMESTAMP}
    */
   OffsetLookup offsetAt(String topic, int partition, long timestamp);
 
   /**
    * Deletes the records of a partition below an offset.
    *
-   * @param offset the first offset to keep, or -1 to keep nothing of what is committed now
-   * @return the first readable offset from now on
-   * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark
+   * @param offset the first offset to keep, or -1 to delete all records that are currently committed
+   * @return the new log start offset
+   * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE if the offset is beyond the high watermark
    */
   long deleteRecords(String topic, int partition, long offset);
 

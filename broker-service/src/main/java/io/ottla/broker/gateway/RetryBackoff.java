@@ -5,8 +5,9 @@ import io.ottla.common.metadata.MetadataImage;
 import java.time.Duration;
 
 /**
- * The waits between the attempts of one call to a leader. New metadata end a wait, and the next ones are short again: a
- * new leader may learn of its role a moment after this broker does. One thread at a time.
+ * Exponential back-off between the attempts of one request to a leader. A metadata change ends the current wait and
+ * resets the back-off, because a new leader may learn of its role slightly later than this broker does. Not
+ * thread-safe.
  */
 public final class RetryBackoff {
   private static final long FIRST_MS = 5;
@@ -21,8 +22,8 @@ public final class RetryBackoff {
   }
 
   /**
-   * Until there are newer metadata than those of the last attempt, but not for long; false when no time is left to try
-   * again.
+   * Waits until the metadata is newer than that of the last attempt, or until the back-off has elapsed. Returns false
+   * if no time is left for a retry or the thread is interrupted.
    */
   public boolean await(MetadataImage triedUnder, long leftMs) {
     if (leftMs <= 0) {
@@ -31,7 +32,7 @@ public final class RetryBackoff {
     waitMs = triedUnder.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
     index = triedUnder.index();
     try {
-      // Whether they came or not, there is time left: a leader may also answer differently without new metadata.
+      // Retry even if the metadata has not changed, because the leader may still respond differently.
       view.awaitIndex(index + 1, Duration.ofMillis(Math.min(leftMs, waitMs)));
       return true;
     } catch (InterruptedException e) {

@@ -1,6 +1,6 @@
 /**
- * What the client API asks of the cluster: produce, read and administer from any broker, here or forwarded to whoever
- * can.
+ * The produce, fetch, group and admin operations behind the client API. Any broker serves them, either locally or by
+ * forwarding the request to the responsible leader, coordinator or controller.
  */
 @NullMarked
 package io.ottla.broker.gateway;

@@ -26,13 +26,11 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One long poll of a consumer. It reads the assigned partitions until there are records, and agrees with the group's
- * coordinator which of them the client gets. It must be closed in any case, or the consumer cannot poll for a while.
- * Not thread-safe; methods block.
+ * One long poll of a consumer. It reads the assigned partitions until it finds records, and then checks with the
+ * group's coordinator which of them may be sent to the client. The poll must always be closed; otherwise the consumer
+ * cannot poll again until this poll times out. Not thread-safe; methods block.
  *
- * <pre>
- *  read ──► deliver ──► the response is written ──► confirm
- * </pre>
+ * <p>The steps are: {@link #read}, {@link #deliver}, write the response, {@link #confirm}.
  */
 public final class ConsumerPoll implements AutoCloseable {
   /** The time between two checks that the client is still connected and authorized. */
@@ -40,7 +38,7 @@ public final class ConsumerPoll implements AutoCloseable {
   /** The waits at the leaders are renewed after this many checks, because a deposed leader may not respond. */
   private static final int CHECKS_PER_WAIT = 5;
   private static final long RETRY_MS = 50;
-  /** How long to wait for the end of an earlier poll, which may have just lost its client. */
+  /** How long to wait for the consumer's earlier poll to end. That poll's client may have just disconnected. */
   private static final long EARLIER_POLL_MS = 4 * CHECK_MS;
   /** The time that a poll may take in addition to its timeout. */
   private static final long WORK_MS = 30_000;
@@ -65,11 +63,13 @@ public final class ConsumerPoll implements AutoCloseable {
   private @Nullable CompletableFuture<Poll> change;
 
   /**
-   * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
+   * The parameters of a poll.
+   *
+   * @param maxBytes the limit on key and value bytes; at least one record is returned if any is available
    * @param timeoutMs how long to wait for records
-   * @param received the {@link #receiptId} of the last response that the client has, 0 for none, or null if it does not
-   *     name one
-   * @param connected whether the client still waits for the response
+   * @param received the {@link #receiptId} of the last response that the client received, 0 for none, or null if the
+   *     client does not specify it
+   * @param connected returns whether the client is still waiting for the response
    */
   public record Request(String group, String member, ConsumerSettings settings, int maxBytes, int maxRecords,
       int timeoutMs, @Nullable Long received, BooleanSupplier connected) {}
@@ -88,7 +88,7 @@ public final class ConsumerPoll implements AutoCloseable {
   /**
    * Starts the poll, and waits for records.
    *
-   * @param memory holds the records afterwards
+   * @param memory is charged with the returned records
    */
   public List<TopicRecords> read(HeldMemory memory) {
     long before = memory.bytes();
@@ -111,7 +111,7 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** Tells the coordinator that the consumer has processed the records of its previous poll. */
+  /** Starts the poll at the coordinator, which acknowledges the records of the consumer's previous poll. */
   private void begin() {
     long giveUpMs = clock.millis() + EARLIER_POLL_MS;
     while (true) {
@@ -149,7 +149,7 @@ public final class ConsumerPoll implements AutoCloseable {
     }
     if (!planned.isEmpty()) {
       requireClient();
-      resets.addAll(planned); // first, because the outcome of the request may be unknown
+      resets.addAll(planned); // recorded before the request, whose outcome may be unknown
       cursor.assign(reset.apply(request.group(), request.member(), planned));
       // A concurrent seek or rebalance takes precedence over a reset.
       planned.stream().filter(one -> !cursor.isAt(one.part().id(), one.to())).forEach(resets::remove);
@@ -202,23 +202,23 @@ public final class ConsumerPoll implements AutoCloseable {
   private void requireClient() {
     groups.pollCheck(request.group(), given().stream().map(TopicRecords::topic).toList()).run();
     if (!request.connected().getAsBoolean()) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "The client is gone.");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "The client closed the connection.");
     }
   }
 
   /**
-   * Records the delivery at the coordinator. Call it just before the response is written, and {@link #confirm}
+   * Records the delivery at the coordinator. Call this method just before the response is written, and {@link #confirm}
    * afterwards.
    *
-   * @param shown how many of the records, from the first on, the response holds
-   * @return false if the client may have only the records that {@link #given} returns now, because partitions were
-   *     reassigned or the coordinator has changed
+   * @param shown the number of records, counted from the first, that the response contains
+   * @return false if some records were dropped because partitions were reassigned or the coordinator has changed. The
+   *     response may then contain only the records that {@link #given} now returns
    */
   public boolean deliver(int shown) {
     requireClient();
     List<GroupCall.Read> read = cursor.keepFirst(shown);
     Set<TopicIdPartition> allowed = end(read);
-    requireClient(); // the coordinator may have taken long
+    requireClient(); // the coordinator request may have taken a long time
     boolean whole = allowed.size() == read.size();
     if (!whole) {
       cursor.retain((partition, all) -> allowed.contains(partition) ? all.size() : 0);
@@ -234,13 +234,16 @@ public final class ConsumerPoll implements AutoCloseable {
       return allowed;
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.CONCURRENT_POLL) {
-        return Set.of(); // a new coordinator has the records read again
+        return Set.of(); // a new coordinator does not know this poll, so the records will be read again
       }
       throw e;
     }
   }
 
-  /** Returns the id by which the next poll can confirm this response; empty if the coordinator is too old for that. */
+  /**
+   * Returns the id with which the next poll can acknowledge this response; empty if the coordinator's version lacks
+   * support.
+   */
   public OptionalLong receiptId() {
     return checksReceipt ? OptionalLong.of(id) : OptionalLong.empty();
   }
@@ -250,12 +253,14 @@ public final class ConsumerPoll implements AutoCloseable {
     return cursor.assignment().epoch();
   }
 
-  /** The positions that this poll has reset. The client must be informed of them, even if the poll fails afterwards. */
+  /**
+   * Returns the positions that this poll has reset. The client must be informed of them, even if the poll fails later.
+   */
   public List<PositionReset> resets() {
     return List.copyOf(resets);
   }
 
-  /** Returns the records that the client may have. */
+  /** Returns the records that may be sent to the client. */
   public List<TopicRecords> given() {
     return cursor.found();
   }
@@ -276,7 +281,7 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** Without a confirmation, the next poll gets the same records. */
+  /** Ends the poll. Unless {@link #confirm} was called, the next poll returns the same records. */
   @Override
   public void close() {
     confirm(false);
@@ -285,6 +290,6 @@ public final class ConsumerPoll implements AutoCloseable {
     }
   }
 
-  /** Records of one topic; a partition can occur more than once, each time further on. */
+  /** The records of one topic. A partition can occur more than once, in ascending offset order. */
   public record TopicRecords(String topic, UUID topicId, List<PartitionRecords> parts) {}
 }

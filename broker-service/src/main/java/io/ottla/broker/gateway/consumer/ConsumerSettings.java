@@ -6,17 +6,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The settings of a consumer. They are stored with the group member, so that every broker finds them.
+ * The settings of a consumer. They are stored with the group member, so that every broker can read them.
  *
- * @param format the embedded format of its records; opaque to this package
- * @param offsetReset where it starts without a valid offset: {@code earliest}, {@code latest}, {@code none}, or
- *     {@code by_duration:} and a duration
- * @param trimmedReset the policy that applies instead if its offset is below the log start
+ * @param format the embedded format of the consumer's records; opaque to this package
+ * @param offsetReset where the consumer starts if it has no valid offset: {@code earliest}, {@code latest},
+ *     {@code none}, or {@code by_duration:} followed by a duration
+ * @param trimmedReset the policy that applies instead if the consumer's offset is below the log start offset
  * @param minBytes a poll returns as soon as this many bytes are available
- * @param maxRecords the most records that a poll returns
+ * @param maxRecords the maximum number of records that a poll returns
  * @param timeoutMs the default timeout of a poll
- * @param sessionMs its own session timeout, or 0 for that of the cluster
- * @param creation a unique value by which a retried creation recognizes the consumer that it created
+ * @param sessionMs the consumer's session timeout, or 0 for the cluster's default
+ * @param creation a unique value by which a retried create request recognizes the consumer that it has created
  */
 public record ConsumerSettings(String format, String offsetReset, String trimmedReset, int minBytes, int maxRecords,
     int timeoutMs, int sessionMs, boolean autoCommit, String creation) {
@@ -43,7 +43,7 @@ public record ConsumerSettings(String format, String offsetReset, String trimmed
     return value == null ? absent : Integer.parseInt(value);
   }
 
-  /** Returns a copy with other conditions for when a poll returns. */
+  /** Returns a copy with a different {@code minBytes} and {@code timeoutMs}. */
   public ConsumerSettings waiting(int forBytes, int atMostMs) {
     return new ConsumerSettings(format, offsetReset, trimmedReset, forBytes, maxRecords, atMostMs, sessionMs,
         autoCommit, creation);

@@ -24,15 +24,15 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Finds where consumers begin in partitions without an offset, or with one that the log has no longer. Any thread that
- * may block.
+ * Applies a consumer's offset reset policy to partitions in which it has no offset or its offset is out of range.
+ * Thread-safe; methods block.
  */
 public final class OffsetReset {
-  /** Policy that begins so long ago: the duration follows. */
+  /** The prefix of the policy that starts a given duration before the current time. The duration follows the prefix. */
   public static final String BY_DURATION = "by_duration:";
-  /** Policy that refuses to begin anywhere. */
+  /** The policy that fails with an error instead of choosing an offset. */
   public static final String NONE = "none";
-  /** Policy that begins with the first record. */
+  /** The policy that starts at the first record of the log. */
   public static final String EARLIEST = "earliest";
   private static final int PAGE_BYTES = 1 << 20;
 
@@ -40,14 +40,19 @@ public final class OffsetReset {
   private final RecordGateway records;
   private final LongSupplier wallClock;
 
-  /** @param wallClock milliseconds since 1970 */
+  /**
+   * @param wallClock supplies milliseconds since the epoch
+   */
   public OffsetReset(GroupGateway groups, RecordGateway records, LongSupplier wallClock) {
     this.groups = groups;
     this.records = records;
     this.wallClock = wallClock;
   }
 
-  /** Gives a position to the parts of an assignment that have none, except where the leader is not available. */
+  /**
+   * Sets a start position for each assigned partition that has none. Partitions whose leader is unavailable are
+   * skipped.
+   */
   public Assignment begin(String group, String member, ConsumerSettings settings, Assignment assignment) {
     List<Part> parts = assignment.parts().stream().filter(part -> part.position() == null).toList();
     if (parts.isEmpty()) {
@@ -65,9 +70,9 @@ public final class OffsetReset {
   }
 
   /**
-   * Decides where a consumer continues whose offset may be outside the log. Changes nothing.
+   * Computes the reset for a consumer whose offset may be out of range, without applying it.
    *
-   * @return empty if the log has the offset
+   * @return empty if the offset is within the log's range
    * @throws OttlaException ILLEGAL_GROUP_STATE if the consumer's policy is {@code none}
    */
   Optional<PositionReset> plan(ConsumerSettings settings, Part part, long offset) {
@@ -92,7 +97,7 @@ public final class OffsetReset {
     return Optional.of(new PositionReset(part, offset, to));
   }
 
-  /** Moves a consumer as planned, and returns its assignment. */
+  /** Applies the planned resets at the coordinator, and returns the consumer's updated assignment. */
   Assignment apply(String group, String member, List<PositionReset> resets) {
     return groups.call(new GroupCall.StartAt(group, member,
         resets.stream().map(reset -> new GroupCall.Start(reset.part(), new Position(reset.to(), -1))).toList()));
@@ -106,7 +111,9 @@ public final class OffsetReset {
     return policy.equals(EARLIEST) ? OffsetSpec.earliest() : OffsetSpec.latest();
   }
 
-  /** Asks each leader once, or again where it had no room for all of its partitions. */
+  /**
+   * Looks up start positions with one request per leader, and repeats it for partitions that did not fit in a response.
+   */
   private List<GroupCall.Start> starts(String topic, List<Part> parts, OffsetSpec from) {
     List<GroupCall.Start> starts = new ArrayList<>();
     List<Part> left = parts;
@@ -121,12 +128,12 @@ public final class OffsetReset {
     return starts;
   }
 
-  /** The offsets that this means in the partitions that could be asked. */
+  /** Resolves {@code from} to an offset in each partition whose leader is available. */
   private Map<Integer, Long> offsets(String topic, List<Part> parts, OffsetSpec from) {
     List<ReadPosition> positions = parts.stream().map(part -> new ReadPosition(part.id().partition(), from)).toList();
     Map<Integer, Long> offsets = new HashMap<>();
     try {
-      // one record is enough to see where the others begin
+      // A limit of one record is enough, because the result also has the positions of the other partitions.
       TopicReadResult result = records.look(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
           parts.getFirst().id().topicId()), HeldMemory.unlimited());
       result.next().forEach(at -> {
@@ -139,20 +146,20 @@ public final class OffsetReset {
       if (e.code() == ErrorCode.BUSY) {
         throw e;
       }
-      // No leader can be asked now, or the topic is gone: the next poll tries again.
+      // No leader is available, or the topic was deleted. The next poll retries.
     }
     return offsets;
   }
 
   /**
-   * A move of a consumer's position that was outside the partition's log.
+   * The reset of a consumer's position that was out of range.
    *
-   * @param part the partition as the consumer's assignment had it before the move
-   * @param from the offset that the log does not have
+   * @param part the partition as it was in the consumer's assignment before the reset
+   * @param from the offset that was out of range
    * @param to the offset at which the consumer continues
    */
   public record PositionReset(Part part, long from, long to) {
-    /** The form {@code orders-0;from=2;to=10}, which clients parse. */
+    /** Returns the reset in the format {@code orders-0;from=2;to=10}, which clients parse. */
     public String text() {
       return part.topic() + "-" + part.id().partition() + ";from=" + from + ";to=" + to;
     }

@@ -41,7 +41,9 @@ final class PollCursor {
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
 
-  /** A read starts at {@code next} and has found the records before {@code reached}. */
+  /**
+   * The read state of one partition. A read starts at {@code next} and has covered the offsets before {@code reached}.
+   */
   private static final class Place {
     private final Part part;
     private long next;
@@ -58,7 +60,9 @@ final class PollCursor {
     }
   }
 
-  /** @param rotation a random number, not negative, that selects the first topic and partition */
+  /**
+   * @param rotation a non-negative random number that selects the topic and partition to read first
+   */
   PollCursor(RecordGateway records, int maxBytes, int maxRecords, long rotation) {
     this.records = records;
     this.maxBytes = maxBytes;
@@ -100,7 +104,7 @@ final class PollCursor {
     return place != null && place.next == offset;
   }
 
-  /** Moves past the offsets that the last read has found to hold no records. */
+  /** Advances the positions past the offsets in which the last read found no records. */
   void skipGaps() {
     if (found.isEmpty()) {
       places.values().forEach(place -> place.next = place.reached);
@@ -157,7 +161,7 @@ final class PollCursor {
     incomplete |= !result.unavailable().isEmpty();
   }
 
-  /** Returns the requested offsets that a read had to leave. */
+  /** Returns the requested offsets that the read has skipped because they are out of range. */
   private static Map<Part, Long> moved(List<Place> topic, Set<ReadPosition> next) {
     Map<Part, Long> moved = new LinkedHashMap<>();
     topic.stream().filter(place -> !next.contains(place.at(place.next)))
@@ -174,7 +178,7 @@ final class PollCursor {
     return topics;
   }
 
-  /** With a bound on records, a backlog in the first partition would starve the others. */
+  /** Rotates the partitions if the record count is limited, so that a backlog in the first cannot starve the others. */
   private List<Place> rotated(List<Place> topic) {
     List<Place> rotated = new ArrayList<>(topic);
     if (maxRecords != Integer.MAX_VALUE) {
@@ -202,7 +206,9 @@ final class PollCursor {
     return waits;
   }
 
-  /** Keeps only the first records, and returns the partitions in which the position advances. */
+  /**
+   * Keeps only the first {@code count} records, and returns the range read in each partition whose position advances.
+   */
   List<GroupCall.Read> keepFirst(int count) {
     int[] left = {count};
     if (count < count()) {
@@ -226,7 +232,9 @@ final class PollCursor {
     return read;
   }
 
-  /** @param kept returns how many of a partition's first records stay */
+  /**
+   * @param kept returns how many of a partition's records to keep, counted from the first
+   */
   void retain(ToIntBiFunction<TopicIdPartition, PackedRecords> kept) {
     found = found.stream().map(topic -> new TopicRecords(topic.topic(), topic.topicId(), topic.parts().stream()
         .map(part -> new PartitionRecords(part.partition(), part.records().subList(0,
@@ -238,7 +246,9 @@ final class PollCursor {
     return parts().mapToInt(PackedRecords::size).sum();
   }
 
-  /** Each record counts one byte more, because it may have neither key nor value. */
+  /**
+   * Returns the key and value bytes found, plus one byte per record because a record may have neither key nor value.
+   */
   long bytes() {
     return parts().mapToLong(part -> part.payloadBytes() + part.size()).sum();
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Waits of polls. They end with an answer, or all together when this broker is about to stop. A wait that has ended
- * leaves nothing here: thousands of polls come back again and again. Any thread.
+ * Tracks the waits of long polls, so that all of them can be ended when this broker is about to stop. A completed wait
+ * is removed, because thousands of repeated polls would otherwise leak memory. Thread-safe.
  */
 public final class PollWaits {
   private final Map<Long, CompletableFuture<Object>> waits = new ConcurrentHashMap<>();
@@ -16,7 +16,8 @@ public final class PollWaits {
   private volatile boolean ended;
 
   /**
-   * Completes with the first of these answers, even a failure, or when polls end. Whoever waits no longer completes it.
+   * Returns a future that completes when any of these futures completes, even exceptionally, or when {@link #end} is
+   * called. A caller that stops waiting must complete the returned future.
    */
   public CompletableFuture<Object> any(List<? extends CompletableFuture<?>> answers) {
     CompletableFuture<Object> any = new CompletableFuture<>();
@@ -30,7 +31,7 @@ public final class PollWaits {
     return any;
   }
 
-  /** No poll waits from now on. */
+  /** Ends all current and future waits. */
   public void end() {
     ended = true;
     waits.values().forEach(wait -> wait.complete(true));
@@ -40,7 +41,7 @@ public final class PollWaits {
     return ended;
   }
 
-  /** Number of waits; for tests. */
+  /** Returns the number of outstanding waits. Visible for testing. */
   int size() {
     return waits.size();
   }

@@ -7,16 +7,19 @@ import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
- * Whole record batches as they are stored, all of them committed. The first may begin before the offset that was asked
- * for.
+ * A page of whole, committed record batches in their stored format. The first batch may begin before the requested
+ * offset.
  *
- * @param startOffset the offset that was asked for, as a number
- * @param nextOffset where to read on
+ * @param startOffset the requested position, resolved to an offset
+ * @param nextOffset the offset at which the next read continues
  */
 public record BatchPage(ByteBuffer batches, long startOffset, long nextOffset, long highWatermark, long logStartOffset,
     UUID topicId) {
 
-  /** As many batches as hold no more than so many records, and at least one. */
+  /**
+   * Returns a page of the leading batches that together hold at most {@code maxRecords} records, but at least one
+   * batch.
+   */
   public static BatchPage of(ReadOutcome.Ok found, int maxRecords, UUID topicId) {
     long next = found.startOffset();
     long records = 0;

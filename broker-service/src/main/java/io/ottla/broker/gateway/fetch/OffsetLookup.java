@@ -3,10 +3,10 @@ package io.ottla.broker.gateway.fetch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a time begins in a partition.
+ * The result of looking up an offset by timestamp in a partition.
  *
- * @param range what can be read at all
- * @param offset the first record at or after the time, the range's end if there is none
- * @param timestamp that record's own timestamp, null if there is none
+ * @param range the partition's readable offset range
+ * @param offset the offset of the first record at or after the timestamp, or the end of the range if there is none
+ * @param timestamp the timestamp of that record, or null if there is none
  */
 public record OffsetLookup(PartitionOffsets range, long offset, @Nullable Long timestamp) {}

@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stateless read of one partition.
  *
- * @param from where to begin
- * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
- * @param minBytes answer as soon as this much is there
- * @param maxRecords bound on the number of records
- * @param timeoutMs how long to wait for the first record; 0 does not wait
- * @param topicId the topic that the offset belongs to, null for the one that has the name now; another one under the
- *     name is UNKNOWN_TOPIC_ID
- * @param check runs while the read waits, and ends it with an exception
+ * @param from the position at which the read starts
+ * @param maxBytes the limit on key and value bytes; at least one record is returned if any is available
+ * @param minBytes the read returns as soon as this many bytes are available
+ * @param maxRecords the maximum number of records
+ * @param timeoutMs how long to wait for the first record; 0 to return immediately
+ * @param topicId the expected topic id, or null to accept any. If the topic has another id, the read fails with
+ *     UNKNOWN_TOPIC_ID
+ * @param check runs periodically while the read waits, and aborts the read by throwing
  */
 public record ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
     int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
 
-  /** Creates a read without a check. */
+  /** Creates a read without an access check. */
   public ReadCommand(String topic, int partition, OffsetSpec from, int maxBytes, int minBytes, int maxRecords,
       int timeoutMs, @Nullable UUID topicId) {
     this(topic, partition, from, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);

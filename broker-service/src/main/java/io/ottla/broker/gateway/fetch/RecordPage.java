@@ -7,9 +7,12 @@ import io.ottla.common.record.PackedRecords;
 import io.ottla.common.record.RecordCursor;
 import java.util.List;
 
-/** The records of one answer: as many as were asked for, or as there is memory for, but at least one. One thread. */
+/**
+ * Collects the records of one response, up to the request's limits and the available memory. A page always accepts its
+ * first record. Not thread-safe.
+ */
 public final class RecordPage {
-  /** Memory is taken in steps, since all requests share it. */
+  /** Memory is reserved in steps of this size, because all requests share the budget. */
   private static final int STEP = 64 * 1024;
 
   private final int maxBytes;
@@ -29,9 +32,9 @@ public final class RecordPage {
   }
 
   /**
-   * Adds a record; false if it did not, and the page is complete.
+   * Adds a record, or returns false without adding it if the page is full.
    *
-   * @throws io.ottla.common.error.OttlaException BUSY when there is no memory even for the first
+   * @throws io.ottla.common.error.OttlaException BUSY if no memory is available even for the first record
    */
   public boolean add(RecordCursor record) {
     long more = (long) Math.max(0, record.keySize()) + Math.max(0, record.valueSize());
@@ -54,8 +57,8 @@ public final class RecordPage {
   }
 
   /**
-   * The page ends while there is still twice as much room as it has, so that many readers get smaller pages before one
-   * gets none.
+   * Reserves memory for the page. After its first record, the page grows only while the free memory is at least twice
+   * the page's size. Under load, many readers therefore get smaller pages before any reader is rejected.
    */
   private boolean take(long wanted, boolean first) {
     if (first) {
@@ -79,22 +82,22 @@ public final class RecordPage {
     return lastOffset;
   }
 
-  /** Bytes of keys and values. */
+  /** Returns the total size of the keys and values. */
   long bytes() {
     return bytes;
   }
 
-  /** Whether a record found no room. */
+  /** Returns whether a record did not fit or the record limit is reached. */
   boolean isFull() {
     return full || count() == maxRecords;
   }
 
-  /** Memory held for the records so far. */
+  /** Returns the bytes of memory that the page has reserved. */
   long taken() {
     return taken;
   }
 
-  /** Bytes that the records take, about. */
+  /** Returns the estimated heap size of the records in bytes. */
   public long sizeInMemory() {
     return Math.min(taken, size + records.spareBytes());
   }

@@ -28,16 +28,17 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for records of all partitions of a topic: a call to each leader, and another where one partition had more
- * and the others left room. When nothing is there, leaders are asked for news and then read again. A partition that
- * cannot be read keeps its position and holds up no other. One thread, which may block.
+ * A scatter-gather read of all partitions of a topic. It sends one request to each leader, and further requests if a
+ * partition has more records and the page has space left. If there are no records, it waits at the leaders for new
+ * records and reads again. An unavailable partition keeps its position and does not delay the others. Not thread-safe;
+ * methods block.
  */
 public final class TopicRead {
-  /** A leader that has not answered by then is left out this time. */
+  /** A leader that has not responded within this time is skipped in the current round. */
   private static final long SLOW_LEADER_MS = 500;
   /**
-   * A reader that does not come back by itself would take an empty answer for the end, so it waits longer for a slow
-   * leader.
+   * The additional wait for a slow leader in a read without a timeout that has found no records. Such a client does not
+   * retry, and would mistake an empty response for the end of the topic.
    */
   private static final long ONLY_LOOK_MS = 2_000;
   private static final long FIRST_RETRY_MS = 10;
@@ -51,12 +52,12 @@ public final class TopicRead {
   private final HeldMemory memory;
   private final long heldBefore;
   private final RecordPage page;
-  /** All partitions, in the order of their turns. */
+  /** All partitions, in the order in which they are served. */
   private final List<Turn> turns = new ArrayList<>();
   private final List<Run> runs = new ArrayList<>();
   private long batchBytes;
 
-  /** Where the read stands in one partition. */
+  /** The state of the read in one partition. */
   private static final class Turn {
     private final int partition;
     private OffsetSpec next;
@@ -77,14 +78,14 @@ public final class TopicRead {
     }
   }
 
-  /** Records of one partition on the page. */
+  /** The index range on the page that holds consecutive records of one partition. */
   private record Run(int partition, int from, int to) {}
 
   private record LeaderCall(int leader, PartitionService access, List<Turn> turns) {}
 
   /**
-   * @param partitions how many the topic has
-   * @param offsets asks for a partition's readable range
+   * @param partitions the topic's partition count, or 0 to read only the partitions that the command lists
+   * @param offsets returns a partition's readable offset range
    */
   public TopicRead(TopicReadCommand command, UUID topicId, int partitions, LeaderRouter router, LeaderWaits news,
       IntFunction<PartitionOffsets> offsets, HeldMemory memory) {
@@ -111,10 +112,10 @@ public final class TopicRead {
   }
 
   /**
-   * Reads and waits.
+   * Reads records, and waits for new ones if too few are available.
    *
-   * @param waitMs how long for records
-   * @param leaderWaitMs how long for a first leader, when there is none for any partition
+   * @param waitMs how long to wait for records
+   * @param leaderWaitMs how long to wait for a leader if no partition has one
    */
   public TopicReadResult run(long waitMs, long leaderWaitMs) {
     long beginMs = router.nowMs();
@@ -160,7 +161,9 @@ public final class TopicRead {
     return ranges;
   }
 
-  /** Asks the leaders of these partitions once; returns what to say when a position is not in its log any more. */
+  /**
+   * Sends one read to each leader of these partitions. Returns the error for positions that are out of range, or null.
+   */
   private @Nullable OttlaException round(List<Turn> asked) {
     Map<Turn, ReadOutcome> outcomes = outcomes(asked);
     OttlaException lost = null;
@@ -168,7 +171,7 @@ public final class TopicRead {
       if (outcomes.get(turn) instanceof ReadOutcome.Failed(ErrorCode code, String _)
           && (code == ErrorCode.OFFSET_TRIMMED || code == ErrorCode.OFFSET_OUT_OF_RANGE)) {
         String known = lost == null ? "" : lost.getMessage() + " ";
-        lost = new OttlaException(code, page.count() == 0 ? known + goPast(turn, code) : "told by the next read");
+        lost = new OttlaException(code, page.count() == 0 ? known + goPast(turn, code) : "reported by the next read");
       }
     }
     for (Turn turn : asked) {
@@ -178,7 +181,7 @@ public final class TopicRead {
         take(turn, found);
       }
     }
-    memory.hold(heldBefore + page.taken()); // the batches are let go of
+    memory.hold(heldBefore + page.taken()); // releases the memory of the fetched batches
     return lost;
   }
 
@@ -188,7 +191,7 @@ public final class TopicRead {
     OffsetSpec was = turn.next;
     turn.next = new OffsetSpec.At(trimmed ? range.beginning() : range.end());
     return "Offset " + was + " of partition " + turn.partition + (trimmed ? " was removed" : " is beyond the end")
-        + "; the cursor of this answer goes on at " + turn.next + ".";
+        + "; the cursor in this response continues at " + turn.next + ".";
   }
 
   private Map<Turn, ReadOutcome> outcomes(List<Turn> asked) {
@@ -221,7 +224,7 @@ public final class TopicRead {
         if (j < found.size()) {
           outcomes.put(of.get(j), found.get(j));
         } else {
-          of.get(j).hasMore = true; // nobody has looked
+          of.get(j).hasMore = true; // the response does not cover this partition, so it may have records
         }
       }
     }
@@ -235,7 +238,7 @@ public final class TopicRead {
 
   private static List<ReadOutcome> silence(LeaderCall call) {
     return Collections.nCopies(call.turns().size(),
-        new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader does not answer."));
+        new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader did not respond."));
   }
 
   private List<LeaderCall> calls(List<Turn> asked, Map<Turn, ReadOutcome> outcomes) {
@@ -243,7 +246,7 @@ public final class TopicRead {
     if (image.topic(topicId).isEmpty()) {
       throw new OttlaException(ErrorCode.UNKNOWN_TOPIC_ID, "The topic was deleted.");
     }
-    // Others read while this broker does so on this thread.
+    // The local leader sorts last, so that remote leaders work while this thread performs the local read.
     Map<Integer, LeaderCall> calls = new TreeMap<>(
         Comparator.comparing(router::isHere).thenComparing(Comparator.naturalOrder()));
     for (Turn turn : asked) {
@@ -279,21 +282,21 @@ public final class TopicRead {
     turn.hasMore = next < found.highWatermark() && found.batches().hasRemaining();
   }
 
-  /** Compaction may have left nothing of some batches: what comes next is behind them. */
+  /** Returns the offset after the fetched batches, which compaction may have left without records. */
   private static long behind(ReadOutcome.Ok found) {
     return found.batches().hasRemaining()
         ? Math.max(found.startOffset(), RecordBatches.verified(found.batches()).getLast().nextOffset())
         : found.startOffset();
   }
 
-  /** Completes when any partition may have more than up to its position, or at the latest after that time. */
+  /** Returns a future that completes when any partition may have records beyond its position, or after the timeout. */
   public CompletableFuture<Object> news(long maxWaitMs) {
     List<CompletableFuture<?>> ends = new ArrayList<>();
     askForNews(turns, maxWaitMs, ends);
     return router.anyOrPollsEnd(ends);
   }
 
-  /** Until any partition may have more. */
+  /** Waits until any partition may have new records. If a partition is unavailable, waits at most {@code retryMs}. */
   private void awaitNews(long maxWaitMs, long retryMs) {
     List<Turn> quiet = turns.stream().filter(turn -> turn.failure == null)
         .sorted(Comparator.comparingInt(turn -> turn.partition)).toList();
@@ -302,7 +305,7 @@ public final class TopicRead {
     router.awaitAnyOrPollsEnd(ends, reachable < turns.size() ? Math.min(maxWaitMs, retryMs) : maxWaitMs);
   }
 
-  /** Returns how many of the partitions have a leader that was asked. */
+  /** Adds a wait at each leader to {@code ends}, and returns how many of the partitions have a leader. */
   private int askForNews(List<Turn> quiet, long maxWaitMs, List<CompletableFuture<?>> ends) {
     int reachable = 0;
     for (LeaderCall call : calls(quiet, new HashMap<>())) {
@@ -323,7 +326,9 @@ public final class TopicRead {
     return new TopicReadResult(topicId, parts, next(), lost == null ? unavailable : List.of(), lost);
   }
 
-  /** Whoever had something and got no room for it is first next time. */
+  /**
+   * Returns the next positions, starting with a partition whose records did not fit on this page, so that none starves.
+   */
   private List<ReadPosition> next() {
     List<ReadPosition> next = new ArrayList<>(turns.stream().map(Turn::position).toList());
     for (int i = 0; i < turns.size(); i++) {

@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stateless read of all partitions of a topic.
  *
- * @param positions where to begin, in the order in which partitions take their turns
- * @param start where to begin in partitions that have no position
- * @param maxBytes bound on key and value bytes; at least one record is returned when there is one
- * @param minBytes answer as soon as this much is there
- * @param maxRecords bound on the number of records
- * @param timeoutMs how long to wait for the first record of any partition; 0 does not wait
- * @param topicId the topic that the positions belong to, null for the one that has the name now; another one under the
- *     name is UNKNOWN_TOPIC_ID
- * @param check runs while the read waits, and ends it with an exception
+ * @param positions the start positions, in the order in which the partitions are served
+ * @param start the start position for partitions that are not in {@code positions}
+ * @param maxBytes the limit on key and value bytes; at least one record is returned if any is available
+ * @param minBytes the read returns as soon as this many bytes are available
+ * @param maxRecords the maximum number of records
+ * @param timeoutMs how long to wait for the first record of any partition; 0 to return immediately
+ * @param topicId the expected topic id, or null to accept any. If the topic has another id, the read fails with
+ *     UNKNOWN_TOPIC_ID
+ * @param check runs periodically while the read waits, and aborts the read by throwing
  */
 public record TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
     int maxRecords, int timeoutMs, @Nullable UUID topicId, AccessCheck check) {
 
-  /** Creates a read without a check. */
+  /** Creates a read without an access check. */
   public TopicReadCommand(String topic, List<ReadPosition> positions, OffsetSpec start, int maxBytes, int minBytes,
       int maxRecords, int timeoutMs, @Nullable UUID topicId) {
     this(topic, positions, start, maxBytes, minBytes, maxRecords, timeoutMs, topicId, AccessCheck.NONE);

@@ -7,13 +7,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param topicId which topic was read
- * @param records below the high watermarks; a partition can occur more than once, each time further on
- * @param next where to read on in each partition, in the order of their next turns; one that could not be asked is
- *     where it was
- * @param unavailable the partitions that could not be read now, most often for want of a leader
- * @param lost set when a position is not in its partition's log any more; then there are no records, and {@code next}
- *     goes past what is lost
+ * The result of reading several partitions of a topic.
+ *
+ * @param topicId the id of the topic that was read
+ * @param records committed records; a partition can occur more than once, in ascending offset order
+ * @param next the next position of each partition, in the order in which the next read serves them. An unavailable
+ *     partition keeps its position
+ * @param unavailable the partitions that could not be read, usually because they have no leader
+ * @param lost the error if a position is out of range, or null. If set, there are no records, and {@code next} has
+ *     moved that position into the log's range
  */
 public record TopicReadResult(UUID topicId, List<PartitionRecords> records, List<ReadPosition> next,
     List<Integer> unavailable, @Nullable OttlaException lost) {}

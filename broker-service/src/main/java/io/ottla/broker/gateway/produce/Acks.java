@@ -1,12 +1,12 @@
 package io.ottla.broker.gateway.produce;
 
-/** What a produce waits for. */
+/** The acknowledgement that a produce request waits for, as in Kafka's {@code acks} setting. */
 public enum Acks {
-  /** Nothing: the answer carries no offsets. */
+  /** No acknowledgement. The response contains no offsets. */
   NONE(0),
-  /** The leader's append; durable there in {@code sync} mode. */
+  /** The leader has appended the records. In {@code sync} mode, they are durable on the leader. */
   LEADER(1),
-  /** The high watermark has passed the records: durable on every in-sync replica in {@code sync} mode. */
+  /** The high watermark has passed the records. In {@code sync} mode, they are durable on every in-sync replica. */
   ALL(-1);
 
   private final int wireValue;
@@ -15,7 +15,7 @@ public enum Acks {
     this.wireValue = wireValue;
   }
 
-  /** The number used between nodes, as in Kafka. */
+  /** Returns the value that is sent between nodes, which is the same as Kafka's. */
   public int wireValue() {
     return wireValue;
   }

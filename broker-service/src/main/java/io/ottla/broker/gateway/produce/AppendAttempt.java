@@ -10,16 +10,19 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A batch, sent once to the leader of the moment. No thread waits for the answer: {@link #check} ends an attempt that
- * gets none. Any thread.
+ * One attempt to send a batch to the partition's current leader. No thread blocks for the response; {@link #check}
+ * times out an attempt that receives none. Thread-safe.
  */
 final class AppendAttempt {
   /**
-   * What may be sent again is, after this much time without an answer: the connection may be dead without saying so.
+   * An idempotent batch is retried after this time without a response, because the connection may have failed silently.
    */
   private static final long REPEAT_AFTER_MS = 5_000;
 
-  /** A leader that hands over still answers, and its answer is the more certain one. */
+  /**
+   * The minimum age at which a leader change ends an attempt. A leader that transfers leadership still responds, and
+   * its response gives a more certain outcome.
+   */
   private static final long ANSWER_MS = 50;
 
   private final LeaderRouter router;
@@ -30,7 +33,9 @@ final class AppendAttempt {
   private final long untilMs;
   private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
 
-  /** @param repeatable whether the batch is an idempotent producer's, which another leader recognises */
+  /**
+   * @param repeatable whether the batch is idempotent, so that any leader can detect a retry as a duplicate
+   */
   AppendAttempt(LeaderRouter router, TopicIdPartition partition, boolean repeatable, long deadlineMs) {
     this.router = router;
     this.partition = partition;
@@ -53,20 +58,20 @@ final class AppendAttempt {
     return sentUnder;
   }
 
-  /** Completed by one of the broker's own threads, never exceptionally. */
+  /** Returns the future outcome. One of the broker's internal threads completes it, never exceptionally. */
   CompletableFuture<AppendOutcome> outcome() {
     return outcome;
   }
 
   /**
-   * Gives up when the time is over or another leadership has begun: the old leader may stand still, and not say so for
-   * long.
+   * Fails the attempt if it has timed out, or if the batch is idempotent and the leader epoch has changed. The old
+   * leader may be stalled and not respond for a long time.
    */
   void check(long nowMs) {
     if (repeatable && nowMs - sentMs >= ANSWER_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)) {
-      fail(ErrorCode.INDETERMINATE, "The leadership moved before the answer; the records may have been written.");
+      fail(ErrorCode.INDETERMINATE, "The leader changed before it responded; the records may have been written.");
     } else if (nowMs >= untilMs + LeaderRouter.ANSWER_GRACE_MS) {
-      fail(ErrorCode.REQUEST_TIMED_OUT, "The leader did not answer in time; the records may have been written.");
+      fail(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time; the records may have been written.");
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class BatchSender {
   private static final long CHECK_NANOS = 20_000_000;
-  /** As Kafka's {@code linger.ms}: how long ready batches wait for more requests while another batch is in flight. */
+  /** How long ready batches wait for more requests while another batch is in flight, like Kafka's {@code linger.ms}. */
   private static final long LINGER_NANOS = 1_000_000;
 
   private final EventLoop loop;
@@ -30,7 +30,7 @@ public final class BatchSender {
     this.loop = loop;
   }
 
-  /** Records that the batcher has a batch to send. The caller then calls {@link #wakeUp}. */
+  /** Records that the batcher has a batch to send. The caller must then call {@link #wakeUp}. */
   synchronized void schedule(PartitionBatcher batcher) {
     ready.add(batcher);
   }
@@ -48,7 +48,7 @@ public final class BatchSender {
     inFlight.decrementAndGet();
   }
 
-  /** A client that is alone never waits. */
+  /** Returns the linger time. It is 0 if no batch is in flight, so a single client is never delayed. */
   long lingerNanos() {
     return inFlight.get() == 0 ? 0 : LINGER_NANOS;
   }

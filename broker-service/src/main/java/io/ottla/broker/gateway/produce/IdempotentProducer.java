@@ -5,15 +5,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The idempotent producer under whose name one batch at a time of a partition is sent, and sent again until its outcome
- * is known. Sequences go on only behind a batch that was acknowledged; after any other outcome the producer's epoch
- * rises, so that there is never a gap that the leader would refuse, and an attempt that is still on its way somewhere
- * cannot follow a later batch. One thread at a time.
+ * The state of an idempotent producer that has at most one batch in flight to one partition. The batch is retried with
+ * the same identity until its outcome is known. The sequence advances only after an acknowledgement; any other outcome
+ * increments the producer epoch. The leader therefore never sees a sequence gap, and a delayed attempt cannot be
+ * appended after a later batch. Not thread-safe.
  */
 final class IdempotentProducer {
   private static final long NO_ID = -1;
 
-  /** What a batch carries. */
+  /** The producer fields of a batch header. */
   record Identity(long producerId, short epoch, int sequence) {}
 
   private final ProducerIdSource ids;
@@ -26,12 +26,12 @@ final class IdempotentProducer {
     this.ids = ids;
   }
 
-  /** Whether {@link #next} may have to wait for the controllers. */
+  /** Returns whether {@link #next} needs a new producer id, and may therefore block on the controllers. */
   boolean needsId() {
     return producerId == NO_ID || epoch == Short.MAX_VALUE;
   }
 
-  /** The identity of the next batch; null if there are no ids at the moment. */
+  /** Returns the identity for the next batch, or null if no producer id is available. */
   @Nullable
   Identity next() {
     if (open) {
@@ -50,7 +50,7 @@ final class IdempotentProducer {
     return new Identity(producerId, epoch, sequence);
   }
 
-  /** It is not known whether the last batch is written, and no request waits to learn it. */
+  /** Starts a new epoch, because the last batch was not acknowledged and no request is waiting for its outcome. */
   private void abandon() {
     open = false;
     sequence = 0;
@@ -61,14 +61,14 @@ final class IdempotentProducer {
     }
   }
 
-  /** The leader does not accept this producer id any more; the next batch gets a new one. */
+  /** Discards the producer id after the leader has rejected it. The next batch gets a new id. */
   void fenced() {
     ids.rejected(producerId);
     producerId = NO_ID;
     open = false;
   }
 
-  /** The last batch is written, with so many records. */
+  /** Advances the sequence after the leader has acknowledged a batch with this many records. */
   void acknowledged(int records) {
     open = false;
     sequence = Sequence.plus(sequence, records);

@@ -16,20 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A batch from its first attempt to its outcome. When the first attempt succeeds, no thread has waited for it;
- * otherwise a virtual thread tries again, within the requests' time, what certainly had no effect. A batch of an
- * idempotent producer is also sent again when its outcome is unknown: the leader recognises it. Any other is not, since
- * its records might be written twice. Once an attempt's outcome was unknown, only an acknowledgement makes it known.
- * One thread at a time, but for {@link #check}.
+ * Tracks a batch from its first send attempt to its final outcome. If the first attempt succeeds, no thread blocks.
+ * Otherwise, a virtual thread retries until the requests' deadline.
+ *
+ * <p>Any batch is retried after a retriable rejection, which certainly had no effect. Only an idempotent batch is also
+ * retried after an unknown outcome, because the leader detects the duplicate. Once an attempt's outcome is unknown, the
+ * batch's outcome stays unknown unless a retry is acknowledged. Not thread-safe, except for {@link #check}.
  */
 public final class InFlightBatch {
   private static final Logger LOG = LoggerFactory.getLogger(InFlightBatch.class);
   /**
-   * A request whose deadline is at most so much before the batch's waits for the batch's outcome, which may be a
-   * certain one.
+   * A request whose deadline is at most this much earlier than the batch's deadline waits for the batch's outcome,
+   * which may be more certain than a timeout.
    */
   private static final long NEARLY_MS = 500;
-  /** The first new id can come from an old block and be rejected too; the next one comes from a new block. */
+  /** The first new producer id can come from an old block and be rejected too; the next comes from a new block. */
   private static final int MAX_NEW_IDS = 3;
 
   private final LeaderRouter router;
@@ -40,10 +41,12 @@ public final class InFlightBatch {
   private final long sinceMs;
   private volatile @Nullable AppendAttempt attempt;
 
-  /** A batch under one sequence, and its first attempt. */
+  /** A batch that is encoded with one producer identity, and its first attempt. */
   private record Sent(SharedBatch batch, ByteBuffer bytes, boolean idempotent, AppendAttempt first) {}
 
-  /** @param ended told once, when the producer is free for another batch */
+  /**
+   * @param ended called once, when the producer is free for another batch
+   */
   InFlightBatch(LeaderRouter router, TopicIdPartition partition, SharedBatch batch, IdempotentProducer producer,
       Consumer<InFlightBatch> ended) {
     this.router = router;
@@ -66,7 +69,7 @@ public final class InFlightBatch {
     return sinceMs;
   }
 
-  /** Makes the first attempt, and does not wait for its answer. */
+  /** Sends the first attempt without waiting for the response. */
   void start() {
     Sent sent;
     try {
@@ -84,7 +87,7 @@ public final class InFlightBatch {
     });
   }
 
-  /** The slot is free before a client can send its next request. */
+  /** Frees the in-flight slot before it completes the requests, so that a client's next request finds the slot free. */
   private void end(@Nullable AppendOutcome outcome) {
     ended.accept(this);
     if (outcome != null) {
@@ -94,11 +97,11 @@ public final class InFlightBatch {
 
   private AppendOutcome bug(RuntimeException e) {
     LOG.error("event=produce_failed partition={}", partition, e);
-    return new AppendOutcome.Failed(ErrorCode.INTERNAL, "The broker failed; the records may be written.");
+    return new AppendOutcome.Failed(ErrorCode.INTERNAL, "Internal broker error; the records may have been written.");
   }
 
   private Sent send(SharedBatch records) {
-    // A client that does not wait for all replicas has no use for a repetition, and idempotence needs acks=all.
+    // Idempotence requires acks=all, and a client that uses weaker acks does not need idempotent retries.
     IdempotentProducer.Identity identity = records.acks() == Acks.ALL ? producer.next() : null;
     ByteBuffer bytes = records.encode(identity);
     return new Sent(records, bytes, identity != null, attempt(records, bytes, identity != null, records.clients()));
@@ -118,7 +121,7 @@ public final class InFlightBatch {
     return outcome;
   }
 
-  /** The outcome for all requests; null when each has been told one of its own. */
+  /** Retries a failed batch. Returns the outcome for all its requests, or null if each was completed separately. */
   private @Nullable AppendOutcome recover(Sent sent) {
     try {
       AppendOutcome outcome = conclude(sent);
@@ -127,7 +130,7 @@ public final class InFlightBatch {
       if (!ownFault || batch.requests().size() == 1) {
         return outcome;
       }
-      // Refused for what one of them holds: the others shall not suffer for it.
+      // One request may have caused the rejection. Send each request alone, so that the others can succeed.
       for (PendingProduce one : batch.requests()) {
         SharedBatch alone = new SharedBatch(List.of(one));
         AppendOutcome own = conclude(send(alone));
@@ -171,7 +174,8 @@ public final class InFlightBatch {
       }
       if (failed.code().outcome() != Outcome.REFUSED) {
         unknown = failed;
-        // It may be written: who has lost the right meanwhile must not keep the others from learning that.
+        // The batch may have been written. Retry a shared batch on behalf of the broker, so that a client that has
+        // since lost its permission cannot keep the other clients from learning the outcome.
         clients = clients.size() > 1 ? List.of() : clients;
       }
       boolean again = LeaderRouter.mayTryAgain(failed.code())
@@ -183,7 +187,7 @@ public final class InFlightBatch {
     }
   }
 
-  /** Ends the attempt, and the wait of requests, whose time is over. Any thread. */
+  /** Times out the current attempt and any requests whose deadline has passed. May be called from any thread. */
   void check(long nowMs) {
     AppendAttempt current = attempt;
     if (current != null) {
@@ -194,7 +198,7 @@ public final class InFlightBatch {
       if (nowMs >= one.deadlineMs() + graceMs && !one.outcome().isDone()) {
         one.outliveRequest();
         one.outcome().complete(new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT,
-            "The records were sent, but not acknowledged in time; they may be written."));
+            "The records were sent, but not acknowledged in time; they may have been written."));
       }
     }
   }

@@ -13,12 +13,13 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins concurrent produces to one partition into shared batches. While a batch is on its way, requests gather; the
- * next takes all that fit. A batch costs more than a request, so another goes beside it only when it would be large,
- * asks for other acks, has little time, or the first is slow. Any thread.
+ * Combines concurrent produce requests for one partition into shared batches, like Kafka's record accumulator. While a
+ * batch is in flight, new requests queue up, and the next batch takes as many as fit. Batches are expensive, so a
+ * second one is sent concurrently only if it is large, has different acks or is close to its deadline, or if the first
+ * is slow. Thread-safe.
  */
 public final class PartitionBatcher {
-  /** Beside the work on so many bytes a thread costs little, and so does a batch. */
+  /** From this size on, the overhead of an extra thread or batch is small compared with processing the bytes. */
   private static final long LARGE_BYTES = 64 * 1024;
   private static final long SLOW_MS = 50;
 
@@ -29,15 +30,17 @@ public final class PartitionBatcher {
   private final long maxBatchBytes;
   private final ArrayDeque<PendingProduce> waiting = new ArrayDeque<>();
   private final List<InFlightBatch> inFlight = new ArrayList<>(2);
-  /** One for each batch that may still be sent, so that each has one in flight only. */
+  /** The idle producers, one for each free in-flight slot, so that no producer has more than one batch in flight. */
   private final ArrayDeque<IdempotentProducer> producers = new ArrayDeque<>(2);
   private long waitingBytes;
-  /** Whether something waits that the batch in flight is not to hold up. */
+  /** Whether a queued request should be sent without waiting for the batch in flight. */
   private boolean urgent;
   private boolean scheduled;
   private boolean watched;
 
-  /** @param queued told how many nanoseconds the first request of each batch has waited */
+  /**
+   * @param queued receives the queue time, in nanoseconds, of the first request of each batch
+   */
   public PartitionBatcher(TopicIdPartition partition, LeaderRouter router, BatchSender sender, ProducerIdSource ids,
       GatewayLimits limits, LongConsumer queued) {
     this.partition = partition;
@@ -65,7 +68,7 @@ public final class PartitionBatcher {
     schedule();
   }
 
-  /** Requests that wait for a batch. */
+  /** Returns the number of queued requests. */
   public synchronized int waiting() {
     return waiting.size();
   }
@@ -93,7 +96,10 @@ public final class PartitionBatcher {
         || router.nowMs() - inFlight.getLast().sinceMs() >= SLOW_MS;
   }
 
-  /** Sends the next batch. Other partitions share the calling thread, so what is known to take long gets its own. */
+  /**
+   * Sends the next batch. Other partitions share the calling thread, so a batch that is large or needs a new producer
+   * id is sent on a separate thread.
+   */
   void sendNext() {
     InFlightBatch next = takeBatch();
     if (next == null) {
@@ -142,7 +148,7 @@ public final class PartitionBatcher {
     scheduleIfReady();
   }
 
-  /** Ends the waits whose time is over; false when nothing waits, and no further check is needed. */
+  /** Times out expired requests and attempts. Returns false if the batcher is idle and needs no further checks. */
   boolean check() {
     long nowMs = router.nowMs();
     List<PendingProduce> late = new ArrayList<>();
@@ -159,7 +165,7 @@ public final class PartitionBatcher {
       watched = busy;
     }
     late.forEach(one -> one.outcome().complete(new AppendOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE,
-        "The records were not sent: earlier ones to this partition are still waiting for its leader.")));
+        "The records were not sent: earlier records for this partition are still waiting for its leader.")));
     sent.forEach(batch -> batch.check(nowMs));
     return busy;
   }

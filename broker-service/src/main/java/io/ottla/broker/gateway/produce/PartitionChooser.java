@@ -3,12 +3,12 @@ package io.ottla.broker.gateway.produce;
 import java.util.random.RandomGenerator;
 
 /**
- * Where the records of one request go: as the record says, else by its key's hash as any client of the field would
- * place it, else to one partition drawn at random for the whole request, so that key-less records of a request share a
- * batch. One thread.
+ * The partitioner for the records of one request. It uses the record's explicit partition if there is one, and
+ * otherwise the murmur2 hash of the key, as Kafka clients do. All records of the request that have no key go to one
+ * random partition, so that they share a batch. Not thread-safe.
  */
 final class PartitionChooser {
-  /** The record names a partition that does not exist. */
+  /** The result for a record that specifies a partition that does not exist. */
   static final int UNKNOWN = -1;
   private static final int NOT_DRAWN = -1;
 
@@ -21,7 +21,7 @@ final class PartitionChooser {
     this.random = random;
   }
 
-  /** The partition of one of the records, or {@link #UNKNOWN}. */
+  /** Returns the partition for the record at this index, or {@link #UNKNOWN}. */
   int choose(ProducerRecords records, int index) {
     long asked = records.partition(index);
     if (asked != ProducerRecords.NONE) {

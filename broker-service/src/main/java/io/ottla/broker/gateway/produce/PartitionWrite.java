@@ -11,11 +11,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one request for one partition, written in order, in as many batches as the size limit asks for. One
- * thread at a time.
+ * Writes the records of one request to one partition, in order, and splits them into as many batches as the size limit
+ * requires. Not thread-safe.
  */
 final class PartitionWrite {
-  /** What a batch takes beside its records, at most. */
+  /** The maximum size of a batch, excluding its records. */
   static final int BATCH_OVERHEAD = 128;
 
   private final int partition;
@@ -25,15 +25,17 @@ final class PartitionWrite {
   private final ProducerRecords all;
   private final RecordResults results;
   /**
-   * Places of the records in the request. Those before {@link #from} have their results, those from there to
-   * {@link #to} are on their way.
+   * The indexes of the records in the request. The entries before {@link #from} have results, and the entries from
+   * there up to {@link #to} are in flight.
    */
   private int[] indexes = new int[4];
   private int count;
   private int from;
   private int to;
 
-  /** @param all the records of the whole request, and {@code results} theirs */
+  /**
+   * @param all the records of the whole request, whose outcomes are stored in {@code results}
+   */
   PartitionWrite(int partition, ProducerRecords all, Acks acks, ProduceRules rules, long deadlineMs,
       RecordResults results) {
     this.partition = partition;
@@ -55,7 +57,7 @@ final class PartitionWrite {
     indexes[count++] = index;
   }
 
-  /** The records to send next; null when all have their results. */
+  /** Returns the records to send next, or null if all records have results. */
   @Nullable
   PendingProduce next(List<Caller> callers) {
     if (from == count) {
@@ -80,12 +82,12 @@ final class PartitionWrite {
             size, rules.maxBatchBytes(), rules.compression(), acks, deadlineMs, callers);
   }
 
-  /** Whether an outcome of what is on its way leaves nothing more to send. */
+  /** Returns whether this outcome of the records in flight leaves nothing more to send. */
   boolean endsWith(AppendOutcome outcome) {
     return outcome instanceof AppendOutcome.Failed failed ? failed.records().isEmpty() : to == count;
   }
 
-  /** Takes the outcome of what {@link #next} gave. */
+  /** Records the outcome of the records that {@link #next} returned. */
   void settle(AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Ok written -> written(written);
@@ -116,7 +118,7 @@ final class PartitionWrite {
         : given == null ? TimestampRules.NONE : given.ms();
   }
 
-  /** The others are not at fault, and are sent again. */
+  /** Fails only the records that the leader has rejected. The other records of the batch are sent again. */
   private void leaveOut(List<RefusedRecord> refused) {
     int[] sent = Arrays.stream(indexes, from, to).filter(index -> !results.isKnown(index)).toArray();
     for (RefusedRecord one : refused) {

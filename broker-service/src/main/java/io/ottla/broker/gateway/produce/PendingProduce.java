@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** One request's records for one partition, which stay together and in order, until their outcome is known. */
+/** The records of one request for one partition that await their outcome. They stay in one batch and in order. */
 final class PendingProduce {
   private volatile Part records;
 
@@ -21,7 +21,7 @@ final class PendingProduce {
   private final List<Caller> clients;
   private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
 
-  /** Some of a request's records. */
+  /** A subset of a request's records, selected by index. */
   record Part(ProducerRecords all, int[] indexes) {
     int size() {
       return indexes.length;
@@ -29,9 +29,9 @@ final class PendingProduce {
   }
 
   /**
-   * @param size upper bound of the bytes they add to a batch
-   * @param batchLimit largest batch the topic accepts
-   * @param compression how the topic wants batches stored
+   * @param size an upper bound on the bytes that the records add to a batch
+   * @param batchLimit the maximum batch size that the topic accepts
+   * @param compression the topic's compression type
    */
   PendingProduce(Part records, long size, long batchLimit, Compression compression,
       Acks acks, long deadlineMs, List<Caller> clients) {
@@ -49,8 +49,8 @@ final class PendingProduce {
   }
 
   /**
-   * The request is about to be answered, and its batch goes on: that must not keep the request's body, which no budget
-   * counts any more.
+   * Copies the records out of the request body when the request completes before its batch does. The batch must not
+   * retain the body, which the memory budget no longer counts.
    */
   void outliveRequest() {
     Part shared = records;
@@ -78,18 +78,19 @@ final class PendingProduce {
     return deadlineMs;
   }
 
-  /** When it was ready to be sent. */
+  /** Returns the {@link System#nanoTime} at which the records were ready to be sent. */
   long sinceNanos() {
     return sinceNanos;
   }
 
-  /** Whose records these are. */
+  /** Returns the clients on whose behalf the records are produced. */
   List<Caller> clients() {
     return clients;
   }
 
   /**
-   * Completed by one of the broker's own threads, never exceptionally, and at the latest shortly after the deadline.
+   * Returns the future outcome. One of the broker's internal threads completes it, never exceptionally, and at the
+   * latest shortly after the deadline.
    */
   CompletableFuture<AppendOutcome> outcome() {
     return outcome;

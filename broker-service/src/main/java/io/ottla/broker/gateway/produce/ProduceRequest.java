@@ -20,14 +20,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's produce under way: its records are placed, written to all their partitions at once, and each gets its
- * result. The request's thread does that alone, and sleeps until all outcomes are there or a partition has more to
- * send. One use.
+ * Executes one produce request: it assigns the records to partitions, writes to all partitions concurrently, and
+ * collects a result for each record. The request's own thread does this work, and sleeps until all outcomes have
+ * arrived or a partition has another batch to send. Each instance is used once.
  */
 public final class ProduceRequest {
   /**
-   * A batch that is sent to its leader exists as it is built, as it is stored, as it is sent, and in the network's
-   * buffers.
+   * The number of copies of a batch in memory while it is sent to the leader: as built, as stored, as sent, and in the
+   * network buffers.
    */
   private static final int COPIES = 4;
 
@@ -65,7 +65,7 @@ public final class ProduceRequest {
   public List<RecordResult> run(HeldMemory memory) {
     Collection<PartitionWrite> writes = place();
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
-    memory.addUpToAll(batches); // the largest requests go alone
+    memory.addUpToAll(batches); // a very large request takes the whole budget and runs alone
     try {
       writes.forEach(this::sendNext);
     } finally {
@@ -109,12 +109,12 @@ public final class ProduceRequest {
     for (int i = 0; i < results.size(); i++) {
       if (!results.isKnown(i)) {
         results.failed(i, new RecordResult.Failed(null, ErrorCode.INDETERMINATE,
-            "The broker is stopping; the record may be written."));
+            "The broker is stopping; the record may have been written."));
       }
     }
   }
 
-  /** The records by partition, in request order; those that cannot be placed get their results here. */
+  /** Groups the records by partition, in request order. Invalid records get their failure result here. */
   private Collection<PartitionWrite> place() {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
     Map<Integer, PartitionWrite> placed = new LinkedHashMap<>();
@@ -148,7 +148,7 @@ public final class ProduceRequest {
           "The topic is compacted, so every record needs a key.");
     }
     long timestamp = records.timestamp(index);
-    // What else is wrong with a time, the leader says by its own clock.
+    // The leader performs the other timestamp checks against its own clock.
     return timestamp == ProducerRecords.NONE || timestamp >= 0 ? null
         : new RecordResult.Failed(partition, ErrorCode.INVALID_TIMESTAMP, "Timestamp " + timestamp + " is negative.");
   }

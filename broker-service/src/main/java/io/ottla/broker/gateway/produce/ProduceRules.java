@@ -6,10 +6,10 @@ import io.ottla.common.metadata.settings.TopicSettings;
 import io.ottla.common.record.Compression;
 
 /**
- * What a topic's settings mean for a produce, read once for each image of the metadata.
+ * The topic settings that apply to produce requests, cached for one metadata image.
  *
- * @param imageIndex of that image
- * @param compacted whether every record needs a key
+ * @param imageIndex the index of the image that the settings were read from
+ * @param compacted whether the topic is compacted, so that every record needs a key
  */
 public record ProduceRules(long imageIndex, int maxBatchBytes, boolean compacted, Compression compression) {
   public static ProduceRules of(MetadataImage image, TopicImage topic) {

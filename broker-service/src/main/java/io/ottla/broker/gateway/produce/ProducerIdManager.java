@@ -15,19 +15,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands out producer ids from blocks of the active controller's. A block is asked for in good time, on a virtual thread
- * of its own, and used once the answer is there, which means that it is committed. Nothing is kept over a restart: what
- * is left of a block is lost then. While the controllers are away and all ids are used up there are none, and callers
- * are not kept waiting for them. Any thread.
+ * Allocates producer ids from blocks that the active controller assigns. A virtual thread prefetches the next block,
+ * which is used only after the controller's response confirms that it is committed. Nothing is persisted, so a restart
+ * loses the rest of a block. If the ids run out while the controllers are unavailable, callers get an empty result
+ * instead of blocking. Thread-safe.
  */
 public final class ProducerIdManager implements ProducerIdSource {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerIdManager.class);
-  /** With fewer ids than this left, the next block is asked for. */
+  /** The next block is requested when fewer ids than this remain. */
   private static final int LOW = 500;
   private static final long MAX_WAIT_MS = 500;
-  /** Between a failure and the next attempt. */
+  /** The back-off between a failed block request and the next attempt. */
   private static final long PAUSE_MS = 200;
-  /** After a failure callers do not wait for further attempts until this much later. */
+  /** For this long after a failed block request, callers do not wait for further attempts. */
   private static final long PATIENCE_MS = 5_000;
 
   private final ControllerCalls controllers;
@@ -39,14 +39,16 @@ public final class ProducerIdManager implements ProducerIdSource {
   private long blockStart = Long.MAX_VALUE;
   private long next;
   private long end;
-  /** The block that follows; empty if both are equal. */
+  /** The start of the prefetched block. There is no such block if this equals {@code spareEnd}. */
   private long spareFrom;
   private long spareEnd;
   private boolean asking;
   private long askAgainAtMs = Long.MIN_VALUE;
   private long nobodyWaitsUntilMs = Long.MIN_VALUE;
 
-  /** @param view knows the registration that the blocks are given to */
+  /**
+   * @param view supplies the broker registration to which the blocks are assigned
+   */
   public ProducerIdManager(ControllerCalls controllers, BrokerView view, MonotonicClock clock) {
     this.controllers = controllers;
     this.view = view;
@@ -85,8 +87,8 @@ public final class ProducerIdManager implements ProducerIdSource {
   }
 
   /**
-   * Discards the blocks at hand if the id is from the current one. A new block is above every id that any broker has
-   * used.
+   * Discards the current and the prefetched block if the id is from the current block. The ids of a new block are
+   * higher than every id that any broker has used.
    */
   @Override
   public void rejected(long id) {

@@ -2,16 +2,16 @@ package io.ottla.broker.gateway.produce;
 
 import java.util.OptionalLong;
 
-/** Where ids for idempotent producers come from. Any thread that may block for a moment. */
+/** A source of ids for idempotent producers. Thread-safe; the calling thread may block briefly. */
 @FunctionalInterface
 public interface ProducerIdSource {
 
-  /** An id that was never given out before; empty when there is none at the moment. */
+  /** Returns an id that has never been used, or empty if none is currently available. */
   OptionalLong next();
 
   /**
-   * A leader has rejected this id, possibly because it has evicted a higher one. Later ids should come from a newer
-   * block.
+   * Reports that a leader has rejected this id, possibly because the leader has evicted a higher id. Later ids should
+   * come from a newer block.
    */
   default void rejected(long id) {
   }

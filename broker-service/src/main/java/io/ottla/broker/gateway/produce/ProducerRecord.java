@@ -5,10 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record a client wants written. The arrays are handed over and not changed afterwards.
+ * A record to be produced. The caller must not modify the arrays afterwards.
  *
- * @param partition where to write it; null lets the key, or chance, decide
- * @param timestamp milliseconds since 1970; null for the time of arrival
+ * @param partition the target partition, or null to choose it by the key, or randomly if there is no key
+ * @param timestamp milliseconds since the epoch, or null for the time of arrival
  * @param key null for no key
  * @param value null for a tombstone
  */

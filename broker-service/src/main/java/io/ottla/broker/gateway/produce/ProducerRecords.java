@@ -12,38 +12,39 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a client wants written, without an object for each: keys and values stay where they are, most often in the
- * request's body, until they go into a batch. {@link #get} makes a copy. Not changed once it is handed on.
+ * A compact list of records to be produced, without an object per record. Keys and values are referenced in place,
+ * usually in the request body, until they are copied into a batch. {@link #get} returns a copy. The list must not be
+ * modified after it is submitted.
  */
 public final class ProducerRecords extends AbstractList<ProducerRecord> implements RandomAccess {
-  /** A record names no partition, or no time. */
+  /** The value for a record that specifies no partition or no timestamp. */
   public static final long NONE = Long.MIN_VALUE;
   private static final int PARTITION = 0;
   private static final int TIMESTAMP = 1;
-  /** Where it begins in its array, and its size. */
+  /** The key and value fields each pack the start index in the backing array and the length into one long. */
   private static final int KEY = 2;
   private static final int VALUE = 3;
   private static final int FIELDS = 4;
   private static final byte[] NO_BYTES = {};
 
   private long[] fields;
-  /** Those of key and value of each record. */
+  /** The backing arrays of the key and the value, two entries per record. */
   private byte[][] arrays;
   private final List<List<Header>> headers;
   private int count;
 
-  /** A key or a value: a part of an array. One is used for record after record. */
+  /** A mutable array slice that holds a key or a value. One instance is reused for successive records. */
   public static final class Bytes {
     private byte[] array = NO_BYTES;
     private int at;
     private int size = -1;
 
-    /** A whole array, or null. */
+    /** Sets this slice to a whole array, or to an absent key or value if {@code whole} is null. */
     public Bytes set(byte @Nullable [] whole) {
       return whole == null ? set(NO_BYTES, 0, -1) : set(whole, 0, whole.length);
     }
 
-    /** From one index up to another. */
+    /** Sets this slice to the range from {@code from}, inclusive, to {@code to}, exclusive. */
     public Bytes set(byte[] in, int from, int to) {
       array = in;
       at = from;
@@ -56,14 +57,14 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     }
   }
 
-  /** None yet, with room for so many. */
+  /** Creates an empty list with the given initial capacity. */
   public ProducerRecords(int expected) {
     fields = new long[expected * FIELDS];
     arrays = new byte[expected * 2][];
     headers = new ArrayList<>(expected);
   }
 
-  /** The list itself if it is of this kind, else one that shares its arrays. */
+  /** Returns the list itself if it is a {@code ProducerRecords}, and otherwise a new list that shares its arrays. */
   static ProducerRecords of(List<ProducerRecord> records) {
     if (records instanceof ProducerRecords same) {
       return same;
@@ -78,7 +79,7 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return all;
   }
 
-  /** Adds a record, whose arrays are not changed in these parts afterwards. */
+  /** Adds a record. The caller must not modify the referenced array ranges afterwards. */
   public void add(long partition, long timestamp, Bytes key, Bytes value, List<Header> itsHeaders) {
     makeRoom();
     int at = count * FIELDS;
@@ -117,12 +118,12 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return (int) field(index, field);
   }
 
-  /** The partition that it names, or {@link #NONE}. */
+  /** Returns the partition that the record specifies, or {@link #NONE}. */
   long partition(int index) {
     return field(index, PARTITION);
   }
 
-  /** Milliseconds since 1970, or {@link #NONE}. */
+  /** Returns the record's timestamp in milliseconds since the epoch, or {@link #NONE}. */
   long timestamp(int index) {
     return field(index, TIMESTAMP);
   }
@@ -131,12 +132,12 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
     return length(index, KEY) >= 0;
   }
 
-  /** Where its key belongs. */
+  /** Returns the partition that the record's key hashes to. */
   int partitionOfKey(int index, int partitions) {
     return Murmur2.partition(arrays[2 * index], at(index, KEY), length(index, KEY), partitions);
   }
 
-  /** The most that it adds to a batch. */
+  /** Returns an upper bound on the bytes that the record adds to a batch. */
   long maxSizeInBatch(int index) {
     return BatchBuilder.maxRecordSize((long) Math.max(0, length(index, KEY)) + Math.max(0, length(index, VALUE)),
         headers.get(index));

@@ -3,20 +3,20 @@ package io.ottla.broker.gateway.produce;
 import io.ottla.common.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** What became of one record. */
+/** The outcome of producing one record. */
 public sealed interface RecordResult {
   /**
-   * Acknowledged as asked.
+   * The record was acknowledged at the requested acks level.
    *
-   * @param offset its offset; -1 with {@link Acks#NONE}
-   * @param timestamp the timestamp stored with it; -1 if it was written by an earlier attempt and is gone already
+   * @param offset the record's offset, or -1 with {@link Acks#NONE}
+   * @param timestamp the stored timestamp, or -1 if an earlier attempt wrote the record and it has already been deleted
    */
   record Written(int partition, long offset, long timestamp) implements RecordResult {}
 
   /**
-   * Refused, or unknown: the code's outcome says which.
+   * The record was rejected or its outcome is unknown; the error code's outcome distinguishes the two cases.
    *
-   * @param partition where it would have gone, null when that was not decided
+   * @param partition the target partition, or null if none was determined
    */
   record Failed(@Nullable Integer partition, ErrorCode code, String message) implements RecordResult {}
 }

@@ -7,8 +7,8 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of the records of one request, without an object for each that was written; {@link #get} makes one. One
- * thread.
+ * A compact list of the results of one produce request. It stores no object for a written record; {@link #get} creates
+ * one on demand. Not thread-safe.
  */
 public final class RecordResults extends AbstractList<RecordResult> implements RandomAccess {
   private final int[] partitions;
@@ -17,7 +17,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
   private final RecordResult.@Nullable Failed[] failures;
   private final BitSet known;
 
-  /** Of so many records, of which nothing is known yet. */
+  /** Creates a list for {@code count} records, none of which has a result yet. */
   RecordResults(int count) {
     partitions = new int[count];
     offsets = new long[count];
@@ -26,7 +26,7 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
     known = new BitSet(count);
   }
 
-  /** The list itself if it is of this kind, else a copy. */
+  /** Returns the list itself if it is a {@code RecordResults}, and otherwise a copy. */
   public static RecordResults of(List<RecordResult> results) {
     if (results instanceof RecordResults same) {
       return same;
@@ -58,17 +58,17 @@ public final class RecordResults extends AbstractList<RecordResult> implements R
     return known.get(index);
   }
 
-  /** Null for a record that was written. */
+  /** Returns the record's failure, or null if the record was written. */
   public RecordResult.@Nullable Failed failure(int index) {
     return failures[index];
   }
 
-  /** Of a record that was written. */
+  /** Returns the partition of a record that was written. */
   public int partition(int index) {
     return partitions[index];
   }
 
-  /** Of a record that was written. */
+  /** Returns the offset of a record that was written. */
   public long offset(int index) {
     return offsets[index];
   }

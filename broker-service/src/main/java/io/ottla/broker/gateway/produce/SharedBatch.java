@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The records of one or more requests that go into one batch, in this order. Immutable. */
+/** A batch that combines the records of one or more produce requests, in request order. Immutable. */
 final class SharedBatch {
   private static final int HEADER_ROOM = 128;
 
@@ -19,7 +19,9 @@ final class SharedBatch {
   private final long size;
   private final long deadlineMs;
 
-  /** @param requests at least one, all with the same acks */
+  /**
+   * @param requests one or more requests, all with the same acks
+   */
   SharedBatch(List<PendingProduce> requests) {
     int count = 0;
     long bytes = 0;
@@ -43,12 +45,12 @@ final class SharedBatch {
     return records;
   }
 
-  /** Upper bound of its bytes. */
+  /** Returns an upper bound on the batch's size in bytes. */
   long size() {
     return size;
   }
 
-  /** That of the request that waits longest. */
+  /** Returns the latest deadline of the batch's requests. */
   long deadlineMs() {
     return deadlineMs;
   }
@@ -57,7 +59,7 @@ final class SharedBatch {
     return requests.getFirst().acks();
   }
 
-  /** All whose records are in it: the leader may decide again whether they may write. */
+  /** Returns all clients that have records in this batch, so that the leader can authorize them again. */
   List<Caller> clients() {
     List<Caller> first = requests.getFirst().clients();
     Set<Caller> others = null;
@@ -100,7 +102,7 @@ final class SharedBatch {
     return false;
   }
 
-  /** Tells each request its part of the outcome, unless it has been told one. */
+  /** Completes each request that is still pending with its part of the batch's outcome. */
   void complete(AppendOutcome outcome) {
     long before = 0;
     for (PendingProduce one : requests) {
