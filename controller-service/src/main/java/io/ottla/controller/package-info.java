@@ -1,4 +1,4 @@
-/** The controllers: a Raft quorum that agrees on the cluster's metadata, and the decisions made by its leader. */
+/** The controller: a Raft quorum that replicates the cluster metadata, and the state machine that its leader runs. */
 @NullMarked
 package io.ottla.controller;
 

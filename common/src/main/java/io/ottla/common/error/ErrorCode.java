@@ -8,7 +8,7 @@ package io.ottla.common.error;
 public enum ErrorCode {
   /** The request is malformed or a value is outside its range. */
   INVALID_REQUEST(Outcome.REFUSED, false),
-  /** Well-formed, but something required is missing. */
+  /** The request is well-formed, but a required value is missing. */
   INCOMPLETE_REQUEST(Outcome.REFUSED, false),
   TOPIC_EXISTS(Outcome.REFUSED, false),
   /** The name is not {@code [a-zA-Z0-9._-]{1,249}}, is "." or "..", or collides with another topic. */
@@ -19,20 +19,23 @@ public enum ErrorCode {
   INVALID_CONFIG(Outcome.REFUSED, false),
   UNKNOWN_TOPIC(Outcome.REFUSED, false),
   UNKNOWN_PARTITION(Outcome.REFUSED, false),
-  /** A topic was deleted after the sender chose this ID, so the ID may have been used. The sender must pick another. */
+  /**
+   * A topic was deleted after the sender chose this topic id, so the id may already have been used. The sender must
+   * choose a new id.
+   */
   STALE_TOPIC_ID(Outcome.REFUSED, true),
-  /** No topic has this id, or it was deleted. */
+  /** No topic has this id, or the topic was deleted. */
   UNKNOWN_TOPIC_ID(Outcome.REFUSED, false),
   RECORD_TOO_LARGE(Outcome.REFUSED, false),
   INVALID_TIMESTAMP(Outcome.REFUSED, false),
   UNSUPPORTED_COMPRESSION(Outcome.REFUSED, false),
-  /** A batch whose checksum or structure is wrong. */
+  /** The batch has an invalid checksum or structure. */
   CORRUPT_BATCH(Outcome.REFUSED, false),
-  /** Below the log start: the data was removed. */
+  /** The offset is below the log start offset, so its record has been deleted. */
   OFFSET_TRIMMED(Outcome.REFUSED, false),
-  /** Beyond the log end. */
+  /** The offset is beyond the log end offset. */
   OFFSET_OUT_OF_RANGE(Outcome.REFUSED, false),
-  /** A new leader has not yet proven its high watermark. */
+  /** The leader is newly elected and has not yet confirmed that its high watermark is up to date. */
   OFFSET_NOT_AVAILABLE(Outcome.REFUSED, true),
   /** This broker does not lead the partition; nothing was appended. */
   NOT_LEADER(Outcome.REFUSED, true),
@@ -52,13 +55,13 @@ public enum ErrorCode {
   /** Too many requests or bytes are in flight; nothing was accepted. */
   BUSY(Outcome.REFUSED, true),
   STORAGE_FULL(Outcome.REFUSED, true),
-  /** An idempotent producer's batch does not continue what it wrote before; nothing was appended. */
+  /** The sequence number of an idempotent producer's batch does not follow its previous batch; nothing was appended. */
   OUT_OF_ORDER_SEQUENCE(Outcome.REFUSED, false),
-  /** An idempotent producer's batch was written so long ago that its offsets are not remembered. */
+  /** An idempotent producer's batch is a duplicate, but the original is so old that its offsets are no longer known. */
   DUPLICATE_SEQUENCE(Outcome.DONE, false),
-  /** A later incarnation of the same producer has written since; nothing was appended. */
+  /** The producer has since written with a newer producer epoch; nothing was appended. */
   INVALID_PRODUCER_EPOCH(Outcome.REFUSED, false),
-  /** The log directory failed; what was in flight is unknown. */
+  /** The log directory failed; the outcome of in-flight writes is unknown. */
   STORAGE_ERROR(Outcome.UNKNOWN, false),
   /** This controller is not the active one; nothing was appended. */
   NOT_CONTROLLER(Outcome.REFUSED, true),
@@ -71,15 +74,15 @@ public enum ErrorCode {
   INVALID_CLUSTER_ID(Outcome.REFUSED, false),
   /** The partition epoch in the request is not the current one. */
   INVALID_UPDATE_VERSION(Outcome.REFUSED, true),
-  /** A proposed ISR member is fenced, shutting down, or of another broker epoch. */
+  /** A proposed ISR member is fenced, is shutting down, or has a different broker epoch. */
   INELIGIBLE_REPLICA(Outcome.REFUSED, true),
   /** The change was accepted and moved leadership away from the sender. */
   NEW_LEADER_ELECTED(Outcome.REFUSED, true),
-  /** The preferred replica is not in sync, or its broker not in service, so it cannot lead now. */
+  /** The preferred replica cannot be elected, because it is not in the ISR or its broker is not active. */
   PREFERRED_LEADER_NOT_AVAILABLE(Outcome.REFUSED, true),
   /** There is no reassignment to cancel. */
   NO_REASSIGNMENT(Outcome.REFUSED, false),
-  /** The replicas to be removed are the only ones known to hold everything committed. */
+  /** The replicas to be removed are the only replicas known to hold all committed records. */
   WOULD_LOSE_DATA(Outcome.REFUSED, true),
   /** The broker is in service, or still holds replicas, so it cannot be unregistered. */
   BROKER_IN_USE(Outcome.REFUSED, true),
@@ -87,20 +90,20 @@ public enum ErrorCode {
   NOT_COORDINATOR(Outcome.REFUSED, true),
   /** The group's coordinator is still loading its partition of the offsets topic. */
   COORDINATOR_LOAD_IN_PROGRESS(Outcome.REFUSED, true),
-  /** A name that no consumer group and no member can have. */
+  /** The name is not valid for a consumer group or a group member. */
   INVALID_GROUP_ID(Outcome.REFUSED, false),
   GROUP_ID_NOT_FOUND(Outcome.REFUSED, false),
-  /** The consumer group has no such member, or has it no longer. */
+  /** The member does not belong to the consumer group, or has been removed from it. */
   UNKNOWN_MEMBER_ID(Outcome.REFUSED, false),
-  /** The consumer group has a member of that name. */
+  /** The consumer group already has a member with this name. */
   MEMBER_EXISTS(Outcome.REFUSED, false),
-  /** Another poll of the member is in progress, or has replaced this one. */
+  /** Another poll by the same member is in progress, or has superseded this poll. */
   CONCURRENT_POLL(Outcome.REFUSED, false),
-  /** The member, or its group, is not in a state in which this can be done. */
+  /** The current state of the member or its group does not allow the operation. */
   ILLEGAL_GROUP_STATE(Outcome.REFUSED, false),
   /** The credentials are missing or invalid. */
   AUTHENTICATION_FAILED(Outcome.REFUSED, false),
-  /** No access control list allows this, or one denies it. */
+  /** No ACL allows the operation, or an ACL denies it. */
   NOT_AUTHORIZED(Outcome.REFUSED, false),
   /** A quota is exceeded, or too many authentications have failed. */
   THROTTLED(Outcome.REFUSED, true),
@@ -108,31 +111,33 @@ public enum ErrorCode {
   OVERLOADED(Outcome.REFUSED, true),
   /** The cluster's metadata level is too low, or a node does not support the requested level. */
   UNSUPPORTED_LEVEL(Outcome.REFUSED, false),
-  /** A user of that name exists, with another password. */
+  /** A user with this name already exists and has a different password. */
   USER_EXISTS(Outcome.REFUSED, false),
   UNKNOWN_USER(Outcome.REFUSED, false),
   /** The change would leave no principal that may alter the cluster. */
   LAST_ADMINISTRATOR(Outcome.REFUSED, false),
-  /** A bug, reported without internals. */
+  /** An unexpected error that indicates a bug. The response does not expose internal details. */
   INTERNAL(Outcome.UNKNOWN, false),
 
   // A broker detects the following errors in a client's request. Nodes never send them to each other.
 
   /** The body is not valid JSON, or has unexpected fields or types. */
   MALFORMED_BODY(Outcome.REFUSED, false),
-  /** A key or value that must be base64 is not. */
+  /** A key or value is not valid base64. */
   INVALID_BASE64(Outcome.REFUSED, false),
   INVALID_QUERY_PARAMETER(Outcome.REFUSED, false),
   /** Records cannot be deleted up to an offset that is not committed. */
   INVALID_OFFSET(Outcome.REFUSED, false),
   /** A browser used a host name that is not in {@code http.allowed.hosts}. */
   HOST_NOT_ALLOWED(Outcome.REFUSED, false),
-  /** A path or resource without a more specific code does not exist. */
+  /** The path or resource does not exist, and no more specific code applies. */
   NOT_FOUND(Outcome.REFUSED, false),
   /** The partition in a path is not a number. */
   MALFORMED_PARTITION(Outcome.REFUSED, false),
   NEGATIVE_PARTITION(Outcome.REFUSED, false),
-  /** An unknown topic, on the endpoints where Confluent's proxy passes on Kafka's error of this name. */
+  /**
+   * The topic does not exist. Used on the endpoints where Confluent's REST Proxy returns Kafka's error of this name.
+   */
   UNKNOWN_TOPIC_OR_PARTITION(Outcome.REFUSED, false),
   METHOD_NOT_ALLOWED(Outcome.REFUSED, false),
   /** The client accepts none of the available media types. */

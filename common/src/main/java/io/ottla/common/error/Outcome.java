@@ -2,10 +2,10 @@ package io.ottla.common.error;
 
 /** Whether a failed request took effect. Each error code has exactly one outcome. */
 public enum Outcome {
-  /** Certainly no effect. */
+  /** The request definitely had no effect. */
   REFUSED,
-  /** The effect is unknown: it may or may not happen, now or later. */
+  /** The request may have taken effect, may take effect later, or may never take effect. */
   UNKNOWN,
-  /** This request changed nothing, because an earlier one of the same content did. */
+  /** The request changed nothing, because an identical earlier request has already taken effect. */
   DONE
 }

@@ -4,13 +4,13 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition named by its topic's id, which is never reused, unlike the name.
+ * Identifies a partition by topic id and partition number. Unlike a topic name, a topic id is never reused.
  *
- * @param topicId random id given to the topic when it was created
- * @param partition number within the topic, from 0
+ * @param topicId the random id assigned to the topic at creation
+ * @param partition the partition number, starting at 0
  */
 public record TopicIdPartition(UUID topicId, int partition) implements Comparable<TopicIdPartition> {
-  /** Rejects negative partition numbers: they are a caller's bug, not input. */
+  /** Rejects a negative partition number, which indicates a bug in the caller rather than invalid user input. */
   public TopicIdPartition {
     if (partition < 0) {
       throw new IllegalArgumentException("partition " + partition + " is negative");
@@ -23,7 +23,10 @@ public record TopicIdPartition(UUID topicId, int partition) implements Comparabl
     return byTopic != 0 ? byTopic : Integer.compare(partition, other.partition);
   }
 
-  /** Written out: every batch is looked up by it, and a record's own is slow until the JVM has optimised its caller. */
+  /**
+   * Implemented explicitly because this class is the lookup key for every batch, and a record's generated
+   * {@code equals} is slow until the JVM has optimised its caller.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof TopicIdPartition that && partition == that.partition && topicId.equals(that.topicId);

@@ -1,4 +1,4 @@
-/** Identities: nodes, partitions, and offsets paired with the epoch that gives them meaning. */
+/** Partition identifiers. */
 @NullMarked
 package io.ottla.common.id;
 

@@ -9,38 +9,37 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as registered. Immutable.
+ * The immutable registration of a broker in the cluster metadata.
  *
- * @param brokerId node id
- * @param brokerEpoch index of the registration's entry; requests with another one are refused
- * @param incarnationId random per process start
- * @param directoryIds ids of its log directories
- * @param endpoints addresses it publishes
- * @param rack rack, or null
- * @param features feature levels it supports
- * @param fenced registered, but may neither lead nor be in an ISR
- * @param inControlledShutdown announced that it leaves
- * @param lastActiveEpoch last broker epoch of this id under which it was unfenced, -1 when it never was
+ * @param brokerId the node id
+ * @param brokerEpoch the index of the registration's log entry; requests with a different broker epoch are rejected
+ * @param incarnationId a random id generated at each process start
+ * @param directoryIds the ids of the broker's log directories
+ * @param endpoints the broker's advertised listeners
+ * @param rack the rack, or null
+ * @param features the feature levels that the broker supports
+ * @param fenced whether the broker is fenced, in which case it can be neither a leader nor an ISR member
+ * @param inControlledShutdown whether the broker has requested a controlled shutdown
+ * @param lastActiveEpoch the last broker epoch in which this broker id was unfenced, or -1 if it was never unfenced
  */
 public record BrokerRegistration(int brokerId, long brokerEpoch, UUID incarnationId, List<UUID> directoryIds,
     List<Endpoint> endpoints, @Nullable String rack, SortedMap<String, FeatureRange> features, boolean fenced,
     boolean inControlledShutdown, long lastActiveEpoch) {
-  /** Stands for "was never unfenced". */
+  /** The {@code lastActiveEpoch} of a broker that has never been unfenced. */
   public static final long NEVER_ACTIVE = -1;
 
-  /** Copies the collections. */
   public BrokerRegistration {
     directoryIds = List.copyOf(directoryIds);
     endpoints = List.copyOf(endpoints);
     features = Collections.unmodifiableSortedMap(new TreeMap<>(features));
   }
 
-  /** Whether it may be elected leader: unfenced and not shutting down. */
+  /** Returns whether the broker can be elected leader, which requires that it is unfenced and not shutting down. */
   public boolean active() {
     return !fenced && !inControlledShutdown;
   }
 
-  /** The address of a listener. */
+  /** Returns the endpoint of the listener with the given name. */
   public Optional<Endpoint> endpoint(String name) {
     for (Endpoint one : endpoints) {
       if (one.name().equals(name)) {
@@ -50,7 +49,10 @@ public record BrokerRegistration(int brokerId, long brokerEpoch, UUID incarnatio
     return Optional.empty();
   }
 
-  /** The directory a new replica goes to: the only one, or the broker's choice among several. */
+  /**
+   * Returns the log directory for a new replica. If the broker has several directories, returns
+   * {@link PartitionState#UNASSIGNED_DIRECTORY}, which leaves the choice to the broker.
+   */
   public UUID directoryForNewReplica() {
     return directoryIds.size() == 1 ? directoryIds.getFirst() : PartitionState.UNASSIGNED_DIRECTORY;
   }

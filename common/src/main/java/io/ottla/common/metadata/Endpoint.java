@@ -1,17 +1,17 @@
 package io.ottla.common.metadata;
 
 /**
- * A named address a broker publishes.
+ * An advertised listener of a broker.
  *
- * @param name CLIENT, INTERNAL or MANAGEMENT
- * @param host advertised host name
- * @param port advertised port
+ * @param name the listener name: CLIENT, INTERNAL or MANAGEMENT
+ * @param host the advertised host name
+ * @param port the advertised port
  */
 public record Endpoint(String name, String host, int port) {
-  /** Name of the listener clients use. */
+  /** The name of the listener for client requests. */
   public static final String CLIENT = "CLIENT";
-  /** Name of the listener nodes use among themselves. */
+  /** The name of the listener for requests between nodes. */
   public static final String INTERNAL = "INTERNAL";
-  /** Name of the listener that serves health and metrics. */
+  /** The name of the listener for health checks and metrics. */
   public static final String MANAGEMENT = "MANAGEMENT";
 }

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.HashPMap;
 import org.pcollections.TreePMap;
 
-/** The state of applying one entry, record by record. Used by one {@link MetadataDelta} and thrown away. */
+/** A single-use builder that applies the records of one log entry to an image, for one {@link MetadataDelta}. */
 final class EntryApplication {
-  /** With their state so far; partitions of topics that the entry removes again are not among them. */
+  /** The latest state of each changed partition. Excludes the partitions of topics that the same entry deletes. */
   final SortedMap<TopicIdPartition, PartitionState> changedPartitions = new TreeMap<>();
   final Set<UUID> createdTopics = new TreeSet<>();
   final SortedMap<UUID, TopicImage> deletedTopics = new TreeMap<>();
@@ -37,7 +37,7 @@ final class EntryApplication {
   private final long index;
   private final long term;
   private final MetadataImage before;
-  /** Topics changed so far; they go into the map of all topics once, at the end, however many partitions change. */
+  /** The topics changed so far. They are merged into {@code topicsById} once, at the end, not per changed partition. */
   private final Map<UUID, TopicImage> touchedTopics = new HashMap<>();
   private TreePMap<Integer, BrokerRegistration> brokers;
   private HashPMap<UUID, TopicImage> topicsById;
@@ -79,7 +79,7 @@ final class EntryApplication {
     }
   }
 
-  /** The next image, after checking what must hold between records of one entry. */
+  /** Builds the new image and checks the invariants that must hold after a complete entry. */
   MetadataImage finish() {
     touchedTopics.forEach((id, topic) -> topicsById = topicsById.plus(id, topic));
     MetadataImage image = new MetadataImage(index, term, brokers, topicsById, topicIdsByName, configs,
@@ -116,8 +116,8 @@ final class EntryApplication {
   }
 
   private void apply(TopicRecord topic) {
-    require(knownTopic(topic.topicId()) == null, "topic id is taken", topic);
-    require(!topicIdsByName.containsKey(topic.name()), "topic name is taken", topic);
+    require(knownTopic(topic.topicId()) == null, "topic id is already in use", topic);
+    require(!topicIdsByName.containsKey(topic.name()), "topic name is already in use", topic);
     touchedTopics.put(topic.topicId(), TopicImage.empty(topic.topicId(), topic.name()));
     topicIdsByName = topicIdsByName.plus(topic.name(), topic.topicId());
     createdTopics.add(topic.topicId());
@@ -140,11 +140,11 @@ final class EntryApplication {
 
   private void apply(PartitionRecord partition) {
     TopicImage topic = topic(partition.topicId(), partition);
-    require(partition.partition() == topic.partitions().size(), "partition number is not the next one", partition);
+    require(partition.partition() == topic.partitions().size(), "partition number is out of sequence", partition);
     put(topic, partition.partition(), partition.state());
   }
 
-  /** The partition epoch always rises by one, the leader epoch exactly when the leader field is present. */
+  /** Always increments the partition epoch. Increments the leader epoch if and only if the leader field is present. */
   private void apply(PartitionChange change) {
     TopicImage topic = topic(change.topicId(), change);
     PartitionState old = topic.partition(change.partition())
@@ -170,21 +170,21 @@ final class EntryApplication {
     changedConfigs.add(resource);
   }
 
-  /** Ids only ever go up, so no block is given twice. */
+  /** Requires the next producer id to increase, so that no block of ids is allocated twice. */
   private void apply(ProducerIds ids) {
     current(ids.brokerId(), ids.brokerEpoch(), ids);
-    require(ids.nextProducerId() > nextProducerId, "producer ids are taken up to " + nextProducerId, ids);
+    require(ids.nextProducerId() > nextProducerId, "producer ids are already allocated up to " + nextProducerId, ids);
     nextProducerId = ids.nextProducerId();
   }
 
   private void apply(FeatureLevel feature) {
     require(feature.name().equals(MetadataLevel.FEATURE), "unknown feature", feature);
-    require(feature.level() > level, "the level is already " + level, feature);
+    require(feature.level() > level, "the metadata level is already " + level, feature);
     level = MetadataLevel.known(feature.level());
   }
 
   private void apply(SecurityRecord change) {
-    require(level >= MetadataLevel.SECURITY, "the level is still " + level, change);
+    require(level >= MetadataLevel.SECURITY, "security records are not supported at metadata level " + level, change);
     security = SecurityRecords.apply(security, change, index);
   }
 
@@ -196,7 +196,7 @@ final class EntryApplication {
   private BrokerRegistration current(int brokerId, long brokerEpoch, MetadataRecord change) {
     BrokerRegistration broker = brokers.get(brokerId);
     if (broker == null || broker.brokerEpoch() != brokerEpoch) {
-      throw new MetadataReplayException("registration is " + broker + " in " + change);
+      throw new MetadataReplayException("broker epoch does not match registration " + broker + " in " + change);
     }
     return broker;
   }

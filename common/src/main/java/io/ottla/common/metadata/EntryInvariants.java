@@ -8,9 +8,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold after every entry, checked in production on every node for the partitions, brokers and topics it
- * touches, and for all of an image that was loaded. What a single partition state can check, {@link PartitionState}
- * checks itself.
+ * Checks the invariants that must hold after every metadata log entry. Every node runs these checks in production: on
+ * the partitions, brokers and topics that an entry changes, and on the whole image after loading a snapshot.
+ * {@link PartitionState} itself checks the invariants that involve only one partition's state.
  */
 final class EntryInvariants {
   private final MetadataImage image;
@@ -19,19 +19,19 @@ final class EntryInvariants {
     this.image = image;
   }
 
-  /** Checks what an entry has touched. */
+  /** Checks the partitions, brokers and topics that an entry has changed. */
   static void check(MetadataImage before, MetadataImage image, EntryApplication entry) {
     new EntryInvariants(image).checkEntry(before, entry);
   }
 
-  /** Checks an image of which nothing is known. */
+  /** Checks a whole image. */
   static void checkAll(MetadataImage image) {
     EntryInvariants invariants = new EntryInvariants(image);
     image.forEachPartition(invariants::checkPartition);
     image.topics().forEach(EntryInvariants::checkCreated);
     for (ConfigResource resource : image.allConfigs().keySet()) {
       if (resource.type() == ConfigResource.Type.TOPIC && image.topic(resource.name()).isEmpty()) {
-        throw new MetadataReplayException("settings of unknown topic " + resource.name());
+        throw new MetadataReplayException("settings exist for unknown topic " + resource.name());
       }
     }
   }
@@ -64,18 +64,19 @@ final class EntryInvariants {
 
   private void checkElr(TopicImage topic, int number, PartitionState state) {
     if (!state.elr().isEmpty() && state.isr().size() >= image.effectiveMinIsr(topic, state)) {
-      throw violation("an ELR beside a sufficient ISR in", topic, number, state);
+      throw violation("non-empty ELR although the ISR meets min ISR in", topic, number, state);
     }
   }
 
   private static void checkCreated(TopicImage topic) {
     if (topic.partitions().isEmpty()) {
-      throw new MetadataReplayException("topic " + topic.name() + " without partitions");
+      throw new MetadataReplayException("topic " + topic.name() + " has no partitions");
     }
   }
 
   /**
-   * A broker fenced, re-registered or removed by this entry is in no ISR, also not in those the entry did not touch.
+   * Checks that no broker that the entry fenced, re-registered or unregistered remains in an ISR, including the ISRs of
+   * partitions that the entry did not change.
    */
   private void checkBrokersThatLeftService(MetadataImage before, EntryApplication entry) {
     Set<Integer> left = new TreeSet<>();
@@ -95,12 +96,12 @@ final class EntryInvariants {
     for (int number = 0; number < topic.partitions().size(); number++) {
       PartitionState state = topic.partitions().get(number);
       if (state.isr().contains(brokerId)) {
-        throw violation("broker " + brokerId + " went out of service in the ISR of", topic, number, state);
+        throw violation("broker " + brokerId + " was fenced or unregistered but is still in the ISR of", topic, number, state);
       }
     }
   }
 
-  /** Lowering min ISR takes the ground from under an ELR, so the same entry must have cleared it. */
+  /** Checks that an entry that lowers min ISR also clears the ELRs that the lower value invalidates. */
   private void checkMinIsrChanges(EntryApplication entry) {
     if (entry.changedConfigs.contains(ConfigResource.CLUSTER)) {
       image.forEachPartition(this::checkElr);

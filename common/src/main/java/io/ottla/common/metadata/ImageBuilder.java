@@ -47,16 +47,16 @@ public final class ImageBuilder {
     open = new OpenTopic(id, name, partitions, new ArrayList<>());
   }
 
-  /** The next partition of the topic begun last. */
+  /** Adds the next partition of the topic most recently passed to {@link #beginTopic}. */
   public void add(int number, PartitionState state) {
     OpenTopic topic = open;
     if (topic == null || number != topic.partitions.size() || number >= topic.count) {
-      throw new IllegalArgumentException("partition " + number + " is not the next one");
+      throw new IllegalArgumentException("partition " + number + " is out of sequence");
     }
     topic.partitions.add(state);
   }
 
-  /** Adds one of the records that a snapshot shares with the log. */
+  /** Adds a config, feature level or security record. Snapshots store these in the same form as the log. */
   public void add(MetadataRecord part) {
     switch (part) {
       case ConfigRecord(ConfigResource resource, String key, String value) when value != null ->
@@ -79,11 +79,11 @@ public final class ImageBuilder {
   }
 
   public void producerIds(long next) {
-    require(next > 0 && nextProducerId == 0, "producer ids up to " + next + " after those up to " + nextProducerId);
+    require(next > 0 && nextProducerId == 0, "next producer id " + next + " is not positive or is already set to " + nextProducerId);
     nextProducerId = next;
   }
 
-  /** A directory of a broker, by its place in the broker's list. */
+  /** Returns the id of the log directory at the given index in the broker's directory list. */
   public UUID directory(int brokerId, int number) {
     BrokerRegistration broker = brokers.get(brokerId);
     if (broker == null || number < 0 || number >= broker.directoryIds().size()) {
@@ -104,10 +104,10 @@ public final class ImageBuilder {
   }
 
   /**
-   * The image, which must have this digest.
+   * Builds the image and verifies its digest.
    *
-   * @throws IOException when it has another one
-   * @throws MetadataReplayException when it breaks an invariant
+   * @throws IOException if the image's digest differs from {@code digest}
+   * @throws MetadataReplayException if the image violates an invariant
    */
   public MetadataImage build(String digest) throws IOException {
     closeTopic();
@@ -115,7 +115,7 @@ public final class ImageBuilder {
         nextProducerId, level, security);
     String actual = image.digest();
     if (!actual.equals(digest)) {
-      throw new IOException("a snapshot of " + index + ":" + term + " has digest " + actual + " and claims " + digest);
+      throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest is " + digest);
     }
     EntryInvariants.checkAll(image);
     return image;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** What distinguishes an image from an earlier one of the same log. Linear in the number of partitions. */
+/** Computes the difference between two images of the same log, in time linear in the number of partitions. */
 final class ImageDifference {
   final SortedMap<TopicIdPartition, PartitionState> changedPartitions = new TreeMap<>();
   final SortedMap<UUID, TopicImage> createdTopics = new TreeMap<>();
@@ -24,8 +24,8 @@ final class ImageDifference {
 
   ImageDifference(MetadataImage before, MetadataImage after) {
     require(after.index() >= before.index() && after.term() >= before.term(), "an earlier entry");
-    require(after.nextProducerId() >= before.nextProducerId(), "producer ids that are taken");
-    require(after.level() >= before.level(), "a lower level");
+    require(after.nextProducerId() >= before.nextProducerId(), "a lower next producer id");
+    require(after.level() >= before.level(), "a lower metadata level");
     this.before = before;
     this.after = after;
     compareBrokers();
@@ -42,7 +42,7 @@ final class ImageDifference {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // what an entry did not change is shared
+  @SuppressWarnings("ReferenceEquality") // Successive images share the objects of unchanged topics.
   private void compareTopics() {
     for (TopicImage old : before.topics()) {
       if (after.topic(old.id()).isEmpty()) {
@@ -69,7 +69,7 @@ final class ImageDifference {
       if (was == null || !was.equals(state)) {
         require(was == null
             || (state.partitionEpoch() > was.partitionEpoch() && state.leaderEpoch() >= was.leaderEpoch()),
-            "an earlier epoch, or another state of the same one, of a partition of topic " + topic.name());
+            "an earlier epoch, or a different state for the same epoch, in a partition of topic " + topic.name());
         changedPartitions.put(new TopicIdPartition(topic.id(), number), state);
       }
     }
@@ -88,7 +88,10 @@ final class ImageDifference {
     });
   }
 
-  /** Epochs and indexes never fall along one log, so a lower one means another history. */
+  /**
+   * Fails if the later image moved backwards. Epochs and indexes never decrease within one log, so a lower value means
+   * that the images come from different histories.
+   */
   private void require(boolean holds, String violation) {
     if (!holds) {
       throw new MetadataReplayException(after + " does not follow " + before + ": it has " + violation);

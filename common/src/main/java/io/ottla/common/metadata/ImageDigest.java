@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Writes an image in one canonical order into a hash. Every field of every record of the image is part of it; numbers
- * are big-endian, lists and texts are preceded by their length.
+ * Computes the SHA-256 digest of an image's canonical serialization, which includes every field of every record.
+ * Numbers are big-endian, and lists and strings are length-prefixed.
  */
 final class ImageDigest {
   private static final int BUFFER_BYTES = 8 * 1024;
@@ -30,7 +30,7 @@ final class ImageDigest {
       digest.write(image);
       return digest.finish();
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JDK", e);
     }
   }
 
@@ -55,7 +55,7 @@ final class ImageDigest {
       }
     }
     if (image.nextProducerId() > 0) {
-      // Images from before there were producer ids keep the digest they had.
+      // Omitted when zero, so that images that predate producer ids keep their digest.
       longNumber(image.nextProducerId());
     }
     if (image.level() > MetadataLevel.FIRST) {

@@ -1,12 +1,12 @@
 package io.ottla.common.metadata;
 
-/** Whether a partition's leader is known to hold everything that was committed. */
+/** Whether a partition's leader is known to hold all committed records. */
 public enum LeaderRecoveryState {
-  /** The ordinary state. */
+  /** The normal state. */
   RECOVERED,
   /**
-   * The leader came from an unclean election and has not yet reported that its log is usable; the ISR is the leader
-   * alone.
+   * The leader was chosen by an unclean election and has not yet reported that its log is usable. The leader is the
+   * only ISR member.
    */
   RECOVERING
 }

@@ -10,13 +10,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The next image and the changes that lead to it, for one log entry or for all entries that a snapshot skips. The
- * active controller, standbys and brokers all apply entries through this class, and only this code derives epochs. An
- * entry is atomic: if it cannot be applied completely, nothing changes.
+ * A new metadata image and its changes from the previous image. A delta covers either one log entry or all the entries
+ * that a snapshot skips. The active controller, standby controllers and brokers all apply entries through this class,
+ * and no other code derives epochs. An entry is atomic: if it cannot be applied completely, nothing changes.
  *
- * @param changedPartitions created or changed partitions that still exist, with their new state
- * @param deletedTopics deleted topics in their last state
- * @param changedBrokers registered, changed or unregistered brokers
+ * @param changedPartitions the created or changed partitions that still exist, with their new state
+ * @param deletedTopics the deleted topics, in their last state
+ * @param changedBrokers the brokers that were registered, changed or unregistered
  */
 public record MetadataDelta(MetadataImage before, MetadataImage image,
     SortedMap<TopicIdPartition, PartitionState> changedPartitions, Map<UUID, TopicImage> createdTopics,
@@ -30,13 +30,13 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
   }
 
   /**
-   * Applies one entry.
+   * Applies one log entry to an image.
    *
-   * @param before the image so far
-   * @param index the entry's index, beyond that of {@code before}
+   * @param before the current image
+   * @param index the entry's index, which must be greater than the index of {@code before}
    * @param term the entry's term
    * @param records the entry's records; empty for entries that concern only the quorum
-   * @throws MetadataReplayException when the entry cannot be applied; the node must quarantine itself
+   * @throws MetadataReplayException if the entry cannot be applied; the node must then quarantine itself
    */
   public static MetadataDelta of(MetadataImage before, long index, long term, List<MetadataRecord> records) {
     EntryApplication applied = new EntryApplication(before, index, term);
@@ -53,13 +53,14 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
   }
 
   /**
-   * What happened between two images of one log, as one delta. Its effect is that of all entries between them, without
-   * what they undid themselves: a topic created and deleted again does not occur, one deleted and created anew under
-   * the same name occurs as both.
+   * Returns the net changes between two images of the same log. A topic that was created and then deleted does not
+   * appear in the delta. A topic that was deleted and re-created under the same name appears as both deleted and
+   * created.
    *
-   * @param before the image so far
-   * @param after a later image, such as one from a snapshot; the same index is allowed for equal images
-   * @throws MetadataReplayException when the second is no successor of the first, as some epoch would go back
+   * @param before the current image
+   * @param after a later image, for example from a snapshot; it may have the same index if the images are equal
+   * @throws MetadataReplayException if {@code after} is not a successor of {@code before}, because an epoch would
+   *     decrease
    */
   public static MetadataDelta between(MetadataImage before, MetadataImage after) {
     ImageDifference found = new ImageDifference(before, after);
@@ -67,12 +68,12 @@ public record MetadataDelta(MetadataImage before, MetadataImage image,
         found.changedBrokers, found.changedConfigs);
   }
 
-  /** The next image only. */
+  /** Applies one log entry and returns only the resulting image. */
   public static MetadataImage apply(MetadataImage before, long index, long term, List<MetadataRecord> records) {
     return of(before, index, term, records).image();
   }
 
-  /** Whether nothing changed but the index. */
+  /** Returns whether the two images have the same content and differ at most in their log position. */
   public boolean isEmpty() {
     return changedPartitions.isEmpty() && createdTopics.isEmpty() && deletedTopics.isEmpty() && changedBrokers.isEmpty()
         && changedConfigs.isEmpty() && before.nextProducerId() == image.nextProducerId()

@@ -21,12 +21,12 @@ import org.pcollections.HashTreePMap;
 import org.pcollections.TreePMap;
 
 /**
- * The whole metadata after one entry. Immutable and shared freely between threads; successive images share all that did
- * not change, so changing one partition among 100,000 costs microseconds. Only {@link MetadataDelta} and
- * {@link ImageBuilder} make new ones.
+ * An immutable view of all cluster metadata as of one log entry, safe to share between threads. Images are persistent
+ * data structures: successive images share all unchanged parts, so changing one partition among 100,000 takes
+ * microseconds. Only {@link MetadataDelta} and {@link ImageBuilder} create new images.
  */
 public final class MetadataImage {
-  /** Nothing yet: before the first entry. */
+  /** The image before the first log entry. */
   public static final MetadataImage EMPTY = new MetadataImage(0, 0, TreePMap.empty(), HashTreePMap.empty(),
       TreePMap.empty(), TreePMap.empty(), 0, MetadataLevel.FIRST, SecurityImage.EMPTY);
 
@@ -59,43 +59,45 @@ public final class MetadataImage {
     this.offsetsTopicId = mark == null ? null : UUID.fromString(mark);
   }
 
-  /** Index of the last entry in this image, 0 for none. */
+  /** Returns the index of the last entry applied to this image, or 0 if there is none. */
   public long index() {
     return index;
   }
 
-  /** Term of the last entry in this image, 0 for none. */
+  /** Returns the term of the last entry applied to this image, or 0 if there is none. */
   public long term() {
     return term;
   }
 
-  /** Registered brokers by id, fenced ones included. */
+  /** Returns the registered brokers by id, including fenced brokers. */
   public TreePMap<Integer, BrokerRegistration> brokers() {
     return brokers;
   }
 
-  /** A registered broker. */
   public Optional<BrokerRegistration> broker(int brokerId) {
     return Optional.ofNullable(brokers.get(brokerId));
   }
 
-  /** Whether a broker is registered, unfenced and not shutting down. */
+  /** Returns whether a broker is registered, unfenced and not shutting down. */
   public boolean isActive(int brokerId) {
     BrokerRegistration broker = brokers.get(brokerId);
     return broker != null && broker.active();
   }
 
-  /** Whether a broker is being decommissioned: it gets no new replicas, and those it has go elsewhere. */
+  /** Returns whether a broker is being decommissioned, so it gets no new replicas and its replicas are reassigned. */
   public boolean isDecommissioning(int brokerId) {
     return Boolean.parseBoolean(configs(ConfigResource.broker(brokerId)).get(BrokerConfigs.DECOMMISSION));
   }
 
-  /** Topic ids by name, in name order. */
+  /** Returns the topic ids by topic name, sorted by name. */
   public TreePMap<String, UUID> topicIdsByName() {
     return topicIdsByName;
   }
 
-  /** The same, but without the names of the topics that somebody is not to see. Linear. */
+  /**
+   * Returns a view of this image whose name index omits the topics that fail {@code visible}, to hide them from a
+   * client. Takes time linear in the number of topics.
+   */
   public MetadataImage showing(Predicate<String> visible) {
     List<String> hidden = topicIdsByName.keySet().stream().filter(visible.negate()).toList();
     return hidden.isEmpty()
@@ -104,12 +106,11 @@ public final class MetadataImage {
             level, security);
   }
 
-  /** Number of topics. */
   public int topicCount() {
     return topicIdsByName.size();
   }
 
-  /** All topics in name order. Linear; for scans. */
+  /** Returns all topics, sorted by name. Takes linear time and is intended for scans. */
   public List<TopicImage> topics() {
     List<TopicImage> topics = new ArrayList<>(topicIdsByName.size());
     for (UUID id : topicIdsByName.values()) {
@@ -118,34 +119,34 @@ public final class MetadataImage {
     return topics;
   }
 
-  /** A topic by id. */
   public Optional<TopicImage> topic(UUID id) {
     return Optional.ofNullable(topicsById.get(id));
   }
 
-  /** A topic by name. */
   public Optional<TopicImage> topic(String name) {
     UUID id = topicIdsByName.get(name);
     return id == null ? Optional.empty() : topic(id);
   }
 
-  /** The internal topic that keeps consumer groups. What makes it that is a mark: its name may be any. */
+  /**
+   * Returns the internal topic that stores consumer groups. A cluster setting identifies this topic by id, so it can
+   * have any name.
+   */
   public Optional<TopicImage> offsetsTopic() {
     return offsetsTopicId == null ? Optional.empty() : topic(offsetsTopicId);
   }
 
-  /** Whether a topic belongs to the cluster: clients may read it, and neither write to it nor delete it. */
+  /** Returns whether a topic is internal. Clients may read an internal topic, but may not write to it or delete it. */
   public boolean isInternal(TopicImage topic) {
     return topic.id().equals(offsetsTopicId);
   }
 
-  /** A partition by topic id and number. */
   public Optional<PartitionState> partition(UUID topicId, int partition) {
     TopicImage topic = topicsById.get(topicId);
     return topic == null ? Optional.empty() : topic.partition(partition);
   }
 
-  /** Visits every partition in the order of topic names and partition numbers. Linear; for scans. */
+  /** Visits every partition, ordered by topic name and partition number. Takes linear time. */
   public void forEachPartition(PartitionVisitor visitor) {
     for (UUID id : topicIdsByName.values()) {
       TopicImage topic = liveTopic(id);
@@ -156,37 +157,40 @@ public final class MetadataImage {
     }
   }
 
-  /** Settings stored for a resource, by key; empty when there are none. */
+  /** Returns the settings stored for a resource, by key, or an empty map if there are none. */
   public SortedMap<String, String> configs(ConfigResource resource) {
     TreePMap<String, String> stored = configs.get(resource);
     return stored == null ? TreePMap.empty() : stored;
   }
 
-  /** A cluster-wide setting as stored. */
+  /** Returns the stored value of a cluster-wide setting. */
   public Optional<String> clusterConfig(String key) {
     return Optional.ofNullable(configs(ConfigResource.CLUSTER).get(key));
   }
 
   /**
-   * The value in force for a topic's setting, in its usual spelling: topic, then cluster, then default. A stored value
-   * that the catalogue does not accept (any more) is passed over, so that it does no harm but to be missing. The key
-   * must be in the catalogue.
+   * Returns the effective value of a topic setting in canonical form. The topic's own value takes precedence over the
+   * cluster-wide default, which takes precedence over the built-in default. A stored value that is invalid in this
+   * version is treated as unset. The setting must be defined in {@link TopicConfigs}.
    */
   public ConfigValue topicConfig(TopicImage topic, String name) {
     return inForce(configs(ConfigResource.topic(topic.name())), keyOf(name));
   }
 
-  /** What the settings in force for a topic mean. */
+  /** Returns the parsed effective settings of a topic. */
   public TopicSettings settings(TopicImage topic) {
     return settings(configs(ConfigResource.topic(topic.name())));
   }
 
-  /** What the settings in force would mean for a topic that stored these itself. */
+  /** Returns the parsed effective settings that a topic would have with the given topic-level overrides. */
   public TopicSettings settings(Map<String, String> own) {
     return new TopicSettings(name -> inForce(own, keyOf(name)).value());
   }
 
-  /** Settings stored for a topic, or as the cluster's defaults, that are passed over, each with the reason; by name. */
+  /**
+   * Returns the stored topic settings or cluster-wide defaults that are ignored as invalid, as a map from setting name
+   * to reason.
+   */
   public SortedMap<String, String> unusableConfigs(ConfigResource resource) {
     TreeMap<String, String> unusable = new TreeMap<>();
     configs(resource).forEach((name, value) -> {
@@ -198,13 +202,13 @@ public final class MetadataImage {
     return unusable;
   }
 
-  /** All settings in force for a topic, in name order. */
+  /** Returns all effective settings of a topic, sorted by name. */
   public List<ConfigValue> topicConfigs(TopicImage topic) {
     return TopicConfigs.all().values().stream()
         .map(key -> inForce(configs(ConfigResource.topic(topic.name())), key)).toList();
   }
 
-  /** All settings in force for a topic by name, as plain values; empty for an unknown topic. */
+  /** Returns the effective values of a topic's settings by name, or an empty map if the topic is unknown. */
   public SortedMap<String, String> effectiveTopicConfigs(UUID topicId) {
     TreeMap<String, String> values = new TreeMap<>();
     topic(topicId).ifPresent(topic -> topicConfigs(topic).forEach(v -> values.put(v.name(), v.value())));
@@ -212,52 +216,52 @@ public final class MetadataImage {
   }
 
   /**
-   * Least in-sync replicas in force for one partition: the configured number, but no more than it has replicas that
-   * count.
+   * Returns a partition's effective min ISR: the configured value, capped at {@link PartitionState#countedReplicas}.
    */
   public int effectiveMinIsr(TopicImage topic, PartitionState partition) {
     return Math.min(configuredMinIsr(topic), partition.countedReplicas());
   }
 
-  /** As the other form, for the topic's first partition; 1 for an unknown topic. */
+  /** Returns the effective min ISR of the topic's first partition, or 1 if the topic is unknown. */
   public int effectiveMinIsr(UUID topicId) {
     return topic(topicId).map(topic -> effectiveMinIsr(topic, topic.partitions().getFirst())).orElse(1);
   }
 
-  /** The configured least number of in-sync replicas of a topic, whatever its replica count. */
+  /** Returns a topic's {@code min.insync.replicas}, without capping it at the number of replicas. */
   public int configuredMinIsr(TopicImage topic) {
     return settings(topic).minInsyncReplicas();
   }
 
-  /** The cluster's {@link MetadataLevel}. */
+  /** Returns the cluster's {@link MetadataLevel}. */
   public int level() {
     return level;
   }
 
-  /** Users, API keys, access control entries and quotas. */
+  /** Returns the users, API keys, ACLs and quotas. */
   public SecurityImage security() {
     return security;
   }
 
-  /** The first producer id that no broker has been given. */
+  /** Returns the first producer id that has not been allocated to a broker. */
   public long nextProducerId() {
     return nextProducerId;
   }
 
-  /** The durability mode of the cluster: {@code sync} until something else is stored. */
+  /** Returns the cluster's durability mode, which defaults to {@code sync}. */
   public String durability() {
     return clusterConfig(ClusterConfigs.DURABILITY).orElse(ClusterConfigs.DURABILITY_SYNC);
   }
 
   /**
-   * Digest of the content, as lower-case hexadecimal SHA-256: equal exactly when the content is equal, however it came
-   * about. The index is left out, since entries that concern only the quorum move it without changing anything.
+   * Returns the SHA-256 digest of the content in lower-case hexadecimal. Two images have the same digest if and only if
+   * they have the same content, regardless of their history. The digest excludes the index, because entries that
+   * concern only the quorum advance the index without changing the metadata.
    */
   public String digest() {
     return ImageDigest.of(this);
   }
 
-  /** The stored settings of all resources. */
+  /** Returns the stored settings of all resources. */
   public TreePMap<ConfigResource, TreePMap<String, String>> allConfigs() {
     return configs;
   }
@@ -297,10 +301,9 @@ public final class MetadataImage {
         : key.canonical(stored).map(value -> new ConfigValue(key.name(), value, source));
   }
 
-  /** Receives the partitions of a scan. */
+  /** The callback of {@link #forEachPartition}. */
   @FunctionalInterface
   public interface PartitionVisitor {
-    /** Called once per partition. */
     void visit(TopicImage topic, int partition, PartitionState state);
   }
 }

@@ -7,27 +7,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The feature {@code metadata.level}: which kinds of records the metadata log may have. A node refuses a cluster whose
- * level it does not know, and the level is raised only when all nodes know the next one; so nodes of two versions work
- * together, and until it is raised the older version may come back.
+ * The {@code metadata.level} feature, which corresponds to Kafka's {@code metadata.version}. It determines which record
+ * types the metadata log may contain. A node does not join a cluster whose level it does not support, and the level is
+ * raised only when all nodes support the new level. This allows rolling upgrades, and downgrades until the level is
+ * raised.
  */
 public final class MetadataLevel {
-  /** Name of the feature. */
   public static final String FEATURE = "metadata.level";
-  /** Clusters from before there were levels. */
+  /** The initial level, which also applies to clusters that predate metadata levels. */
   public static final int FIRST = 1;
-  /** Users, API keys, access control entries and quotas. */
+  /** The level that adds users, API keys, ACLs and quotas. */
   public static final int SECURITY = 2;
-  /** What nodes support that do not say it: they are from before there were levels. */
+  /** The range assumed for a node that reports no supported levels because it predates metadata levels. */
   public static final FeatureRange BEFORE_LEVELS = new FeatureRange(FIRST, FIRST);
-  /** Levels that this version knows. The property makes it behave like an older one in tests. */
+  /** The levels that this version supports. Tests set the system property to emulate an older version. */
   public static final FeatureRange SUPPORTED = new FeatureRange(FIRST,
       Integer.getInteger("ottla.metadata.level.newest", SECURITY));
-  /** What this version tells when it registers. */
+  /** The supported features that this version reports when it registers. */
   public static final SortedMap<String, FeatureRange> FEATURES = Collections
       .unmodifiableSortedMap(new TreeMap<>(Map.of(FEATURE, SUPPORTED)));
 
-  /** The version of this build, as its jar has it. */
+  /** The version of this build, from the jar's manifest. */
   public static final String VERSION = Objects
       .requireNonNullElse(MetadataLevel.class.getPackage().getImplementationVersion(), "unknown");
 
@@ -35,9 +35,9 @@ public final class MetadataLevel {
   }
 
   /**
-   * Checks a level that was found in the log or in a snapshot.
+   * Returns the given level, read from the log or a snapshot, after checking that this version supports it.
    *
-   * @throws UnsupportedLevelException when this version does not know it
+   * @throws UnsupportedLevelException if this version does not support the level
    */
   public static int known(int level) {
     if (!SUPPORTED.includes(level)) {
@@ -47,8 +47,8 @@ public final class MetadataLevel {
   }
 
   /**
-   * The cluster's {@link MetadataLevel} is one that this version does not know. Nothing is damaged: a newer version can
-   * go on here.
+   * Thrown if this version does not support the cluster's {@link MetadataLevel}. The data is not corrupt, and a newer
+   * version can continue from it.
    */
   public static final class UnsupportedLevelException extends MetadataReplayException {
     private static final long serialVersionUID = 1L;

@@ -12,24 +12,26 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of the metadata. A list of records is one entry of the controllers' log and takes effect as a whole or not
- * at all. Records say what changed; epochs are derived when a record is applied and never stored twice.
+ * A single change to the cluster metadata. An entry of the metadata log is a list of records and is applied atomically.
+ * Records describe only the change; epochs are derived when a record is applied and are not stored redundantly.
  *
- * <p>The names and the order of the components are the stored JSON form; golden files detect a change.
+ * <p>The names and order of the record components define the stored JSON format. Golden-file tests detect any change to
+ * it.
  */
 public sealed interface MetadataRecord {
-  /** Most records one entry may hold. */
+  /** The maximum number of records in one entry. */
   int MAX_PER_ENTRY = 10_000;
-  /** Most bytes one encoded entry may hold. */
+  /** The maximum size of one encoded entry. */
   int MAX_ENTRY_BYTES = 4 * 1024 * 1024;
 
   /**
-   * A broker process joins, or joins again. It starts fenced, and its broker epoch is the index of the entry.
+   * Registers or re-registers a broker process. The broker starts fenced, and its broker epoch is the index of the
+   * entry.
    *
-   * @param incarnationId random per process start
-   * @param directoryIds ids of its log directories
-   * @param endpoints addresses it publishes
-   * @param features feature levels it supports, by feature name
+   * @param incarnationId a random id generated at each process start
+   * @param directoryIds the ids of the broker's log directories
+   * @param endpoints the broker's advertised listeners
+   * @param features the feature levels that the broker supports, by feature name
    */
   record RegisterBroker(int brokerId, UUID incarnationId, List<UUID> directoryIds, List<Endpoint> endpoints,
       @Nullable String rack, SortedMap<String, FeatureRange> features) implements MetadataRecord {
@@ -41,19 +43,20 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * A broker is removed for good.
+   * Removes a broker's registration permanently.
    *
-   * @param brokerEpoch its registration at the time of the decision
+   * @param brokerEpoch the broker's epoch when the controller generated this record
    */
   record UnregisterBroker(int brokerId, long brokerEpoch) implements MetadataRecord {}
 
   /**
-   * A broker is fenced, unfenced, announces its shutdown, or changes its directories. Null means unchanged.
+   * Fences or unfences a broker, starts its controlled shutdown, or changes its log directories. A null field is
+   * unchanged.
    *
-   * @param brokerEpoch its registration at the time of the decision
-   * @param fenced new fencing state
-   * @param inControlledShutdown whether it is on its way out
-   * @param directoryIds its directories from now on
+   * @param brokerEpoch the broker's epoch when the controller generated this record
+   * @param fenced whether the broker is now fenced
+   * @param inControlledShutdown whether the broker is now in controlled shutdown
+   * @param directoryIds the new list of log directory ids
    */
   record BrokerChange(int brokerId, long brokerEpoch, @Nullable Boolean fenced, @Nullable Boolean inControlledShutdown,
       @Nullable List<UUID> directoryIds) implements MetadataRecord {
@@ -75,10 +78,10 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * A topic is created; its partitions follow in the same entry.
+   * Creates a topic. The records for its partitions follow in the same entry.
    *
-   * @param topicId random, never reused
-   * @param name unique among living topics
+   * @param topicId a random id that is never reused
+   * @param name a name that is unique among existing topics
    */
   record TopicRecord(UUID topicId, String name) implements MetadataRecord {}
 
@@ -86,26 +89,27 @@ public sealed interface MetadataRecord {
   record RemoveTopic(UUID topicId) implements MetadataRecord {}
 
   /**
-   * A partition with its whole state.
+   * Creates a partition.
    *
-   * @param partition number, the next one of the topic
-   * @param state the state, epochs included
+   * @param partition the partition number, which must be the topic's next unused number
+   * @param state the complete state, including the epochs
    */
   record PartitionRecord(UUID topicId, int partition, PartitionState state) implements MetadataRecord {}
 
   /**
-   * A partition changes. Null means unchanged. Applying it always raises the partition epoch by one, and the leader
-   * epoch by one exactly when {@code leader} is present, even when it names the same broker or none.
+   * Changes a partition. A null field is unchanged. Applying the record always increments the partition epoch. It
+   * increments the leader epoch if and only if {@code leader} is present, even if the value is the current leader or
+   * -1.
    *
-   * @param replicas assignment order
-   * @param isr in-sync replicas
-   * @param elr eligible leader replicas
-   * @param lastKnownLeader last leader before the ISR became empty, -1 to forget it
-   * @param adding replicas being added
-   * @param removing replicas being removed
-   * @param leader new leader, -1 for none
-   * @param leaderRecoveryState new recovery state
-   * @param directories directory of each replica, in the order of the replicas
+   * @param replicas the replicas in assignment order
+   * @param isr the in-sync replicas
+   * @param elr the eligible leader replicas
+   * @param lastKnownLeader the last leader before the ISR became empty, or -1 to clear the field
+   * @param adding the replicas that a reassignment is adding
+   * @param removing the replicas that a reassignment is removing
+   * @param leader the new leader, or -1 for none
+   * @param leaderRecoveryState the new recovery state
+   * @param directories the log directory of each replica, in the order of {@code replicas}
    */
   record PartitionChange(UUID topicId, int partition, @Nullable List<Integer> replicas, @Nullable List<Integer> isr,
       @Nullable List<Integer> elr, @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding,
@@ -121,16 +125,16 @@ public sealed interface MetadataRecord {
     }
 
     /**
-     * The change that turns one state into another. The leader field is present when the leader differs; epochs of
-     * {@code after} are ignored, since applying decides them.
+     * Returns the record that changes {@code before} into {@code after}. The leader field is set only if the leader
+     * differs. The epochs of {@code after} are ignored, because they are derived when the record is applied.
      */
     public static PartitionChange between(UUID topicId, int partition, PartitionState before, PartitionState after) {
       return between(topicId, partition, before, after, before.leader() != after.leader());
     }
 
     /**
-     * As the other form, with the leader field present also when the same broker starts a new leadership (an unclean
-     * election).
+     * Returns the record that changes {@code before} into {@code after}, with the leader field set if
+     * {@code newLeadership} is true. This lets the same broker start a new leader epoch, as in an unclean election.
      */
     public static PartitionChange between(UUID topicId, int partition, PartitionState before, PartitionState after,
         boolean newLeadership) {
@@ -148,32 +152,32 @@ public sealed interface MetadataRecord {
   }
 
   /**
-   * A setting is stored or deleted.
+   * Sets or deletes a setting.
    *
-   * @param resource what it belongs to
-   * @param value new value, or null to delete it
+   * @param resource the cluster, broker or topic that the setting applies to
+   * @param value the new value, or null to delete the setting
    */
   record ConfigRecord(ConfigResource resource, String key, @Nullable String value) implements MetadataRecord {}
 
   /**
-   * A broker gets a block of producer ids: those from the image's next one on, up to before {@code nextProducerId}.
-   * None of them was given out before, and none will be given out again.
+   * Allocates a block of producer ids to a broker, from the image's next producer id (inclusive) to
+   * {@code nextProducerId} (exclusive). No id is ever allocated twice.
    *
-   * @param brokerId the broker that gets the block
-   * @param brokerEpoch its registration at the time of the decision
-   * @param nextProducerId the first id that is still free afterwards
+   * @param brokerId the broker that receives the block
+   * @param brokerEpoch the broker's epoch when the controller generated this record
+   * @param nextProducerId the first unallocated id after the block
    */
   record ProducerIds(int brokerId, long brokerEpoch, long nextProducerId) implements MetadataRecord {}
 
   /**
-   * A feature gets another level. From the next entry on there may be records that older versions do not know.
+   * Raises a feature level. Later entries may contain records that older versions cannot read.
    *
    * @param name {@link MetadataLevel#FEATURE}
-   * @param level the level from now on
+   * @param level the new level
    */
   record FeatureLevel(String name, int level) implements MetadataRecord {}
 
-  /** Changes {@link MetadataImage#security}; from {@link MetadataLevel#SECURITY} on. */
+  /** A change to {@link MetadataImage#security}. Requires metadata level {@link MetadataLevel#SECURITY} or higher. */
   sealed interface SecurityRecord extends MetadataRecord {}
 
   /** Creates or replaces a user. */

@@ -7,26 +7,29 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Counts partitions by how they are, once per image: metrics ask for one figure after another. Any thread. */
+/**
+ * Counts partitions by condition for metrics. The counts of the most recent image are cached, because the gauges are
+ * read one at a time. This class is thread-safe.
+ */
 public final class PartitionCounter {
   private final Predicate<PartitionState> which;
   private volatile Counted last = new Counted(MetadataImage.EMPTY, Map.of());
 
-  /** How a partition can be; several may hold at once. */
+  /** A condition that a partition can be in. Several conditions can hold at the same time. */
   public enum Condition {
-    /** It exists. */
+    /** Matches every partition. */
     TOTAL,
-    /** It has no leader. */
+    /** The partition has no leader. */
     OFFLINE,
-    /** A replica that should be in sync is not. */
+    /** The ISR is smaller than the partition's replication factor. */
     UNDER_REPLICATED,
-    /** It takes no records that all in-sync replicas have to acknowledge. */
+    /** The ISR is smaller than the effective min ISR, so the partition rejects writes with {@code acks=all}. */
     UNDER_MIN_ISR,
-    /** Another broker than the preferred one leads. */
+    /** The preferred replica is not the leader. */
     NON_PREFERRED,
-    /** Its replicas are being changed. */
+    /** A reassignment is in progress. */
     REASSIGNING,
-    /** A broker that is being decommissioned still has a replica. */
+    /** The partition still has a replica on a broker that is being decommissioned. */
     DRAINING;
 
     boolean holds(PartitionState partition, int minIsr, Set<Integer> leaving) {
@@ -44,12 +47,12 @@ public final class PartitionCounter {
 
   private record Counted(MetadataImage image, Map<Condition, Integer> counts) {}
 
-  /** Counts the partitions that pass the test. */
+  /** Creates a counter that considers only the partitions that match the predicate. */
   public PartitionCounter(Predicate<PartitionState> which) {
     this.which = which;
   }
 
-  /** How many partitions of an image are so. */
+  /** Returns the number of partitions in the image that are in the given condition. */
   public int count(MetadataImage image, Condition condition) {
     Counted known = last;
     if (known.image() != image) {

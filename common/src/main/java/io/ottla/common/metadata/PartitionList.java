@@ -8,9 +8,10 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of a topic by number. Immutable: replacing one copies its chunk and the array of chunks and shares the
- * rest, some hundred references at most. Chunks rather than a persistent tree, because scans over all partitions wait
- * for memory: a tree costs a node, and a cache miss, per partition.
+ * An immutable, chunked copy-on-write list of a topic's partitions, indexed by partition number. Replacing a partition
+ * copies only its chunk and the array of chunks, a few hundred references at most. The list uses chunks rather than a
+ * persistent tree because scans over all partitions are memory-bound, and a tree costs one node and one cache miss per
+ * partition.
  */
 final class PartitionList extends AbstractList<PartitionState> implements RandomAccess {
   static final PartitionList EMPTY = new PartitionList(new PartitionState[0][], 0);
@@ -19,7 +20,7 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
   private static final int CHUNK = 1 << CHUNK_BITS;
   private static final int CHUNK_MASK = CHUNK - 1;
 
-  /** All of {@link #CHUNK} elements but the last, which has no more than it holds; never changed once published. */
+  /** Every chunk has {@link #CHUNK} elements, except the last, which is sized to fit. Never modified once published. */
   private final PartitionState[][] chunks;
   private final int size;
 
@@ -49,7 +50,7 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
     return size;
   }
 
-  /** The list with one partition replaced. */
+  /** Returns a copy of this list with one partition replaced. */
   PartitionList with(int index, PartitionState state) {
     Objects.checkIndex(index, size);
     PartitionState[] chunk = chunks[index >> CHUNK_BITS].clone();
@@ -57,7 +58,7 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
     return withChunk(chunks.clone(), index >> CHUNK_BITS, chunk, size);
   }
 
-  /** The list with one more partition at its end. */
+  /** Returns a copy of this list with one partition appended. */
   PartitionList plus(PartitionState state) {
     int at = size >> CHUNK_BITS;
     boolean begun = at < chunks.length;
@@ -71,7 +72,7 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
     return new PartitionList(chunks, size);
   }
 
-  /** As for any list; the same list at once. */
+  /** Adds a fast path for the same instance to the standard list comparison. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other == this || super.equals(other);

@@ -6,30 +6,30 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition as the controllers see it. Immutable.
+ * The immutable state of one partition in the cluster metadata, like Kafka's {@code PartitionRegistration}.
  *
- * @param replicas brokers that hold the partition, in assignment order; the first is the preferred leader
- * @param isr in-sync replicas: all hold everything committed
- * @param elr eligible leader replicas: left the ISR, yet hold everything committed, since nothing commits below min ISR
- * @param lastKnownLeader leader when the ISR became empty, -1 when there is none to remember
- * @param adding replicas a reassignment adds
- * @param removing replicas a reassignment removes
- * @param leader leading broker, or {@link #NO_LEADER}
- * @param leaderRecoveryState whether the leader came from an unclean election
- * @param leaderEpoch number of the leadership, raised when the leader field of a change is present
- * @param partitionEpoch raised by every change
- * @param directories directory of each replica in assignment order; {@link #UNASSIGNED_DIRECTORY} when the broker
- *     chooses
+ * @param replicas the brokers that host the partition, in assignment order; the first is the preferred leader
+ * @param isr the in-sync replicas, which hold all committed records
+ * @param elr the eligible leader replicas, which have left the ISR but still hold all committed records, because no
+ *     record is committed while the ISR is below min ISR
+ * @param lastKnownLeader the leader at the time the ISR became empty, or -1 for none
+ * @param adding the replicas that a reassignment is adding
+ * @param removing the replicas that a reassignment is removing
+ * @param leader the leader's broker id, or {@link #NO_LEADER}
+ * @param leaderRecoveryState whether the leader is still recovering from an unclean election
+ * @param leaderEpoch incremented by every change that sets the leader field
+ * @param partitionEpoch incremented by every change
+ * @param directories the log directory of each replica, in assignment order; {@link #UNASSIGNED_DIRECTORY} if the
+ *     choice is left to the broker
  */
 public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Integer> elr, int lastKnownLeader,
     List<Integer> adding, List<Integer> removing, int leader, LeaderRecoveryState leaderRecoveryState, int leaderEpoch,
     int partitionEpoch, List<UUID> directories) {
-  /** Stands for "no broker". */
   public static final int NO_LEADER = -1;
-  /** Stands for "the broker chooses among its directories". */
+  /** A placeholder directory id that leaves the choice of log directory to the broker. */
   public static final UUID UNASSIGNED_DIRECTORY = new UUID(0, 0);
 
-  /** Copies the collections and rejects an inconsistent state, as far as it can be told from the partition alone. */
+  /** Checks the invariants that involve only this partition. */
   public PartitionState {
     replicas = List.copyOf(replicas);
     isr = List.copyOf(isr);
@@ -49,48 +49,49 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     }
   }
 
-  /** A partition as it is created: epochs 0, no ELR, the first ISR member in assignment order leads. */
+  /**
+   * Returns the state of a new partition: both epochs are 0, the ELR is empty, and the first ISR member is the leader.
+   */
   public static PartitionState created(List<Integer> replicas, List<Integer> isr, List<UUID> directories) {
     return new PartitionState(replicas, isr, List.of(), NO_LEADER, List.of(), List.of(), isr.getFirst(),
         LeaderRecoveryState.RECOVERED, 0, 0, directories);
   }
 
-  /** Whether some broker leads. */
   public boolean hasLeader() {
     return leader != NO_LEADER;
   }
 
-  /** Whether the broker holds this partition. */
   public boolean isReplica(int brokerId) {
     return replicas.contains(brokerId);
   }
 
-  /** Whether the replicas are being changed. */
+  /** Returns whether a reassignment is in progress. */
   public boolean reassigning() {
     return !adding.isEmpty() || !removing.isEmpty();
   }
 
-  /** The replicas once the running reassignment is complete, in their order; all when none is running. */
+  /** Returns the ordered target replicas of the reassignment in progress, or all replicas if there is none. */
   public List<Integer> target() {
     return removing.isEmpty() ? replicas : replicas.stream().filter(id -> !removing.contains(id)).toList();
   }
 
   /**
-   * The replicas before the running reassignment; their order was lost to that of the target. All when none is running.
+   * Returns the replicas from before the reassignment in progress, or all replicas if there is none. Their original
+   * order is lost, because a reassignment reorders the replicas to match its target.
    */
   public List<Integer> original() {
     return adding.isEmpty() ? replicas : replicas.stream().filter(id -> !adding.contains(id)).toList();
   }
 
   /**
-   * How many replicas bound the effective min ISR: those a reassignment adds count once it is complete. They hold
-   * nothing at first, and a partition with one replica must not stop taking records because a second one is on its way.
+   * Returns the replica count that caps the effective min ISR. Replicas that a reassignment is adding do not count
+   * until it completes. They start empty, and a partition with one replica must keep accepting writes while a second
+   * replica is added.
    */
   public int countedReplicas() {
     return replicas.size() - adding.size();
   }
 
-  /** The broker that should lead when nothing speaks against it. */
   public int preferredLeader() {
     return replicas.getFirst();
   }
@@ -98,17 +99,17 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
   private static @Nullable String violation(List<Integer> replicas, List<Integer> isr, List<Integer> elr,
       List<Integer> adding, List<Integer> removing) {
     if (replicas.isEmpty() || !distinct(replicas) || !distinct(isr) || !distinct(elr)) {
-      return "no replicas, or a broker twice";
+      return "no replicas, or a duplicate broker id";
     }
     boolean within = replicas.containsAll(isr) && replicas.containsAll(elr) && replicas.containsAll(adding)
         && replicas.containsAll(removing);
     if (!within) {
-      return "a member that is no replica";
+      return "a broker in isr, elr, adding or removing that is not a replica";
     }
     boolean moves = distinct(adding) && distinct(removing) && Collections.disjoint(adding, removing)
         && adding.size() < replicas.size() && removing.size() < replicas.size();
     if (!moves) {
-      return "a reassignment from or to nothing, or of one broker both ways";
+      return "a reassignment with no original or no target replicas, or that lists a broker twice";
     }
     return elr.isEmpty() || Collections.disjoint(isr, elr) ? null : "a broker in both isr and elr";
   }
@@ -117,10 +118,10 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     if (leader != NO_LEADER && !isr.contains(leader)) {
       return "a leader outside the isr";
     }
-    return recovery == LeaderRecoveryState.RECOVERING && isr.size() > 1 ? "company for a recovering leader" : null;
+    return recovery == LeaderRecoveryState.RECOVERING && isr.size() > 1 ? "more than one isr member while the leader is recovering" : null;
   }
 
-  /** Quadratic, since replica lists are short. */
+  /** Returns whether the list has no duplicates. Quadratic time is acceptable because replica lists are short. */
   private static boolean distinct(List<Integer> brokers) {
     for (int i = 1; i < brokers.size(); i++) {
       if (brokers.indexOf(brokers.get(i)) < i) {

@@ -5,12 +5,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How many replicas fit into a broker's heap. The broker registers the number as a supported range beside its features,
- * which controllers of every version store, so it needs no new metadata record.
+ * The maximum number of replicas that a broker can host, derived from its heap size. The broker registers the limit as
+ * an additional feature range. Controllers of every version store feature ranges, so the limit needs no new metadata
+ * record.
  */
 public final class ReplicaLimit {
   private static final String NAME = "replica.count";
-  /** A replica takes a fraction of this; the rest of the heap is for requests, groups, producer state and metadata. */
+  /** A replica uses a fraction of this amount. The rest is for requests, groups, producer state and metadata. */
   private static final long HEAP_PER_REPLICA = 64 * 1024;
 
   private ReplicaLimit() {

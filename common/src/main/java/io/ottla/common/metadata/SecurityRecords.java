@@ -14,15 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pcollections.TreePMap;
 
-/** What records of security do to their part of the image, and which records make it. */
+/** Applies security records to a {@link SecurityImage}, and converts such an image back into records. */
 public final class SecurityRecords {
   private SecurityRecords() {
   }
 
   /**
-   * The image after a record.
+   * Returns the image that results from applying one record.
    *
-   * @param index index of its entry
+   * @param index the index of the log entry that contains the record
    */
   static SecurityImage apply(SecurityImage before, SecurityRecord change, long index) {
     var users = before.users();
@@ -51,7 +51,7 @@ public final class SecurityRecords {
     return new SecurityImage(index, users, keys, acls, quotas);
   }
 
-  /** Records that make an image of an empty one, in one order. */
+  /** Returns the records that rebuild the given image from an empty image, in canonical order. */
   public static List<SecurityRecord> of(SecurityImage image) {
     List<SecurityRecord> records = new ArrayList<>();
     image.users().values().forEach(user -> records.add(new UserRecord(user)));

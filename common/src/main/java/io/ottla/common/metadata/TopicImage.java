@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A topic with its partitions. Immutable; replacing one partition shares the others. */
+/** An immutable topic and its partitions. A copy with one partition replaced shares the other partitions. */
 public final class TopicImage {
   private final UUID id;
   private final String name;
   private final PartitionList partitions;
-  /** Counted at first use; a race counts twice, with the same result. */
+  /** Computed lazily. The race is benign: concurrent threads compute the same result. */
   private @Nullable TopicShares shares;
 
   private TopicImage(UUID id, String name, PartitionList partitions) {
@@ -28,27 +28,25 @@ public final class TopicImage {
     return new TopicImage(id, name, PartitionList.of(partitions));
   }
 
-  /** Random, never reused. */
+  /** Returns the topic id, which is random and never reused. */
   public UUID id() {
     return id;
   }
 
-  /** Unique among living topics. */
   public String name() {
     return name;
   }
 
-  /** The partitions by number, from 0 without gaps; unmodifiable. */
+  /** Returns an unmodifiable list of the partitions, indexed by partition number. */
   public List<PartitionState> partitions() {
     return partitions;
   }
 
-  /** The state of a partition, when it exists. */
   public Optional<PartitionState> partition(int number) {
     return number < 0 || number >= partitions.size() ? Optional.empty() : Optional.of(partitions.get(number));
   }
 
-  /** How many of the partitions each broker holds, leads, and has in sync. */
+  /** Returns this topic's replica, leader and ISR counts per broker. */
   public TopicShares shares() {
     TopicShares counted = shares;
     if (counted == null) {

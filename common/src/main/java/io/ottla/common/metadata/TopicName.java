@@ -9,7 +9,7 @@ public final class TopicName {
   private TopicName() {
   }
 
-  /** Returns why no topic can have this name, or empty if the name is legal. */
+  /** Returns the validation error for a topic name, or empty if the name is legal. */
   public static Optional<String> problem(String name) {
     if (name.isEmpty() || name.equals(".") || name.equals("..")) {
       return Optional.of("Topic name '" + name + "' is not allowed.");

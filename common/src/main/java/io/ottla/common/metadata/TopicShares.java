@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How many of a topic's partitions each broker holds, leads, and has in sync. Counted once per image of a topic, so
- * that scans over the cluster pass by topics that have nothing to do with what they look for. Immutable.
+ * Immutable per-broker counts of one topic's replicas, leaderships and ISR memberships. They are computed once per
+ * {@link TopicImage}, so that cluster-wide scans can skip irrelevant topics.
  */
 public final class TopicShares {
   private static final Share NONE = new Share(0, 0, 0, 0, 0, 0);
@@ -18,27 +18,26 @@ public final class TopicShares {
   private static final int KINDS = 6;
 
   private final int[] brokerIds;
-  /** {@link #KINDS} numbers for each broker. */
+  /** {@link #KINDS} consecutive counters for each broker. */
   private final int[] counts;
   private final int leaderless;
   private final int reassigning;
 
   /**
-   * One broker's part in a topic.
+   * The partition counts of one broker in one topic.
    *
-   * @param replicas partitions it holds
-   * @param preferred partitions whose preferred leader it is
-   * @param preferredElsewhere those of them that it does not lead
-   * @param led partitions it leads
-   * @param inSync partitions in whose ISR it is
-   * @param eligible partitions in whose ELR it is
+   * @param replicas the partitions that the broker hosts
+   * @param preferred the partitions for which the broker is the preferred leader
+   * @param preferredElsewhere the partitions for which the broker is the preferred leader but not the current leader
+   * @param led the partitions that the broker leads
+   * @param inSync the partitions whose ISR contains the broker
+   * @param eligible the partitions whose ELR contains the broker
    */
   public record Share(int replicas, int preferred, int preferredElsewhere, int led, int inSync, int eligible) {}
 
-  /** Receives the shares of a topic. */
+  /** The callback of {@link #forEach}. */
   @FunctionalInterface
   public interface ShareVisitor {
-    /** Called once per broker that holds a partition. */
     void visit(int brokerId, Share share);
   }
 
@@ -57,23 +56,23 @@ public final class TopicShares {
     return counter.finish();
   }
 
-  /** A broker's part, all zero when it holds nothing. */
+  /** Returns a broker's counts, which are all zero if the broker hosts no replica of the topic. */
   public Share of(int brokerId) {
     int at = Arrays.binarySearch(brokerIds, brokerId);
     return at < 0 ? NONE : share(at);
   }
 
-  /** Partitions without a leader. */
+  /** Returns the number of partitions without a leader. */
   public int leaderless() {
     return leaderless;
   }
 
-  /** Partitions whose replicas are being changed. */
+  /** Returns the number of partitions with a reassignment in progress. */
   public int reassigning() {
     return reassigning;
   }
 
-  /** Visits every broker that holds a partition, in the order of ids. */
+  /** Visits every broker that hosts a replica of the topic, ordered by broker id. */
   public void forEach(ShareVisitor visitor) {
     for (int at = 0; at < brokerIds.length; at++) {
       visitor.visit(brokerIds[at], share(at));
@@ -86,7 +85,7 @@ public final class TopicShares {
         counts[from + IN_SYNC], counts[from + ELIGIBLE]);
   }
 
-  /** Counts in arrays, since this runs over every partition there is. */
+  /** Accumulates the counts in primitive arrays for speed, because it runs over every partition in the cluster. */
   private static final class Counter {
     private int[] ids = new int[8];
     private int[] counts = new int[8 * KINDS];

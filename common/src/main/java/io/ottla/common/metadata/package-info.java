@@ -1,4 +1,4 @@
-/** The cluster's metadata: records that change it, immutable images of it, and the one apply path between them. */
+/** The cluster metadata: its records, its immutable images, and the single code path that applies records to images. */
 @NullMarked
 package io.ottla.common.metadata;
 

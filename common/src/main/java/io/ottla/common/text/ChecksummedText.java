@@ -8,9 +8,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small files that people can read: lines of text, the last one the CRC32C of all before it. Decoding gives null for
- * what is absent, of another kind, or damaged. The forms differ as they have been on disk from the first release on.
- * Stateless.
+ * The codec for small, human-readable text files whose last line is the CRC32C of all preceding lines. Decoding returns
+ * null if the file is missing, of a different kind, or corrupt. The three formats differ slightly, to stay compatible
+ * with the files written since the first release. This class is stateless.
  */
 public final class ChecksummedText {
   private static final String VALUES_END = "crc32c=%08x\n";
@@ -20,7 +20,7 @@ public final class ChecksummedText {
   private ChecksummedText() {
   }
 
-  /** Lines {@code name=value}, in the order of the map. */
+  /** Encodes a map as {@code name=value} lines, in iteration order. */
   public static byte[] encode(SequencedMap<String, String> values) {
     StringBuilder text = new StringBuilder();
     values.forEach((name, value) -> {
@@ -32,7 +32,7 @@ public final class ChecksummedText {
     return seal(text.toString(), VALUES_END);
   }
 
-  /** What {@link #encode(SequencedMap)} wrote. */
+  /** Decodes the output of {@link #encode(SequencedMap)}. */
   public static @Nullable SequencedMap<String, String> decodeValues(byte @Nullable [] content) {
     String text = open(content, VALUES_END);
     if (text == null) {
@@ -46,12 +46,12 @@ public final class ChecksummedText {
     return values;
   }
 
-  /** Lines of a checkpoint, behind one that names its kind and version. */
+  /** Encodes the lines of a checkpoint file, preceded by a header line with the file's kind and version. */
   public static byte[] encode(String kind, List<String> lines) {
     return seal(firstLine(kind) + text(lines), CHECKPOINT_END);
   }
 
-  /** What {@link #encode(String, List)} wrote for a checkpoint of this kind. */
+  /** Decodes the output of {@link #encode(String, List)} for a checkpoint file of the given kind. */
   public static @Nullable List<String> decode(String kind, byte @Nullable [] content) {
     String text = open(content, CHECKPOINT_END);
     String first = firstLine(kind);
@@ -62,12 +62,12 @@ public final class ChecksummedText {
     return "ottla " + kind + " 1\n";
   }
 
-  /** Lines and nothing else. */
+  /** Encodes lines without a header line. */
   public static byte[] encode(List<String> lines) {
     return seal(text(lines), LINES_END);
   }
 
-  /** What {@link #encode(List)} wrote. */
+  /** Decodes the output of {@link #encode(List)}. */
   public static @Nullable List<String> decodeLines(byte @Nullable [] content) {
     String text = open(content, LINES_END);
     return text == null ? null : text.lines().toList();

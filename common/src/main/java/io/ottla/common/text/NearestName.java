@@ -3,12 +3,12 @@ package io.ottla.common.text;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the known name that is closest to a mistyped one. */
+/** Suggests the known name that is closest to a mistyped name, by Levenshtein distance. */
 public final class NearestName {
   private NearestName() {
   }
 
-  /** The name with the smallest edit distance; of several the first. */
+  /** Returns the name with the smallest edit distance, or the first such name if there is a tie. */
   public static String of(String wrong, Collection<String> names) {
     String best = names.iterator().next();
     int bestDistance = Integer.MAX_VALUE;
@@ -23,7 +23,7 @@ public final class NearestName {
   }
 
   /**
-   * Returns the nearest name if it is close enough to be what was meant: three edits away at most, fewer for a short
+   * Returns the nearest name if the difference is small enough to be a typo: at most three edits, or fewer for a short
    * name.
    */
   public static Optional<String> ofTypo(String wrong, Collection<String> names) {

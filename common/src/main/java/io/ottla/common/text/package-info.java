@@ -1,4 +1,4 @@
-/** Text that people write and read: names, and small files with a checksum. */
+/** Checksummed text files and spelling suggestions. */
 @NullMarked
 package io.ottla.common.text;
 

@@ -4,10 +4,9 @@ import io.ottla.common.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of every refused internal call; {@code HttpError} defines its HTTP status.
+ * The body of every error response to an internal request. {@code HttpError} defines the HTTP status.
  *
- * @param code the catalogue's code
- * @param message what went wrong and what to do
- * @param leader for NOT_CONTROLLER: where to try again, when known
+ * @param message what failed and what to do about it
+ * @param leader for NOT_CONTROLLER, the active controller to retry at, if known
  */
 public record ErrorReply(ErrorCode code, String message, @Nullable LeaderAddress leader) {}

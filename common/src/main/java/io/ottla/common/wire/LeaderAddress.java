@@ -1,11 +1,10 @@
 package io.ottla.common.wire;
 
 /**
- * Where the active controller was last seen.
+ * The address of the last known active controller.
  *
- * @param nodeId its node id
- * @param term the Raft term in which it leads
- * @param host host of its internal listener
- * @param port port of its internal listener
+ * @param term the Raft term in which the controller is the leader
+ * @param host the host of its internal listener
+ * @param port the port of its internal listener
  */
 public record LeaderAddress(int nodeId, long term, String host, int port) {}

@@ -11,29 +11,31 @@ public final class QuorumMessages {
   }
 
   /**
-   * {@code GET /raft/v1/status}: one controller's own view, for operators and checkers. While the controller is not
-   * RUNNING, only identity and state mean something.
+   * The response to {@code GET /raft/v1/status}: one controller's local view of the quorum, for operators and test
+   * checkers. Unless the state is RUNNING, only the identity and state fields are meaningful.
    *
-   * @param directoryId id of its metadata directory
-   * @param clusterId null until it belongs to a cluster
+   * @param directoryId the id of the controller's metadata directory
+   * @param clusterId null until the controller has joined a cluster
    * @param state STARTING, FORMING, LEFT_OUT, RECOVERING, RUNNING, QUARANTINED, STOPPING or FAILED
-   * @param detail what it waits for or what is wrong, and what to do; empty when running
+   * @param detail what the controller is waiting for or what has failed, and what to do; empty when running
    * @param role OBSERVER, FOLLOWER, PRE_CANDIDATE, CANDIDATE or LEADER; null unless running
-   * @param active whether it decides about metadata: it leads and has applied its term's first entry
-   * @param leaderId node id of the term's leader, -1 when unknown
-   * @param leader where that leader answers, when known
-   * @param durableIndex last index forced to its disk
-   * @param logStartIndex first index still in its log
-   * @param snapshotIndex last index in its newest snapshot, 0 for none
-   * @param snapshotBytes size of that snapshot
-   * @param digestIndex index to which {@code imageDigest} belongs
-   * @param imageDigest digest of the metadata at {@code digestIndex}; null unless asked for with {@code digest=true},
-   *     or when the index asked for with {@code digestIndex=} is not kept
-   * @param sinceLeaderContactMs milliseconds since a follower heard its leader, -1 if never, or if it leads
-   * @param voters the voters in force
-   * @param votersIndex index of the entry that put them into force; where the log begins if none did
-   * @param observers nodes without a vote that this leader sends the log to; empty on others
-   * @param followers a leader's view of the others, observers included
+   * @param active whether this is the active controller: the leader, once it has applied the first entry of its term
+   * @param leaderId the node id of the current term's leader, or -1 if unknown
+   * @param leader the leader's address, if known
+   * @param durableIndex the last index flushed to disk
+   * @param logStartIndex the first index that is still in the log
+   * @param snapshotIndex the last index in the latest snapshot, or 0 if there is no snapshot
+   * @param snapshotBytes the size of the latest snapshot
+   * @param digestIndex the index at which {@code imageDigest} was computed
+   * @param imageDigest the digest of the metadata at {@code digestIndex}; null unless requested with
+   *     {@code digest=true}, and null if the index requested with {@code digestIndex=} is not retained
+   * @param sinceLeaderContactMs the time since a follower last heard from its leader; -1 if it never has, and on the
+   *     leader
+   * @param voters the current voter set
+   * @param votersIndex the index of the entry that established the voter set, or the log start if there is no such
+   *     entry
+   * @param observers the non-voting nodes to which this leader replicates the log; empty on other controllers
+   * @param followers the leader's view of all other controllers, including observers
    */
   public record QuorumStatusResponse(int nodeId, @Nullable UUID directoryId, @Nullable String clusterId, String state,
       String detail, @Nullable String role, boolean active, long term, int leaderId, @Nullable LeaderAddress leader,
@@ -45,86 +47,88 @@ public final class QuorumMessages {
     public record VoterWire(int nodeId, UUID directoryId, String host, int port) {}
 
     /**
-     * @param voter whether it votes
-     * @param matchIndex up to here its log is known to equal the leader's
-     * @param lag entries of the leader it does not have yet
-     * @param lastAckAgeMs milliseconds since the sending of the newest request it answered
-     * @param snapshotPercent how much of a snapshot it has received, -1 when none is being sent
+     * The replication state of one follower or observer, as seen by the leader.
+     *
+     * @param voter false for an observer
+     * @param matchIndex the highest index up to which the follower's log is known to match the leader's
+     * @param lag the number of the leader's entries that the follower does not have yet
+     * @param lastAckAgeMs the time since the leader sent the latest request that the follower has responded to
+     * @param snapshotPercent the progress of the snapshot transfer to the follower, or -1 if there is no transfer
      */
     public record Follower(int nodeId, UUID directoryId, boolean voter, long matchIndex, long lag, long lastAckAgeMs,
         int snapshotPercent) {}
   }
 
   /**
-   * {@code GET /raft/v1/read-index}: a node that has applied {@code index} sees everything that was acknowledged before
-   * the call.
+   * The response to {@code GET /raft/v1/read-index}. A node that has applied {@code index} sees every change that was
+   * acknowledged before the request.
    *
    * @param term the leader's term
-   * @param index the read point
+   * @param index the read index
    */
   public record ReadIndexResponse(long term, long index) {}
 
   /**
-   * {@code POST /raft/v1/snapshot}: the snapshot this controller has written.
+   * The response to {@code POST /raft/v1/snapshot}, which describes the snapshot that the controller has written.
    *
-   * @param lastIndex index of the last entry it includes
-   * @param lastTerm term of that entry
-   * @param sizeInBytes size of its file
-   * @param millis what it took to write, milliseconds
+   * @param lastIndex the index of the last entry in the snapshot
+   * @param lastTerm the term of the last entry in the snapshot
+   * @param sizeInBytes the size of the snapshot file
+   * @param millis the time taken to write the snapshot
    */
   public record SnapshotResponse(long lastIndex, long lastTerm, long sizeInBytes, long millis) {}
 
   /**
-   * {@code POST /raft/v1/transfer}, at the active controller.
+   * The request body of {@code POST /raft/v1/transfer}, which makes the active controller transfer its leadership.
    *
-   * @param nodeId the voter that is to lead; null for the one that is furthest
+   * @param nodeId the voter to become leader, or null for the most up-to-date voter
    */
   public record TransferRequest(@Nullable Integer nodeId) {}
 
   /**
-   * Answer to a transfer of leadership.
+   * The response to a leadership transfer.
    *
-   * @param leaderId the leader now
-   * @param term the term in which it does
+   * @param leaderId the node id of the current leader
+   * @param term the current leader's term
    */
   public record TransferResponse(int leaderId, long term) {}
 
   /**
-   * {@code POST /raft/v1/voters/add} and {@code /remove}, at the active controller.
+   * The request body of {@code POST /raft/v1/voters/add} and {@code /remove}, sent to the active controller.
    *
    * @param nodeId the controller to add or remove
-   * @param directoryId id of its metadata directory; needed only where the node id alone is ambiguous
+   * @param directoryId the id of its metadata directory; required only if the node id alone is ambiguous
    */
   public record VoterChangeRequest(int nodeId, @Nullable UUID directoryId) {}
 
   /**
-   * Answer to a change of the voters, once it is committed.
+   * The response to a voter change, sent after the change is committed.
    *
-   * @param index index of the entry that made it
-   * @param voters the voters in force afterwards
+   * @param index the index of the entry that contains the change
+   * @param voters the new voter set
    */
   public record VoterChangeResponse(long index, List<QuorumStatusResponse.VoterWire> voters) {}
 
   /**
-   * {@code GET /cluster/v1/topics}: the topics as one controller knows them.
+   * The response to {@code GET /cluster/v1/topics}: the topics in one controller's metadata image.
    *
-   * @param term term of the newest entry in the answer's state
-   * @param index index of that entry; an answer with a higher one is newer
-   * @param linearizable whether a majority has confirmed that nothing acknowledged before the question is missing;
-   *     otherwise the answer may be old, though never wrong
-   * @param topics by name
+   * @param term the term of the last entry in the image
+   * @param index the index of the last entry in the image; a response with a higher index is newer
+   * @param linearizable whether a majority has confirmed that the image includes every change acknowledged before the
+   *     request; if false, the response is correct as of {@code index} but may be stale
+   * @param topics the topics, sorted by name
    */
   public record TopicsResponse(String clusterId, long term, long index, boolean linearizable, List<Topic> topics) {
-    /** A topic with the number of its partitions. */
+    /** A topic and its partition count. */
     public record Topic(String name, UUID topicId, int partitions) {}
   }
 
   /**
-   * {@code GET /cluster/v1/credentials}: all users, API keys, access control entries and quotas, with what passwords
-   * and keys are checked with.
+   * The response to {@code GET /cluster/v1/credentials}: all users, API keys, ACLs and quotas, including the password
+   * verifiers and key hashes.
    *
-   * @param clusterId the cluster that they are of
-   * @param security what makes them in a cluster that has none
+   * @param clusterId the cluster that the data was exported from
+   * @param security the request that re-creates the data in an empty cluster
    */
   public record CredentialsResponse(String clusterId, AlterSecurityRequest security) {}
 }

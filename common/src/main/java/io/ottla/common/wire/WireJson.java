@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 
 /**
- * JSON of the calls between nodes. Unknown fields are ignored, so that a newer node can talk to an older one. Any
- * thread.
+ * The JSON codec for requests and responses between nodes. Unknown fields are ignored, so that a newer node can
+ * communicate with an older node. This class is thread-safe.
  */
 public final class WireJson {
   private static final ObjectMapper MAPPER = new ObjectMapper()
@@ -18,12 +18,12 @@ public final class WireJson {
   private WireJson() {
   }
 
-  /** The mapper, for streaming and trees. */
+  /** Returns the underlying mapper, for streaming and tree access. */
   public static ObjectMapper mapper() {
     return MAPPER;
   }
 
-  /** The UTF-8 bytes of a wire record. */
+  /** Serializes a message as UTF-8 JSON. */
   public static byte[] write(Object value) {
     try {
       return MAPPER.writeValueAsBytes(value);
@@ -33,15 +33,15 @@ public final class WireJson {
   }
 
   /**
-   * Reads a wire record.
+   * Deserializes a message.
    *
-   * @throws IOException when the bytes are not such a record
+   * @throws IOException if the bytes are not a valid message of the given type
    */
   public static <T> T read(byte[] bytes, Class<T> type) throws IOException {
     return read(bytes, 0, bytes.length, type);
   }
 
-  /** Reads a wire record from a part of an array. */
+  /** Deserializes a message from a range of an array. */
   public static <T> T read(byte[] bytes, int offset, int length, Class<T> type) throws IOException {
     T value = MAPPER.readValue(bytes, offset, length, type);
     if (value == null) {

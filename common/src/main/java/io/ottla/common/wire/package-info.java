@@ -1,4 +1,4 @@
-/** Request and response records of the calls between nodes; no behaviour beyond validation. */
+/** The requests and responses exchanged between nodes. These records have no behaviour other than validation. */
 @NullMarked
 package io.ottla.common.wire;
 

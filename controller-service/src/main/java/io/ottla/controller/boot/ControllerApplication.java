@@ -37,7 +37,10 @@ public class ControllerApplication {
     new NodeApplication(ControllerApplication.class, Set.of(Role.CONTROLLER)).run(arguments);
   }
 
-  /** Loads SSL bundles only for TLS between nodes. Files that shared settings name for brokers may be absent here. */
+  /**
+   * Loads SSL bundles only if TLS between nodes is enabled, because a configuration that is shared with brokers may
+   * refer to certificate files that do not exist on a controller.
+   */
   @Configuration(proxyBeanMethods = false)
   @ConditionalOnProperty("ssl.bundle.internal")
   @ImportAutoConfiguration(SslAutoConfiguration.class)

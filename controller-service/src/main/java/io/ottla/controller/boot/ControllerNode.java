@@ -50,8 +50,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller role of a node, without Spring: it opens its directory, forms or rejoins the quorum, and serves on the
- * node's internal server. A process with both roles runs one of these beside its broker.
+ * The lifecycle of a node's controller role, independent of Spring. It opens the metadata directory, bootstraps or
+ * rejoins the quorum, and serves requests on the node's internal server. A process with both roles runs one instance in
+ * addition to its broker.
  */
 public final class ControllerNode implements ControllerHost, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerNode.class);
@@ -111,24 +112,27 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     this.state = first;
   }
 
-  /** Where to ask for a cluster that exists already; the initial voters when nothing else is set. */
+  /** Returns the bootstrap servers to query for an existing cluster. They default to the initial voters. */
   private List<QuorumMember> contacts() {
     return config.bootstrapServers().stream().map(one -> new QuorumMember(0, one.host(), one.port())).toList();
   }
 
-  /** The process stays up to report what is wrong, and takes no part in the quorum. */
+  /**
+   * Logs the cause and returns the quarantined state, in which the process keeps running to report the problem but does
+   * not participate in the quorum.
+   */
   private static NodeState quarantined(Throwable cause) {
     LOG.error("event=controller_quarantined remedy=\"{}\"", cause.getMessage(), cause);
     return new NodeState(NodeState.Stage.QUARANTINED, String.valueOf(cause.getMessage()));
   }
 
   /**
-   * Starts and returns at once; forming and recovering go on in the background.
+   * Starts the controller and returns immediately. Cluster bootstrap and log recovery continue in the background.
    *
    * @param server the node's internal server, to which the controller's routes are added
-   * @param fatal called at most once, when the node must not go on; the process should end at once
-   * @param faults what this node does wrong in tests
-   * @throws io.ottla.common.config.ConfigException when settings and directory do not fit
+   * @param fatal called at most once, on a fatal error; the process should then exit immediately
+   * @param faults the faults to inject in tests
+   * @throws io.ottla.common.config.ConfigException if the settings do not match the metadata directory
    */
   public static ControllerNode start(NodeConfig config, InternalServer server, RuntimeObserver observer,
       MonotonicClock clock, FatalHandler fatal, NodeFaults faults) {
@@ -150,7 +154,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
       if (identity.isPresent()) {
         recover(opened, identity.get());
       }
-    } catch (Throwable e) { // whatever it is, this node cannot take part
+    } catch (Throwable e) { // after any error, this node cannot participate in the quorum
       fail(Thread.currentThread().getName(), e);
     }
   }
@@ -199,7 +203,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     return new Endpoint(Endpoint.INTERNAL, address.getHostString(), address.getPort());
   }
 
-  /** Addresses that the settings give for node ids; they take precedence over those the voter set was made with. */
+  /** Returns the configured addresses by node id. They take precedence over the addresses stored in the voter set. */
   private Map<Integer, InetSocketAddress> configuredAddresses() {
     Map<Integer, InetSocketAddress> addresses = new TreeMap<>();
     for (QuorumMember member : config.initialVoters()) {
@@ -208,7 +212,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     return addresses;
   }
 
-  /** Where others reach this controller. */
+  /** Returns this controller with its advertised internal address. */
   private Voter address(ReplicaKey self) {
     Listener advertised = config.advertised(Listener.INTERNAL);
     return new Voter(self, advertised.host(), advertised.port());
@@ -224,12 +228,15 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     if (tooOld) {
       LOG.error("event=controller_failed remedy=\"{}\"", cause.getMessage());
     } else {
-      LOG.error("event=controller_failed thread={} remedy=\"see the cause; the process ends\"", thread, cause);
+      LOG.error("event=controller_failed thread={} remedy=\"see the cause; the process exits\"", thread, cause);
     }
     fatal.fatal(thread, cause);
   }
 
-  /** Damage, or metadata this version does not understand: nothing is acknowledged any more, and no vote given. */
+  /**
+   * Stops the controller after corruption, or metadata that this version cannot apply, was found. A quarantined
+   * controller neither acknowledges entries nor votes.
+   */
   private synchronized void quarantine(Throwable cause) {
     if (state.stage() == NodeState.Stage.QUARANTINED) {
       return;
@@ -237,9 +244,9 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     state = quarantined(cause);
     Controller running = controller;
     controller = null;
-    // Not here: this may be one of the threads that have to end.
+    // Close on a new thread, because the current thread may be one of those that must stop.
     quarantine = NodeThreads.start("controller-quarantine", () -> {
-      closeWatches(); // their hints have no receiver any more
+      closeWatches(); // no controller is left to receive their failure suspicions
       if (running != null) {
         running.close();
       }
@@ -275,19 +282,19 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     return controller;
   }
 
-  /** The latest status, null while the controller does not run. */
+  /** Returns the latest status, or null if the controller is not running. */
   public @Nullable ControllerStatus status() {
     Controller running = controller;
     return running == null ? null : running.status();
   }
 
-  /** Signs of life of the threads; none while the controller does not run. */
+  /** Returns the liveness heartbeats of the controller's threads, or an empty list if the controller is not running. */
   public List<LoopBeat> beats() {
     Controller running = controller;
     return running == null ? List.of() : running.beats();
   }
 
-  /** Gives up leadership, makes durable what waits, and releases the directory. */
+  /** Resigns leadership, flushes pending log entries, and releases the metadata directory. */
   @Override
   public void close() {
     synchronized (this) {
@@ -308,7 +315,7 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
       leaving = quarantine;
     }
     if (leaving != null) {
-      join(leaving); // it still works on the files that are about to be closed
+      join(leaving); // the quarantine thread may still use the files that are closed below
     }
     if (running != null) {
       running.close();

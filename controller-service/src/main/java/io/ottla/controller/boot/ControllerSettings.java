@@ -11,10 +11,10 @@ import io.ottla.controller.runtime.Controller.SnapshotPolicy;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What the cores want to know, from the node's settings. */
+/** Converts the node's configuration into the settings of the Raft core, snapshots and the metadata state machine. */
 final class ControllerSettings {
   private static final int MIB = 1024 * 1024;
-  /** One entry may hold 4 MiB of records. */
+  /** Leaves headroom above the 4 MiB of records that one entry may contain. */
   private static final int MAX_ENTRY_BYTES = 5 * MIB;
   private static final int SNAPSHOT_CHUNK_BYTES = 512 * 1024;
   private static final int SNAPSHOT_CHUNK_TIMEOUT_MS = 2_000;
@@ -31,7 +31,7 @@ final class ControllerSettings {
           timing.electionMinMs() / 6, half, timing.checkQuorumMs(), timing.requestTimeoutMs(), 8, 4 * MIB, 512,
           MIB, MAX_ENTRY_BYTES, 16 * MIB, SNAPSHOT_CHUNK_BYTES, SNAPSHOT_CHUNK_TIMEOUT_MS, log.retainedEntries());
     } catch (IllegalArgumentException e) {
-      throw new ConfigException("controller.quorum.* timings cannot work together: " + e.getMessage());
+      throw new ConfigException("controller.quorum.* timings are inconsistent: " + e.getMessage());
     }
   }
 
@@ -39,7 +39,9 @@ final class ControllerSettings {
     return new SnapshotPolicy(log.snapshotBytes(), log.snapshotMs());
   }
 
-  /** @param formed whether the cluster has begun */
+  /**
+   * @param formed whether the cluster has already been bootstrapped
+   */
   static ControlSettings control(NodeConfig config, String clusterId, boolean formed) {
     SortedMap<String, String> configs = new TreeMap<>();
     configs.put(ClusterConfigs.MIN_INSYNC_REPLICAS, Integer.toString(config.topics().minIsr()));

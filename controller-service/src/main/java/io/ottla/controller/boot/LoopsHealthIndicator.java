@@ -7,15 +7,14 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
 /**
- * Whether the controller's threads still go round; if not, a restart of this process helps. Looks at nothing outside
- * the process.
+ * The liveness check, which reports whether the controller's thread loops are still making progress. It checks nothing
+ * outside this process, so a restart is the remedy for a failure.
  */
 public final class LoopsHealthIndicator implements HealthIndicator {
   private static final long MAX_AGE_MS = 60_000;
 
   private final Supplier<List<LoopBeat>> beats;
 
-  /** An indicator over the threads' signs of life. */
   public LoopsHealthIndicator(Supplier<List<LoopBeat>> beats) {
     this.beats = beats;
   }

@@ -13,9 +13,9 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 
 /**
- * Whether this controller is attached to the quorum: it leads and has applied its term's first entry, or it follows a
- * leader heard of in the last five seconds and has applied nearly all that is committed. Says nothing about the other
- * controllers.
+ * The readiness check, which reports whether this controller is participating in the quorum. A leader is ready when it
+ * has applied the first entry of its term. A follower or observer is ready if it has heard from the leader in the last
+ * five seconds and has applied nearly all committed entries. The check does not cover the health of other controllers.
  *
  * <p>A controller that lost its disk is not ready until its old directory has been removed from the voters. Until then
  * the quorum counts a voter that can never respond, so a disruption budget or a rolling restart must not stop another
@@ -30,9 +30,7 @@ public final class QuorumHealthIndicator implements HealthIndicator {
   private final boolean faults;
 
   /**
-   * An indicator over a node's state and status.
-   *
-   * @param faults whether fault injection is enabled, which the health details say
+   * @param faults whether fault injection is enabled, which is reported in the health details
    */
   public QuorumHealthIndicator(Supplier<NodeState> state, Supplier<@Nullable ControllerStatus> status,
       boolean faults) {
@@ -73,7 +71,7 @@ public final class QuorumHealthIndicator implements HealthIndicator {
     return attached(now) ? health.up().build() : health.outOfService().build();
   }
 
-  /** The voter that has this controller's node id and another directory, if there is one. */
+  /** Returns the voter that has this controller's node id but a different directory id, if there is one. */
   private static Optional<ReplicaKey> lostDirectory(QuorumReport quorum) {
     ReplicaKey self = quorum.self();
     return quorum.voters().voters().stream().map(Voter::key)

@@ -1,4 +1,4 @@
-/** Puts a controller together and runs it: settings, beans, health, start and stop. */
+/** The controller's Spring configuration, health checks, start-up and shutdown. */
 @NullMarked
 package io.ottla.controller.boot;
 

@@ -7,52 +7,44 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition leader proposes ISR changes.
+ * The ISR changes that a partition leader proposes, like Kafka's AlterPartition request.
  *
- * @param brokerId the sender
- * @param brokerEpoch epoch of its registration
- * @param proposals at most one per partition
+ * @param brokerId the sender's broker id
+ * @param brokerEpoch the sender's broker epoch
+ * @param proposals at most one proposal per partition
  */
 public record AlterPartitionCommand(int brokerId, long brokerEpoch, List<Proposal> proposals) {
-  /** Copies the list. */
   public AlterPartitionCommand {
     proposals = List.copyOf(proposals);
   }
 
   /**
-   * One proposal.
+   * The proposed ISR change for one partition.
    *
-   * @param id the partition
-   * @param leaderEpoch the epoch in which the sender leads
-   * @param partitionEpoch the partition epoch the proposal is based on
-   * @param newIsr the proposed ISR, the leader included
+   * @param leaderEpoch the sender's leader epoch
+   * @param partitionEpoch the partition epoch that the proposal is based on
+   * @param newIsr the proposed ISR, including the leader
    * @param leaderRecoveryState RECOVERING until the leader's log is usable
    */
   public record Proposal(TopicIdPartition id, int leaderEpoch, int partitionEpoch, List<Member> newIsr,
       LeaderRecoveryState leaderRecoveryState) {
-    /** Copies the list. */
     public Proposal {
       newIsr = List.copyOf(newIsr);
     }
   }
 
-  /**
-   * A proposed ISR member.
-   *
-   * @param brokerId node id
-   * @param brokerEpoch epoch its fetches carried
-   */
+  /** A proposed ISR member, with the broker epoch from its fetch requests. */
   public record Member(int brokerId, long brokerEpoch) {}
 
   /**
-   * The reply to one proposal. The leader adopts the ISR only once its own image has reached the index.
+   * The result of one proposal. The leader adopts the new ISR only when its own image reaches {@code metadataIndex}.
    *
-   * @param id the partition
-   * @param error why it was refused, null when it was accepted
-   * @param message the reason for people, null when it was accepted
-   * @param leaderEpoch resulting, or current when refused; -1 for an unknown partition
-   * @param partitionEpoch resulting, or current when refused; -1 for an unknown partition
-   * @param metadataIndex index of the entry that holds the result
+   * @param error the reason for the rejection, or null if the proposal was accepted
+   * @param message the error message, or null if the proposal was accepted
+   * @param leaderEpoch the leader epoch after the change; the current one if rejected, or -1 for an unknown partition
+   * @param partitionEpoch the partition epoch after the change; the current one if rejected, or -1 for an unknown
+   *     partition
+   * @param metadataIndex the index of the entry that contains the result
    */
   public record Answer(TopicIdPartition id, @Nullable ErrorCode error, @Nullable String message, int leaderEpoch,
       int partitionEpoch, long metadataIndex) {}

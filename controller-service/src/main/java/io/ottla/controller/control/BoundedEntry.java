@@ -6,8 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * As much of a large change as goes into one entry. Far below the limits of an entry, because deciding, applying and
- * encoding it holds up the quorum's heartbeats, which run on the same thread; room is left for a broker's own record.
+ * A size-limited builder for one log entry, which collects as many records of a large change as fit. Its limits are far
+ * below the maximum entry size, because generating, applying and encoding an entry delays the Raft heartbeats, which
+ * run on the same thread. The margin also leaves space for a final record that changes the broker itself.
  */
 final class BoundedEntry {
   /** About 10 ms of work. */
@@ -23,7 +24,7 @@ final class BoundedEntry {
     this.maxRecords = maxRecords;
   }
 
-  /** Takes a record, unless there is no room for it; then nothing more is taken. */
+  /** Adds a record if it fits. After one record has been dropped, all later records are dropped too. */
   void offer(MetadataRecord change) {
     int size = MetadataJson.sizeBound(change);
     full |= !records.isEmpty() && (records.size() >= maxRecords || bytes + size > MAX_BYTES);
@@ -33,7 +34,7 @@ final class BoundedEntry {
     }
   }
 
-  /** Whether a record was left out: the caller may stop. */
+  /** Returns whether a record has been dropped, in which case the caller can stop generating records. */
   boolean isFull() {
     return full;
   }
@@ -42,10 +43,10 @@ final class BoundedEntry {
     return records;
   }
 
-  /** The records and one more; only when none was left out. */
+  /** Returns the collected records followed by {@code last}. Must not be called if a record has been dropped. */
   List<MetadataRecord> endingWith(MetadataRecord last) {
     if (full) {
-      throw new IllegalStateException("the last record of a change cannot follow the first " + records.size());
+      throw new IllegalStateException("cannot add the final record: the entry is full after " + records.size() + " records");
     }
     List<MetadataRecord> all = new ArrayList<>(records);
     all.add(last);

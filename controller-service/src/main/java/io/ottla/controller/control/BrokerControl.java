@@ -20,13 +20,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides about brokers: registration, heartbeats, fencing and controlled shutdown. Changes no metadata; of the
- * sessions only what it need not look for again.
+ * Generates the records for broker registration, heartbeats, fencing and controlled shutdown. This class does not
+ * modify the metadata. Its only side effect is to mark in a broker's session that a shutdown has nothing left to
+ * transfer.
  *
- * <p> What concerns more partitions than a {@link BoundedEntry} holds goes into several entries. After each of them the
- * cluster is consistent: the broker has left some ISRs and not yet others, and only the entry with the last of them
- * fences, registers or unfences it. Whatever interrupts this, a heartbeat of a broker thought dead or a failover,
- * leaves nothing to undo.
+ * <p>A change to more partitions than fit into a {@link BoundedEntry} is split over several entries. The metadata is
+ * consistent after each entry: the broker has left some ISRs but not yet others, and only the last entry fences,
+ * registers or unfences it. If a failover or a heartbeat from a broker presumed dead interrupts the sequence, nothing
+ * needs to be rolled back.
  */
 final class BrokerControl {
   private final ControlSettings settings;
@@ -48,8 +49,7 @@ final class BrokerControl {
       return Decision.accept(List.of(), new Registered(old.brokerEpoch()), old.brokerEpoch());
     }
     if (!sessions.mayBeReplaced(command.brokerId(), nowMs)) {
-      return Decision.reject(ErrorCode.DUPLICATE_BROKER, "Another process is alive as broker " + command.brokerId()
-          + "; if it is gone, this id is free after " + settings.sessionTimeoutMs() + " ms.", image.index());
+      return Decision.reject(ErrorCode.DUPLICATE_BROKER, "Another live process is registered as broker " + command.brokerId() + "; if that process has exited, the id becomes available after " + settings.sessionTimeoutMs() + " ms.", image.index());
     }
     Shutdown departure = isUnclean(old, command) ? Shutdown.UNCLEAN : Shutdown.CLEAN;
     BoundedEntry moves = new BoundedEntry(maxEntryRecords);
@@ -64,11 +64,14 @@ final class BrokerControl {
         command.endpoints(), command.rack(), command.features());
   }
 
-  /** More partitions than one entry should hold: some are moved, and the broker's retry continues from there. */
+  /**
+   * Handles a registration whose partition changes do not fit into one entry. The changes that fit are appended, and
+   * the broker gets BUSY, so that its retry continues with the rest.
+   */
   private static Decision<Registered> tooManyAtOnce(MetadataImage image, BoundedEntry moves) {
     return new Decision<>(moves.records(),
         new Decision.Rejected<>(ErrorCode.BUSY,
-            "The broker's partitions are being moved, more than fit one entry; try again."),
+            "The controller is still updating the broker's partitions, which takes several metadata entries. Retry the registration."),
         image.index());
   }
 
@@ -113,9 +116,10 @@ final class BrokerControl {
   }
 
   /**
-   * The directories must have lived through the last epoch under which the broker was unfenced. A later epoch of the
-   * same broker is as good: under it the broker was in no ISR, so nothing was confirmed that they could lack. A crash
-   * between registration and unfencing must not cost the broker its eligibility.
+   * Returns whether the broker may have lost acknowledged records. For a clean restart, its directories must date from
+   * the last epoch in which the broker was unfenced, or from a later epoch. In a later epoch the broker was in no ISR,
+   * so it acknowledged no records that could be missing. This way, a crash between registration and unfencing does not
+   * remove the broker from the ELRs.
    */
   private static boolean isUnclean(@Nullable BrokerRegistration old,
       RegisterBrokerCommand command) {
@@ -128,11 +132,11 @@ final class BrokerControl {
   }
 
   /**
-   * A heartbeat; the caller has noted the contact already.
+   * Handles a heartbeat. The caller has already renewed the broker's session.
    *
-   * @param image the speculative image, which decides
-   * @param committed the committed image, which the broker is told about
-   * @param arrivedMs monotonic time when the request arrived
+   * @param image the speculative image, on which the decision is based
+   * @param committed the committed image, whose state is reported to the broker
+   * @param arrivedMs the monotonic time at which the request arrived
    */
   Decision<Acknowledged> heartbeat(MetadataImage image, MetadataImage committed, BrokerSessions sessions,
       HeartbeatCommand command, long arrivedMs) {
@@ -170,7 +174,10 @@ final class BrokerControl {
         committed.index());
   }
 
-  /** The broker, and the leaderships only it can take; those that do not fit the entry follow as due elections. */
+  /**
+   * Returns the records that unfence a broker and elect it for the partitions that only it can lead. Elections that do
+   * not fit into the entry are left to the periodic tasks.
+   */
   private List<MetadataRecord> unfence(MetadataImage image, BrokerRegistration broker) {
     BoundedEntry elections = new BoundedEntry(maxEntryRecords);
     LeaderAndIsrUpdates.brokerUnfenced(image, broker.brokerId(), elections);
@@ -181,8 +188,8 @@ final class BrokerControl {
   }
 
   /**
-   * Out of every ISR and fenced, in one entry. Where it takes several, the ISRs go first and the fence comes with the
-   * last.
+   * Returns the records that remove a broker from every ISR and fence it. If they need several entries, the ISR changes
+   * come first, and the last entry fences the broker.
    */
   List<MetadataRecord> fence(MetadataImage image, BrokerRegistration broker) {
     BoundedEntry moves = new BoundedEntry(maxEntryRecords);
@@ -213,7 +220,8 @@ final class BrokerControl {
   }
 
   /**
-   * Some of what another broker can take over from one that shuts down. Looked for only while something may be found.
+   * Returns the next batch of records that transfer leaderships and ISR memberships away from a broker in controlled
+   * shutdown. Skips the partition scan if nothing relevant has changed since a scan found nothing.
    */
   private List<MetadataRecord> handOver(MetadataImage image, BrokerSessions sessions, BrokerRegistration broker) {
     List<MetadataRecord> records = new ArrayList<>();
@@ -231,7 +239,9 @@ final class BrokerControl {
     return records;
   }
 
-  /** Replicas whose log is gone leave ISR and ELR; failed directories are no longer the broker's. */
+  /**
+   * Returns the records that remove lost replicas from the ISR and ELR, and failed directories from the registration.
+   */
   private List<MetadataRecord> losses(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
     List<UUID> offline = broker.directoryIds().stream().filter(command.offlineDirectoryIds()::contains).toList();
     BoundedEntry moves = new BoundedEntry(maxEntryRecords);
@@ -246,7 +256,9 @@ final class BrokerControl {
         : moves.endingWith(new BrokerChange(broker.brokerId(), broker.brokerEpoch(), null, null, left));
   }
 
-  /** A broker with several directories chooses one for each replica, and says so. */
+  /**
+   * Returns the records that store which log directory a broker with several directories has chosen for each replica.
+   */
   private List<MetadataRecord> locations(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
     BoundedEntry moves = new BoundedEntry(maxEntryRecords);
     for (HeartbeatCommand.Location location : command.locations()) {

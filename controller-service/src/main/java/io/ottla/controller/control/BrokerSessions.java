@@ -9,15 +9,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When each broker was last heard of. Soft state of the active controller, rebuilt by its successor. Times are
- * monotonic milliseconds handed in. One thread.
+ * Tracks the heartbeat session of each broker, like Kafka's {@code BrokerHeartbeatManager}. This is soft state of the
+ * active controller, which a new active controller rebuilds. Callers pass in monotonic times in milliseconds. This
+ * class is not thread-safe.
  */
 final class BrokerSessions {
   private static final long NOT_APPLIED = -1;
   private static final long NEVER = Long.MIN_VALUE;
 
   private final long timeoutMs;
-  /** Longer than two heartbeats: silence for so long is more than a heartbeat that is just not due. */
+  /** Longer than two heartbeat intervals, so that silence for this long means that heartbeats were really missed. */
   private final long quietMs;
   private final long stallThresholdMs;
   private final Map<Integer, Session> sessions = new TreeMap<>();
@@ -30,7 +31,10 @@ final class BrokerSessions {
     this.lastLookMs = nowMs;
   }
 
-  /** Takes over from another controller: unfenced brokers get a fresh full session, fenced ones do not appear live. */
+  /**
+   * Creates the sessions for a newly active controller. Unfenced brokers get a full session timeout, and fenced brokers
+   * start without a live session.
+   */
   static BrokerSessions takeOver(ControlSettings settings, MetadataImage image, long nowMs) {
     BrokerSessions taken = new BrokerSessions(settings, nowMs);
     for (BrokerRegistration broker : image.brokers().values()) {
@@ -45,7 +49,8 @@ final class BrokerSessions {
   }
 
   /**
-   * Looks at the clock; a gap since the last look is this controller's own stall and is not held against the brokers.
+   * Extends all sessions if this controller has stalled since the previous call, so that the controller's own pause
+   * does not cause brokers to be fenced.
    */
   void look(long nowMs) {
     long gap = nowMs - lastLookMs;
@@ -57,7 +62,7 @@ final class BrokerSessions {
     lastLookMs = nowMs;
   }
 
-  /** A broker process was registered, which is a sign of life. */
+  /** Starts a live session for a newly registered broker. */
   void start(int brokerId, long brokerEpoch, long nowMs) {
     Session session = new Session(brokerEpoch);
     session.contacted = true;
@@ -65,11 +70,11 @@ final class BrokerSessions {
     sessions.put(brokerId, session);
   }
 
-  /** A sign of life of a registration; one of another registration is ignored. */
+  /** Renews a broker's session. A request with a different broker epoch is ignored. */
   void contact(int brokerId, long brokerEpoch, long arrivedMs) {
     Session session = of(brokerId, brokerEpoch);
     if (session == null || arrivedMs <= session.goneMs) {
-      return; // What arrived before the process was seen to be gone does not bring it back.
+      return; // A request that arrived before the process exit was observed does not revive the session.
     }
     session.contradicted |= session.goneMs != NEVER;
     session.goneMs = NEVER;
@@ -77,7 +82,7 @@ final class BrokerSessions {
     session.contacted = true;
   }
 
-  /** See {@link ClusterControl#brokerGone}; whether the session has ended by this. */
+  /** Ends a session on a failure suspicion and returns whether it did so. See {@link ClusterControl#brokerGone}. */
   boolean processGone(int brokerId, long brokerEpoch, long observedMs) {
     Session session = of(brokerId, brokerEpoch);
     if (session == null || !session.contacted || session.lastContactMs >= observedMs
@@ -89,7 +94,7 @@ final class BrokerSessions {
     return true;
   }
 
-  /** The broker has shut down: another process may take its id at once. */
+  /** Ends the session of a broker that has shut down, so that another process can register its id immediately. */
   void endSession(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -98,7 +103,7 @@ final class BrokerSessions {
     }
   }
 
-  /** The broker was removed. */
+  /** Removes the session of an unregistered broker. */
   void forget(int brokerId) {
     sessions.remove(brokerId);
   }
@@ -117,7 +122,7 @@ final class BrokerSessions {
     }
   }
 
-  /** A broker's wall clock is ahead of this controller's monotonic one by so much. */
+  /** Records how far a broker's wall clock is ahead of this controller's monotonic clock. */
   void clock(int brokerId, long brokerEpoch, long aheadMs) {
     Session session = of(brokerId, brokerEpoch);
     if (session != null) {
@@ -126,8 +131,9 @@ final class BrokerSessions {
   }
 
   /**
-   * What the clocks of most brokers say: the median, as an interval. Fenced brokers count, since their clocks go on.
-   * Null until more than half of the brokers have reported.
+   * Returns the median of the brokers' wall clocks, as the interval between the lower and the upper median. Fenced
+   * brokers are included, because their clocks keep running. Returns null until more than half of the brokers have
+   * reported their time.
    */
   @Nullable
   TimeInterval clocks(long nowMs) {
@@ -138,7 +144,7 @@ final class BrokerSessions {
         : new TimeInterval(nowMs + ahead[(ahead.length - 1) / 2], nowMs + ahead[ahead.length / 2]);
   }
 
-  /** Others must have applied this index before the broker, which is shutting down, may go. */
+  /** Records the index that the other brokers must apply before this broker may complete its controlled shutdown. */
   void shutdownMustBeSeen(int brokerId, long index) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -146,7 +152,7 @@ final class BrokerSessions {
     }
   }
 
-  /** Something may have become another broker's that the broker, which is shutting down, has in an ISR. */
+  /** Records that a partition of a broker in controlled shutdown may have become transferable to another broker. */
   void handOverMayBeDue(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -154,7 +160,7 @@ final class BrokerSessions {
     }
   }
 
-  /** The broker has nothing left that another one could take. */
+  /** Records that the broker has no partition left that can be transferred to another broker. */
   void nothingToHandOver(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
@@ -163,8 +169,8 @@ final class BrokerSessions {
   }
 
   /**
-   * Whether it is worth looking for something the broker could hand over: a heartbeat is no reason to look at every
-   * partition.
+   * Returns whether the broker may have partitions that can be transferred. This check avoids scanning all partitions
+   * on every heartbeat.
    */
   boolean mayHandOver(int brokerId) {
     Session session = sessions.get(brokerId);
@@ -177,8 +183,8 @@ final class BrokerSessions {
   }
 
   /**
-   * Whether another process may have this id: not while the session lives, and after a hint that the process has ended
-   * only once a live broker would have been heard of again.
+   * Returns whether a new process may register with this broker id. It may not while the session is live. After a
+   * failure suspicion, it must wait until a live broker would have sent another heartbeat.
    */
   boolean mayBeReplaced(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
@@ -186,13 +192,13 @@ final class BrokerSessions {
     return !hintIsFresh && !isLive(brokerId, nowMs);
   }
 
-  /** How long the broker has been unfenced, as far as this controller knows. */
+  /** Returns how long the broker has been unfenced, counted at most from this controller's activation. */
   long unfencedForMs(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
     return session == null ? 0 : nowMs - session.unfencedSinceMs;
   }
 
-  /** Whether every other active broker has applied what moved leaderships away from this one. */
+  /** Returns whether all other active brokers have applied the entries that moved leaderships away from this broker. */
   boolean shutdownWasSeenByAll(MetadataImage image, int brokerId) {
     Session leaving = sessions.get(brokerId);
     if (leaving == null) {
@@ -217,11 +223,11 @@ final class BrokerSessions {
     private final long brokerEpoch;
     private boolean contacted;
     private long lastContactMs;
-    /** When the process was seen to have ended, if that has ended the session and nothing has been heard since. */
+    /** When the process exit was observed, if that ended the session and no request has arrived since. */
     private long goneMs = NEVER;
     /**
-     * Something was heard after such a hint, so further hints about this registration need the broker's silence as
-     * well.
+     * Whether a request arrived after a failure suspicion. If so, further suspicions for this registration count only
+     * if the broker has also missed heartbeats.
      */
     private boolean contradicted;
     private @Nullable Long clockAheadMs;

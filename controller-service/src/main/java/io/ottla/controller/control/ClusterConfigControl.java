@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Decides about changes of the cluster's settings: all of them happen in one entry, or nothing. */
+/** Validates changes to cluster-wide settings and generates their records. A request is applied atomically. */
 final class ClusterConfigControl {
   private ClusterConfigControl() {
   }
@@ -41,13 +41,13 @@ final class ClusterConfigControl {
         : Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
   }
 
-  /** The value as it is stored. */
+  /** Validates a change and returns the canonical value to store, or null to delete the setting. */
   private static @Nullable String value(Change change) {
     String name = change.name();
     String value = change.value();
     if (!ClusterConfigs.isDynamic(name)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG,
-          "Configuration " + name + " of the cluster cannot be changed while it runs.");
+          "Configuration " + name + " cannot be changed while the cluster is running.");
     }
     if (value == null) {
       return null;

@@ -44,14 +44,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata side of a controller. On every controller it applies committed entries; on the active one it also
- * decides: each command is judged against the <em>speculative</em> image, that is the committed one plus all entries
- * appended and not yet committed, and yields a {@link Decision}. The caller appends its records as one entry, reports
- * that with {@link #appended} before asking for the next decision, and replies once the entry, and whatever the
- * decision rests on, is committed. Others only ever see {@link #committed}.
+ * The controller's metadata state machine. On every controller, it applies committed entries. On the active controller,
+ * it also validates each command against the <em>speculative</em> image (the committed image plus all appended but
+ * uncommitted entries) and returns a {@link Decision}. The caller appends the decision's records as one entry and calls
+ * {@link #appended} before it submits the next command. The caller responds once that entry and all entries that the
+ * decision depends on are committed. Other components only see {@link #committed}.
  *
- * <p> Nothing here is durable: resigning drops the speculative image and the sessions, and a successor derives
- * everything that is due from the image. All methods belong to one thread.
+ * <p>This class has no durable state. Resigning discards the speculative image and the broker sessions, and the next
+ * active controller derives all outstanding work from the image. All methods must be called from the same thread.
  */
 public class ClusterControl {
   private final ControlSettings settings;
@@ -64,7 +64,7 @@ public class ClusterControl {
   private long lastRemovalIndex;
   private long lookedThroughIndex;
 
-  /** What only the active controller has. */
+  /** The state that exists only while this controller is active. */
   private static final class Activity {
     private final BrokerSessions sessions;
     private final PeriodicTasks periodicTasks;
@@ -80,12 +80,12 @@ public class ClusterControl {
     }
   }
 
-  /** A controller that has applied nothing yet and is not active. */
+  /** Creates an inactive state machine with an empty image. */
   public ClusterControl(ControlSettings settings, RandomSource random) {
     this(settings, random, BoundedEntry.MAX_RECORDS);
   }
 
-  /** With another limit of records for one entry, which tests make small. */
+  /** Creates a state machine with a custom limit on the records per entry, for tests. */
   ClusterControl(ControlSettings settings, RandomSource random, int maxEntryRecords) {
     this.settings = settings;
     this.brokers = new BrokerControl(settings, maxEntryRecords);
@@ -94,20 +94,20 @@ public class ClusterControl {
     this.maxEntryRecords = maxEntryRecords;
   }
 
-  /** The image of all committed entries applied so far; the only one to be shown to others. */
+  /** Returns the image of all committed entries applied so far. Only this image may be exposed to other components. */
   public MetadataImage committed() {
     return committed;
   }
 
-  /** The image decisions are made from: the committed one when this controller is not active. */
+  /** Returns the image on which decisions are based. On an inactive controller, this is the committed image. */
   public MetadataImage speculative() {
     Activity active = activity;
     return active == null ? committed : active.speculative;
   }
 
   /**
-   * Takes the state of a snapshot over, which is ahead of all entries applied. Not while active: a leader has every
-   * committed entry.
+   * Replaces the committed image with a snapshot's image, which must be ahead of all applied entries. Must not be
+   * called on the active controller, because a leader already has every committed entry.
    */
   public void load(MetadataImage image) {
     if (activity != null || image.index() <= committed.index()) {
@@ -116,15 +116,15 @@ public class ClusterControl {
     committed = image;
   }
 
-  /** Whether this controller decides. */
+  /** Returns whether this is the active controller. */
   public boolean active() {
     return activity != null;
   }
 
   /**
-   * Starts deciding. To be called once this controller's first entry of the term is committed and applied.
+   * Makes this controller active. Call this method once the first entry of its term is committed and applied.
    *
-   * @param nowMs monotonic time
+   * @param nowMs the monotonic time
    */
   public void activate(long nowMs) {
     BrokerSessions sessions = BrokerSessions.takeOver(settings, committed, nowMs);
@@ -133,28 +133,28 @@ public class ClusterControl {
   }
 
   /**
-   * The newest committed entry that deleted a topic, as far as entries were looked at: what a snapshot stands for may
-   * hide some.
+   * Returns the index of the latest committed entry that deleted a topic. After a snapshot was loaded, returns the
+   * snapshot's index, because the skipped entries may have deleted topics.
    */
   private long lastRemovalIndex() {
     return lookedThroughIndex == committed.index() ? lastRemovalIndex : committed.index();
   }
 
-  /** Stops deciding and drops all that is not committed. Harmless when not active. */
+  /** Makes this controller inactive and discards all uncommitted state. Does nothing if it is already inactive. */
   public void resign() {
     activity = null;
   }
 
-  /** A broker asks to be registered. */
+  /** Handles a broker's registration request. */
   public Decision<Registered> register(RegisterBrokerCommand command, long nowMs) {
     Activity active = requireActive();
     return brokers.register(active.speculative, active.sessions, command, nowMs);
   }
 
   /**
-   * Notes that something was heard of a broker, before its request waits for other work.
+   * Renews a broker's session when its request arrives, before the request is queued behind other work.
    *
-   * @param arrivedMs monotonic time when the request arrived
+   * @param arrivedMs the monotonic time at which the request arrived
    */
   public void contact(int brokerId, long brokerEpoch, long arrivedMs) {
     Activity active = activity;
@@ -164,9 +164,9 @@ public class ClusterControl {
   }
 
   /**
-   * A heartbeat.
+   * Handles a broker's heartbeat.
    *
-   * @param arrivedMs monotonic time when the request arrived
+   * @param arrivedMs the monotonic time at which the request arrived
    */
   public Decision<Acknowledged> heartbeat(HeartbeatCommand command, long arrivedMs) {
     Activity active = requireActive();
@@ -185,13 +185,16 @@ public class ClusterControl {
   }
 
   /**
-   * A hint that a broker's process has ended: its address refused connections. Ends its session, so that it is fenced
-   * as after a timeout and a new process may register. The hint is ignored when it is about another registration, when
-   * the broker was heard of since the observation, or when its address has refused before while heartbeats went on,
-   * unless two of them are missing. A live broker comes back with its next heartbeat. Harmless when not active.
+   * Handles a failure suspicion: a broker's address refused connections, so its process has probably exited. Ends the
+   * broker's session, so that the broker is fenced as after a timeout and a new process can register. A broker that is
+   * in fact alive recovers with its next heartbeat. Does nothing on an inactive controller.
    *
-   * @param observedMs monotonic time at which the address was first seen to refuse
-   * @return whether the session has ended by this
+   * <p>The suspicion is ignored if it concerns a different broker epoch, or if a request from the broker has arrived
+   * since the observation. If heartbeats continued after an earlier suspicion, it is also ignored unless two heartbeats
+   * are missing.
+   *
+   * @param observedMs the monotonic time at which a connection was first refused
+   * @return whether this call ended the session
    */
   public boolean brokerGone(int brokerId, long brokerEpoch, long observedMs) {
     Activity active = activity;
@@ -199,18 +202,18 @@ public class ClusterControl {
         && active.sessions.processGone(brokerId, brokerEpoch, observedMs);
   }
 
-  /** Leaders propose ISR changes. */
+  /** Handles the ISR changes that a partition leader proposes. */
   public Decision<List<Answer>> alterPartitions(AlterPartitionCommand command) {
     return partitions.alter(requireActive().speculative, command);
   }
 
-  /** A broker asks for producer ids. */
+  /** Handles a broker's request for a block of producer ids. */
   public Decision<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
     return ProducerIdControl.allocate(requireActive().speculative, request);
   }
 
-  /** Decides an administrator's request from the metadata alone. */
-  @SuppressWarnings("unchecked") // each case answers with the type that its request declares
+  /** Handles an admin request, based only on the metadata. */
+  @SuppressWarnings("unchecked") // each case returns the response type that its request declares
   public <R extends AdminResponse> Decision<R> administer(AdminRequest<R> request) {
     Activity active = requireActive();
     MetadataImage image = active.speculative;
@@ -236,13 +239,15 @@ public class ClusterControl {
   }
 
   /**
-   * What the active controller does by itself: write missing cluster settings, fence a broker not heard of, elect where
-   * it is due, complete reassignments, decommission brokers, move leaderships back. To be called at every tick until it
-   * returns nothing; each call sees the effect of the one before. After a large entry it returns nothing for some
-   * milliseconds, so that the thread gets to heartbeats.
+   * Returns the records of the next background task that is due. These tasks write missing cluster settings, fence
+   * brokers whose sessions have expired, elect leaders, complete reassignments, decommission brokers and restore
+   * preferred leaders. At every tick, call this method until it returns empty; each call sees the effect of the
+   * previous one. After a large entry, it returns empty for a few milliseconds, so that the thread can handle
+   * heartbeats.
    *
-   * @param nowMs monotonic time
-   * @return records to append as one entry, or empty when nothing is due; what is not appended is due again
+   * @param nowMs the monotonic time
+   * @return the records to append as one entry, or empty if no task is due; if the records are not appended, the task
+   *     remains due
    */
   public Optional<List<MetadataRecord>> nextPeriodicTask(long nowMs) {
     Activity active = activity;
@@ -250,12 +255,12 @@ public class ClusterControl {
   }
 
   /**
-   * An entry was appended to the log, be it of a command, of a periodic task, or of the quorum itself (then without
-   * records).
+   * Applies a newly appended entry to the speculative image. The entry may come from a command, from a periodic task,
+   * or from the quorum itself, in which case it has no records.
    *
-   * @param index the entry's index: the next one, since only this controller appends
+   * @param index the entry's index, which must be the next index because only this controller appends
    * @param term the entry's term
-   * @param nowMs monotonic time
+   * @param nowMs the monotonic time
    */
   public void appended(long index, long term, List<MetadataRecord> records, long nowMs) {
     Activity active = requireActive();
@@ -271,9 +276,9 @@ public class ClusterControl {
   }
 
   /**
-   * A committed entry, in index order without gaps, each once.
+   * Applies a committed entry. Each entry must be applied exactly once, in index order.
    *
-   * @return what it changed
+   * @return the changes that the entry made
    */
   public MetadataDelta applyCommitted(long index, long term, List<MetadataRecord> records) {
     if (index != committed.index() + 1) {
@@ -300,13 +305,16 @@ public class ClusterControl {
     return delta;
   }
 
-  /** Whether a record is the result of an unclean election. */
+  /** Returns whether a record is the result of an unclean election. */
   public static boolean isUncleanElection(MetadataRecord change) {
     return change instanceof PartitionChange partition
         && partition.leaderRecoveryState() == LeaderRecoveryState.RECOVERING;
   }
 
-  /** Soft state follows what is appended, so that an append that failed leaves no trace in it. */
+  /**
+   * Updates the soft state for an appended record. Doing so only after the append means that a failed append has no
+   * effect on the soft state.
+   */
   private static void follow(Activity active, MetadataRecord change, long index, long nowMs) {
     if (change instanceof RegisterBroker register) {
       active.sessions.start(register.brokerId(), index, nowMs);
@@ -315,7 +323,7 @@ public class ClusterControl {
     } else if (change instanceof RemoveTopic) {
       active.lastRemovalIndex = index;
     } else if (change instanceof ConfigRecord) {
-      active.periodicTasks.electionsMayBeDue(); // an unclean election may be allowed from now on
+      active.periodicTasks.electionsMayBeDue(); // the new setting may allow an unclean election
     } else if (change instanceof BrokerChange broker && broker.fenced() != null) {
       followFencing(active, broker, broker.fenced(), nowMs);
     }
@@ -332,8 +340,8 @@ public class ClusterControl {
   }
 
   /**
-   * Remembers the last entry that moved something away from a broker that is shutting down, and whether it may have
-   * more to give.
+   * For each broker in controlled shutdown, records whether this entry removed it from an ISR, and whether more of its
+   * partitions may now be transferable.
    */
   private static void followShutdowns(Activity active, MetadataDelta delta) {
     for (BrokerRegistration broker : delta.image().brokers().values()) {
@@ -366,7 +374,7 @@ public class ClusterControl {
   private Activity requireActive() {
     Activity active = activity;
     if (active == null) {
-      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "This controller is not the active one.");
+      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "This controller is not the active controller.");
     }
     return active;
   }

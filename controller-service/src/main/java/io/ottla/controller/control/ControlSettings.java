@@ -7,31 +7,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the controls need to know from the node's settings.
+ * The configuration of the controller's metadata state machine.
  *
- * @param clusterId id of the cluster, which registering brokers must name
- * @param clusterConfigs cluster-wide settings the first active controller writes into the log where they are missing
- * @param sessionTimeoutMs a broker without contact for this long is fenced
- * @param stallThresholdMs a longer gap between two looks at the clock counts as a stall of this controller and extends
- *     all sessions
- * @param balanceIntervalMs time between two checks of preferred leaderships; 0 for never
- * @param imbalancePercent share of a broker's preferred leaderships that may be elsewhere before they are moved back
- * @param balanceMinUnfencedMs a broker unfenced for less than this gets no leadership back yet
- * @param administrator the user whom a new cluster begins with, or null
+ * @param clusterId the cluster id, which a registering broker must match
+ * @param clusterConfigs the cluster-wide settings that the first active controller writes to the log if they are
+ *     missing
+ * @param sessionTimeoutMs the time without a heartbeat after which a broker is fenced
+ * @param stallThresholdMs a longer gap between two ticks counts as a stall of this controller and extends all sessions
+ * @param balanceIntervalMs the interval between preferred leader checks, or 0 to disable them
+ * @param imbalancePercent the percentage of a broker's preferred partitions that other brokers may lead before the
+ *     leaderships are moved back
+ * @param balanceMinUnfencedMs how long a broker must have been unfenced before leaderships are moved back to it
+ * @param administrator the initial administrator of a new cluster, or null
  */
 public record ControlSettings(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs,
     long stallThresholdMs, long balanceIntervalMs, int imbalancePercent, long balanceMinUnfencedMs,
     @Nullable User administrator) {
-  /** Copies the settings and checks their relations. */
   public ControlSettings {
     clusterConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(clusterConfigs));
     if (sessionTimeoutMs <= 0 || stallThresholdMs <= 0 || stallThresholdMs >= sessionTimeoutMs) {
       throw new IllegalArgumentException(
-          "a stall of " + stallThresholdMs + " ms must be shorter than a session of " + sessionTimeoutMs + " ms");
+          "the stall threshold of " + stallThresholdMs + " ms must be positive and less than the session timeout of " + sessionTimeoutMs + " ms");
     }
   }
 
-  /** The defaults around a session timeout. */
+  /** Returns the default settings for the given session timeout. */
   public static ControlSettings of(String clusterId, SortedMap<String, String> clusterConfigs, long sessionTimeoutMs) {
     return new ControlSettings(clusterId, clusterConfigs, sessionTimeoutMs, Math.max(1, sessionTimeoutMs / 6), 60_000,
         10, 30_000, null);

@@ -7,17 +7,16 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The outcome of a command: records to append as one entry, and the reply. Deciding changes no metadata; only appended
- * records do.
+ * The result of a controller command, like Kafka's {@code ControllerResult}: the records to append as one entry, and
+ * the response. Creating a decision does not change the metadata; only appending its records does.
  *
- * @param records the entry, possibly empty
- * @param result the reply, to be given once the entry is committed
- * @param waitForIndex the reply rests on the metadata up to this index and must wait until that is committed too, or a
- *     client could see what is then undone
- * @param <R> the value of an accepted command
+ * @param records the entry's records, possibly none
+ * @param result the response to send once the entry is committed
+ * @param waitForIndex the response depends on the metadata up to this index and must also wait until this index is
+ *     committed; otherwise a client could observe state that is later rolled back
+ * @param <R> the response type of an accepted command
  */
 public record Decision<R>(List<MetadataRecord> records, Result<R> result, long waitForIndex) {
-  /** Copies the records. */
   public Decision {
     records = List.copyOf(records);
   }
@@ -30,19 +29,18 @@ public record Decision<R>(List<MetadataRecord> records, Result<R> result, long w
     return new Decision<>(List.of(), new Rejected<>(code, message), waitForIndex);
   }
 
-  /** The same with another value, if the command was accepted. */
+  /** Returns a decision with the response value transformed, or this decision if the command was rejected. */
   Decision<R> map(UnaryOperator<R> change) {
     return result instanceof Accepted<R>(R value)
         ? new Decision<>(records, new Accepted<>(change.apply(value)), waitForIndex)
         : this;
   }
 
-  /** Whether there is something to append. */
   public boolean hasRecords() {
     return !records.isEmpty();
   }
 
-  /** The reply of an accepted command. */
+  /** Returns the response value, or empty if the command was rejected. */
   public Optional<R> value() {
     return switch (result) {
       case Accepted<R>(R value) -> Optional.of(value);
@@ -50,7 +48,7 @@ public record Decision<R>(List<MetadataRecord> records, Result<R> result, long w
     };
   }
 
-  /** The reason of a rejected command. */
+  /** Returns the error code, or empty if the command was accepted. */
   public Optional<ErrorCode> error() {
     return switch (result) {
       case Accepted<R> _ -> Optional.empty();
@@ -58,21 +56,12 @@ public record Decision<R>(List<MetadataRecord> records, Result<R> result, long w
     };
   }
 
-  /** A reply. */
+  /** The response to a command: either a value or an error. */
   public sealed interface Result<R> {}
 
-  /**
-   * The command was accepted.
-   *
-   * @param value what it gives back
-   */
+  /** The response to an accepted command. */
   public record Accepted<R>(R value) implements Result<R> {}
 
-  /**
-   * The command was rejected and has no effect of its own.
-   *
-   * @param code why, for programs
-   * @param message why, for people
-   */
+  /** The response to a rejected command. The requested change itself has not taken effect. */
   public record Rejected<R>(ErrorCode code, String message) implements Result<R> {}
 }

@@ -23,18 +23,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Moves the replicas of brokers that are being decommissioned to others, some at a time, and unregisters those that
- * hold nothing any more and have stopped. Pure: all of it follows from the image, so that a new controller goes on
- * where the last one stopped.
+ * Decommissions brokers: reassigns their replicas to other brokers in batches, and unregisters each broker once it is
+ * fenced and hosts no replicas. This class is stateless and derives all work from the image, so a new active controller
+ * resumes where the previous one stopped.
  */
 final class Decommissioning {
-  /** Partitions moved at once: enough to keep disks and network busy, few enough that something is finished soon. */
+  /**
+   * The limit on concurrent reassignments: high enough to keep disks and network busy, low enough that some finish
+   * soon.
+   */
   static final int MAX_MOVING = 100;
 
   private Decommissioning() {
   }
 
-  /** Begins or cancels the decommissioning of a broker; reassignments under way go on after a cancellation. */
+  /** Starts or cancels the decommissioning of a broker. Reassignments in progress continue after a cancellation. */
   static Decision<DecommissionBrokerResponse> decide(MetadataImage image, DecommissionBrokerRequest request) {
     int brokerId = request.brokerId();
     boolean cancel = request.cancel();
@@ -53,8 +56,9 @@ final class Decommissioning {
   }
 
   /**
-   * Also for what others that leave still hold, since this broker could have taken it; and for what a partition goes
-   * back to when its move is cancelled.
+   * Checks that enough active brokers remain for every affected partition. This includes the partitions of other
+   * decommissioning brokers, for which this broker was a possible target. It also covers the original replica count of
+   * a partition being reassigned, in case that reassignment is cancelled.
    */
   private static void checkThatOthersCanTakeOver(MetadataImage image, int brokerId) {
     Set<Integer> leaving = new TreeSet<>(Set.of(brokerId));
@@ -68,14 +72,14 @@ final class Decommissioning {
         if (needed > others) {
           throw new OttlaException(ErrorCode.INVALID_REPLICATION_FACTOR, "Topic '" + topic.name()
               + "' has replication factor " + needed + ", but without brokers " + leaving + " only " + others
-              + " brokers are in service to hold it; start or add a broker"
+              + " brokers are in service to host it; start or add a broker"
               + (needed > 1 ? ", or reassign its partitions to fewer replicas." : "."));
         }
       }
     }
   }
 
-  /** Unregisters a broker that has stopped and holds no replicas. */
+  /** Unregisters a broker, which must be fenced and host no replicas. */
   static Decision<UnregisterBrokerResponse> decide(MetadataImage image, UnregisterBrokerRequest request) {
     int brokerId = request.brokerId();
     BrokerRegistration broker = require(image, brokerId);
@@ -85,22 +89,21 @@ final class Decommissioning {
     }
     int replicas = replicasOf(image, brokerId);
     if (replicas > 0) {
-      throw new OttlaException(ErrorCode.BROKER_IN_USE, "Broker " + brokerId + " is to hold " + replicas
-          + " replicas; decommission it, which moves them to others and then unregisters it.");
+      throw new OttlaException(ErrorCode.BROKER_IN_USE, "Broker " + brokerId + " is still assigned " + replicas + " replicas; decommission it, which reassigns them to other brokers and then unregisters it.");
     }
     return Decision.accept(unregister(image, broker), new UnregisterBrokerResponse(image.index() + 1), image.index());
   }
 
   private static BrokerRegistration require(MetadataImage image, int brokerId) {
     return image.broker(brokerId).orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_BROKER,
-        "Broker " + brokerId + " is not registered; registered are " + image.brokers().keySet() + "."));
+        "Broker " + brokerId + " is not registered; the registered brokers are " + image.brokers().keySet() + "."));
   }
 
   private static int replicasOf(MetadataImage image, int brokerId) {
     return image.topics().stream().mapToInt(topic -> topic.shares().of(brokerId).replicas()).sum();
   }
 
-  /** The records that remove a broker and what is stored about it. */
+  /** Returns the records that delete a broker's settings and registration. */
   private static List<MetadataRecord> unregister(MetadataImage image, BrokerRegistration broker) {
     List<MetadataRecord> records = new ArrayList<>();
     image.configs(ConfigResource.broker(broker.brokerId())).keySet()
@@ -109,12 +112,12 @@ final class Decommissioning {
     return records;
   }
 
-  /** Brokers that are being decommissioned. */
+  /** Returns the brokers that are being decommissioned. */
   private static List<BrokerRegistration> decommissioning(MetadataImage image) {
     return image.brokers().values().stream().filter(broker -> image.isDecommissioning(broker.brokerId())).toList();
   }
 
-  /** What is due: moves to begin, or one broker to unregister. */
+  /** Returns the records of the next step, which either unregisters one broker or starts reassignments. */
   static List<MetadataRecord> next(MetadataImage image, BoundedEntry entry) {
     List<BrokerRegistration> decommissioning = decommissioning(image);
     if (decommissioning.isEmpty()) {
@@ -143,7 +146,7 @@ final class Decommissioning {
     }
   }
 
-  /** Empty when the partition need not be moved, or cannot be now. */
+  /** Returns the change that starts a partition's reassignment, or empty if none is needed or currently possible. */
   private static Optional<PartitionChange> begin(MetadataImage image, TopicImage topic, int number,
       Set<Integer> leaving, Replacements replacements) {
     PartitionState state = topic.partitions().get(number);

@@ -29,10 +29,10 @@ public final class ImageSnapshot {
   record TopicLine(UUID topicId, String name, int partitions) {}
 
   /**
-   * A partition. Fields that have their usual value are omitted, which makes the line a third as long.
+   * The snapshot line of a partition. Fields with their default value are omitted, which shrinks the line to a third.
    *
    * @param directoryNumbers the position of each replica's directory in its broker's list; omitted if all are 0
-   * @param directories replaces the numbers if a broker does not list its replica's directory
+   * @param directories replaces {@code directoryNumbers} if a broker does not list its replica's directory
    */
   record PartitionLine(int partition, List<Integer> replicas, @Nullable List<Integer> isr, @Nullable List<Integer> elr,
       @Nullable Integer lastKnownLeader, @Nullable List<Integer> adding, @Nullable List<Integer> removing, int leader,

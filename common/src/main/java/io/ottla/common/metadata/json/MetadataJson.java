@@ -20,7 +20,7 @@ import java.util.UUID;
  */
 public final class MetadataJson {
   static {
-    // Jackson inspects a class at its first use. A failover, which consists of these records, must not wait for that.
+    // Warm up Jackson, which introspects a class on first use, so that a failover does not wait for these two types.
     decode(encode(List.of(BrokerChange.fence(0, 0), new PartitionChange(new UUID(0, 0), 0, null, List.of(0), null, null,
         null, null, 0, LeaderRecoveryState.RECOVERED, null))));
   }

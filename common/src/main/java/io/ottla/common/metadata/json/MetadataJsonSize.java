@@ -31,16 +31,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Upper bounds of the encoded size of records: names and punctuation at their longest, plus what has no fixed length.
+ * Computes an upper bound on a record's encoded size: a fixed worst case for field names and punctuation, plus the size
+ * of the variable-length values.
  */
 final class MetadataJsonSize {
-  /** All names of fields, punctuation, and every value of fixed length but those of lists. */
+  /** The maximum bytes for all field names, punctuation and fixed-length values, excluding list elements. */
   private static final int FIXED = 340;
-  /** A 32-bit number with its sign and a comma. */
+  /** The maximum bytes for a 32-bit integer with a sign and a comma. */
   private static final int NUMBER = 12;
-  /** An id in quotes and a comma. */
+  /** The bytes for a quoted UUID and a comma. */
   private static final int ID = 39;
-  /** A character at worst, as an escape. */
+  /** The maximum bytes for one character, reached when it is escaped. */
   private static final int CHARACTER = 6;
   private static final int ENDPOINT = 60;
   private static final int FEATURE = 2 * NUMBER + 10;

@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The stored name and shape of each record type. Stored objects are flat, so a nested record has a flat twin here. */
+/**
+ * Maps each metadata record type to its stored type name and JSON fields. Stored objects are flat, so this class
+ * defines a flattened counterpart for records with nested components.
+ */
 final class RecordJson {
   record Partition(UUID topicId, int partition, List<Integer> replicas, List<Integer> isr, List<Integer> elr,
       int lastKnownLeader, List<Integer> adding, List<Integer> removing, int leader,

@@ -71,7 +71,7 @@ final class StrictMapper {
   @JsonDeserialize(converter = RangeFromArray.class)
   interface AsArray {}
 
-  /** Jackson's own reading of the array shape ignores extra elements. */
+  /** Validates the array's length, because Jackson's built-in array deserialization ignores extra elements. */
   static final class RangeFromArray extends StdConverter<int[], FeatureRange> {
     @Override
     public FeatureRange convert(int[] bounds) {

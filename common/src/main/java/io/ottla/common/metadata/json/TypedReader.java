@@ -46,7 +46,7 @@ final class TypedReader extends JsonParserDelegate {
     return type;
   }
 
-  /** Reads the rest of the object whose {@link #type} was read. */
+  /** Deserializes the remaining fields of the current object. Call {@link #type} first. */
   <T> T fields(Class<T> shape) throws IOException {
     require(nextToken() == JsonToken.FIELD_NAME, "an object has no fields");
     try {

@@ -1,8 +1,8 @@
 package io.ottla.common.metadata.settings;
 
 /**
- * Names of the settings of single brokers that live in the metadata log. They outlive registrations, and go when the
- * broker is unregistered.
+ * The names of the per-broker settings that are stored in the metadata log. These settings survive re-registration and
+ * are deleted when the broker is unregistered.
  */
 public final class BrokerConfigs {
   /** {@code true} while the broker is being decommissioned. */

@@ -11,41 +11,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A known setting of topics. Values are text everywhere; only this definition knows which are valid, and brings each
- * into the one spelling that {@link TopicSettings} reads.
+ * The definition of one topic setting, like Kafka's {@code ConfigDef.ConfigKey}. Values are passed and stored as
+ * strings. Only this definition validates them and converts them to the canonical form that {@link TopicSettings}
+ * parses.
  *
  * @param name the topic-level name, such as {@code retention.ms}
- * @param clusterName the name of its cluster-wide default, such as {@code log.retention.ms}
- * @param defaultValue value when neither topic nor cluster sets it
- * @param expected what a valid value looks like, for people
- * @param meaning what it does, in one sentence
- * @param withoutEffect why no value of it changes anything, null for a setting that is in force
- * @param syntax which values are valid
+ * @param clusterName the name of the cluster-wide default, such as {@code log.retention.ms}
+ * @param defaultValue the value that applies if neither the topic nor the cluster sets one
+ * @param expected a human-readable description of the valid values
+ * @param meaning a short description of the setting
+ * @param withoutEffect the reason why the setting is accepted but ignored, or null if it has an effect
+ * @param syntax the validator for values
  */
 public record ConfigKey(String name, String clusterName, String defaultValue, String expected, String meaning,
     @Nullable String withoutEffect, Syntax syntax) {
   private static final int LONGEST_SHOWN = 100;
   private static final int LONGEST_NUMBER = 100;
 
-  /** Decides about one value; it comes without blanks around it. */
+  /** Validates and normalizes a value. Leading and trailing whitespace has already been removed. */
   @FunctionalInterface
   public interface Syntax {
-    /** The value in its usual spelling, null when it is not valid. */
+    /** Returns the value in canonical form, or null if the value is invalid. */
     @Nullable
     String canonical(String value);
   }
 
-  /** The warning for a setting that has no effect. */
+  /** Returns a warning if this setting is accepted but has no effect. */
   public Optional<String> warning() {
     return Optional.ofNullable(withoutEffect).map(reason -> name + " has no effect here: " + reason + ".");
   }
 
-  /** A value in its usual spelling; empty when it is not valid. */
+  /** Returns the value in canonical form, or empty if the value is invalid. */
   public Optional<String> canonical(String value) {
     return Optional.ofNullable(syntax.canonical(value.strip()));
   }
 
-  /** Why a value is refused, or empty when it is fine. */
+  /** Returns the validation error for a value, or empty if the value is valid. */
   public Optional<String> problem(String value) {
     return canonical(value).isPresent()
         ? Optional.empty()
@@ -53,17 +54,19 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
             + (defaultValue.isEmpty() ? "" : " The default is " + defaultValue + "."));
   }
 
-  /** Text of a user, cut where it would fill a screen. */
+  /** Truncates long user input for use in an error message. */
   static String shown(String text) {
     return text.length() <= LONGEST_SHOWN ? text : text.substring(0, LONGEST_SHOWN) + "…";
   }
 
-  /** The same setting, accepted but not in force. */
+  /** Returns a copy of this definition that is marked as accepted but ignored. */
   ConfigKey withoutEffect(String reason) {
     return new ConfigKey(name, clusterName, defaultValue, expected, meaning, reason, syntax);
   }
 
-  /** @param unit what the number counts, and what its least value means if that is special */
+  /**
+   * @param unit the unit of the value, followed by the meaning of the minimum if it is special
+   */
   static ConfigKey number(String name, String clusterName, long defaultValue, long min, long max, String unit,
       String meaning) {
     String range = max == Long.MAX_VALUE ? "an integer of at least " + min : "an integer from " + min + " to " + max;
@@ -75,7 +78,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
     return new ConfigKey(name, clusterName, defaultValue, "a number from 0 to 1", meaning, null, ConfigKey::ratio);
   }
 
-  /** True or false in any case, as Kafka takes it. */
+  /** Defines a boolean setting. As in Kafka, the value is case-insensitive. */
   static ConfigKey flag(String name, String clusterName, String meaning) {
     List<String> allowed = List.of("true", "false");
     return new ConfigKey(name, clusterName, "false", "true or false", meaning, null, value -> {
@@ -98,7 +101,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   static ConfigKey choices(String name, String clusterName, String defaultValue, String meaning, String... choices) {
     List<String> allowed = List.of(choices);
-    return new ConfigKey(name, clusterName, defaultValue, "one or more of " + described(allowed) + ", with commas",
+    return new ConfigKey(name, clusterName, defaultValue, "one or more of " + described(allowed) + ", separated by commas",
         meaning, null, value -> {
           Set<String> parts = new LinkedHashSet<>(Arrays.stream(value.split(",", -1)).map(String::strip).toList());
           return allowed.containsAll(parts) ? String.join(",", parts) : null;
@@ -106,8 +109,8 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
   }
 
   /**
-   * Whole numbers in any spelling, such as {@code 1e3} and {@code 1000.0}, which programs make of them on their way
-   * through JSON.
+   * Returns an integer in canonical form, or null if it is invalid or out of range. Accepts notations such as
+   * {@code 1e3} and {@code 1000.0}, which clients may produce when they serialize numbers as JSON.
    */
   private static @Nullable String integer(String value, long min, long max) {
     if (value.length() > LONGEST_NUMBER) {

@@ -1,20 +1,18 @@
 package io.ottla.common.metadata.settings;
 
 /**
- * An effective setting and where it comes from.
+ * The effective value of a topic setting, and the source of that value.
  *
- * @param name topic-level name
- * @param value value in force
- * @param source where the value is set
+ * @param name the topic-level name
  */
 public record ConfigValue(String name, String value, Source source) {
-  /** Places a value can come from, the strongest first. */
+  /** The source of a value, in descending order of precedence. */
   public enum Source {
-    /** Set on the topic. */
+    /** A topic-level override. */
     TOPIC,
-    /** Set for the whole cluster. */
+    /** A cluster-wide default. */
     CLUSTER,
-    /** Built in. */
+    /** The built-in default. */
     DEFAULT
   }
 }

@@ -14,8 +14,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The catalogue of topic settings: names, defaults, what is valid and what it does. Whatever it accepts a log can
- * apply; {@link TopicSettings} reads the values. The table in docs/reference/settings.md is made from it.
+ * Defines all topic settings: their names, defaults, valid values and descriptions. A log can apply every value that
+ * this class accepts; {@link TopicSettings} parses the values. The table in docs/reference/settings.md is generated
+ * from this class.
  */
 public final class TopicConfigs {
   // Names of settings. The catalogue below describes each of them.
@@ -52,7 +53,7 @@ public final class TopicConfigs {
   public static final String UNCLEAN_RECOVERY_NONE = "none";
   public static final String UNCLEAN_RECOVERY_LAST_KNOWN_LEADER = "last-known-leader";
 
-  /** What the smallest record takes in a batch by the estimate that brokers refuse larger ones by. */
+  /** The estimated size of the smallest record in a batch, by the estimate that brokers use to reject large records. */
   public static final int LEAST_MAX_MESSAGE_BYTES = 164;
 
   private static final long DAY_MS = 86_400_000L;
@@ -62,9 +63,9 @@ public final class TopicConfigs {
   private static final String MILLIS = "milliseconds";
   private static final String BYTES = "bytes";
   private static final SortedMap<String, ConfigKey> KEYS = catalogue();
-  /** What Kafka calls these settings elsewhere, or did; with the catalogue's names for the cluster's defaults. */
+  /** Maps aliases to topic-level names. Aliases are Kafka's alternative or former names and the cluster-wide names. */
   private static final Map<String, String> OTHER_NAMES = otherNames();
-  /** Settings that Kafka's topics have, for things that there are none of here. */
+  /** Kafka topic settings for features that Ottla does not have. */
   private static final Set<String> WITHOUT_COUNTERPART = Set.of("leader.replication.throttled.replicas",
       "follower.replication.throttled.replicas", "remote.storage.enable", "remote.log.copy.disable",
       "remote.log.delete.on.disable", "local.retention.ms", "local.retention.bytes", "message.format.version",
@@ -76,45 +77,42 @@ public final class TopicConfigs {
   private TopicConfigs() {
   }
 
-  /** All known settings by topic-level name. */
+  /** Returns all setting definitions by topic-level name. */
   public static SortedMap<String, ConfigKey> all() {
     return KEYS;
   }
 
-  /** The setting of a topic-level name, when it is known. */
+  /** Returns the setting with the given topic-level name, if there is one. */
   public static Optional<ConfigKey> key(String name) {
     return Optional.ofNullable(KEYS.get(name));
   }
 
-  /** The setting whose cluster-wide default has this name, when there is one. */
+  /** Returns the setting whose cluster-wide default has the given name, if there is one. */
   public static Optional<ConfigKey> keyOfDefault(String clusterName) {
     return KEYS.values().stream().filter(key -> key.clusterName().equals(clusterName)).findFirst();
   }
 
-  /** Why a setting is refused, or empty when it is fine. */
+  /** Returns the validation error for a setting's name and value, or empty if both are valid. */
   public static Optional<String> problem(String name, String value) {
     ConfigKey key = KEYS.get(name);
     return key == null ? Optional.of(unknown(name)) : key.problem(value);
   }
 
-  /**
-   * Finds a setting by its own name, by the name of its cluster-wide default, or by another name that Kafka has for it.
-   */
+  /** Finds a setting by its topic-level name, the name of its cluster-wide default, or another Kafka alias. */
   public static Optional<ConfigKey> keyOfAnyName(String name) {
     return key(OTHER_NAMES.getOrDefault(name, name));
   }
 
-  /** The message for a setting that does not exist. */
+  /** Returns the error message for an unknown setting name, with a suggestion where possible. */
   public static String unknown(String name) {
     String unknown = "Unknown topic configuration " + ConfigKey.shown(name) + ".";
     String plain = name.strip().toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
     if (WITHOUT_COUNTERPART.contains(plain)) {
-      return unknown + " It is a setting of Kafka for something that does not exist here; leave it out.";
+      return unknown + " This Kafka setting configures a feature that Ottla does not have; remove it.";
     }
     if (COUNTS.contains(plain)) {
       return unknown
-          + " The numbers of a topic's partitions and replicas are no settings: they are given when it is created, or "
-          + "changed later.";
+          + " The partition count and replication factor are not topic settings: specify them when you create the topic, or change them later.";
     }
     if (plain.length() > LONGEST_SUGGESTED_FOR) {
       return unknown;
@@ -124,30 +122,30 @@ public final class TopicConfigs {
     return unknown + " Did you mean " + nearest.name() + ", " + nearest.expected() + "?";
   }
 
-  /** Why a set of settings is refused, the first problem in name order, or empty when all are fine. */
+  /** Returns the validation error of the first invalid setting in name order, or empty if all settings are valid. */
   public static Optional<String> problem(Map<String, String> configs) {
     List<String> names = new ArrayList<>(configs.keySet());
     Collections.sort(names);
     return names.stream().flatMap(name -> problem(name, configs.getOrDefault(name, "")).stream()).findFirst();
   }
 
-  /** A valid value in its usual spelling, in which it is stored. */
+  /** Returns a valid value in the canonical form in which it is stored. */
   public static String canonical(String name, String value) {
     return key(name).flatMap(key -> key.canonical(value))
         .orElseThrow(() -> new IllegalArgumentException(problem(name, value).orElse(name)));
   }
 
   /**
-   * Why settings cannot be in force together, or empty when they can.
+   * Returns an error message if a topic's settings conflict with its replication factor, or empty if they do not.
    *
-   * @param settings all that would be in force
-   * @param given names of those that are being set; what was so before is not refused
-   * @param replicationFactor most replicas that a partition of the topic has, or is about to get
+   * @param settings the effective settings after the change
+   * @param given the names of the settings being changed; existing values of other settings are not rejected
+   * @param replicationFactor the largest number of replicas that a partition of the topic has or is about to have
    */
   public static Optional<String> conflict(TopicSettings settings, Set<String> given, int replicationFactor) {
     return given.contains(MIN_INSYNC_REPLICAS) && settings.minInsyncReplicas() > replicationFactor
         ? Optional.of(MIN_INSYNC_REPLICAS + "=" + settings.minInsyncReplicas() + " is more than the replication factor "
-            + replicationFactor + "; set at most that, or use more replicas.")
+            + replicationFactor + "; lower the setting or increase the replication factor.")
         : Optional.empty();
   }
 
@@ -171,61 +169,56 @@ public final class TopicConfigs {
     TreeMap<String, ConfigKey> keys = new TreeMap<>();
     List.of(
         ConfigKey.choices(CLEANUP_POLICY, "log.cleanup.policy", DELETE,
-            "`delete`: old segments go by `retention.ms` and `retention.bytes`. `compact`: of each key the newest "
-                + "record stays.",
+            "`delete` removes old segments according to `retention.ms` and `retention.bytes`. `compact` retains the latest record for each key.",
             DELETE, COMPACT),
         ConfigKey.choice(COMPRESSION_TYPE, "compression.type", "producer",
-            "How record batches are stored; `producer` as they come, `none` and `uncompressed` mean the same.",
+            "The compression of stored record batches. `producer` keeps the producer's compression. `none` and `uncompressed` are equivalent.",
             "producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"),
         ConfigKey.number(DELETE_RETENTION_MS, "log.cleaner.delete.retention.ms", DAY_MS, 0, MAX, MILLIS,
-            "How long a compacted topic keeps a tombstone (a key without a value) for readers."),
+            "How long a compacted topic retains a tombstone (a key without a value) for consumers."),
         ConfigKey.number(FILE_DELETE_DELAY_MS, "log.segment.delete.delay.ms", 60_000, 0, MAX, MILLIS,
-            "How long the files of removed segments stay on the disk for reads that are under way."),
+            "How long the files of deleted segments remain on disk, so that reads in progress can finish."),
         ConfigKey.number(FLUSH_MESSAGES, "log.flush.interval.messages", MAX, 1, MAX, "records",
-            "With `durability=interval` or `os`: records are forced to disk when there are so many new ones. With "
-                + "`sync` they always are before an ack."),
+            "With `durability=interval` or `os`, the number of unflushed records that triggers a flush (fsync). With `sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(FLUSH_MS, "log.flush.scheduler.interval.ms", MAX, 0, MAX, MILLIS,
-            "With `durability=interval` or `os`: records are forced to disk at the latest after this time, looked at "
-                + "once a second. With `sync` they always are before an ack."),
+            "With `durability=interval` or `os`, the maximum time before records are flushed (fsync), checked once per second. With `sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
-            "Bytes of records between two entries of the offset index."),
+            "The number of log bytes between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
-            "A compacted topic is cleaned at the latest when a record that was never cleaned is this old, however "
-                + "little there is to clean."),
+            "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted regardless of its dirty ratio."),
         ConfigKey.number(MAX_MESSAGE_BYTES, "message.max.bytes", 1_048_588, LEAST_MAX_MESSAGE_BYTES, MAX_INT,
-            "bytes; a record without key and value takes " + LEAST_MAX_MESSAGE_BYTES, "Largest record batch."),
+            "bytes; a record without key and value takes " + LEAST_MAX_MESSAGE_BYTES, "The maximum size of a record batch."),
         ConfigKey.number(MESSAGE_TIMESTAMP_AFTER_MAX_MS, "log.message.timestamp.after.max.ms", 3_600_000, 0, MAX,
-            MILLIS, "How far a record's timestamp may lie in the future."),
+            MILLIS, "The maximum time by which a record's timestamp may be ahead of the broker's clock."),
         ConfigKey.number(MESSAGE_TIMESTAMP_BEFORE_MAX_MS, "log.message.timestamp.before.max.ms", MAX, 0, MAX, MILLIS,
-            "How far a record's timestamp may lie in the past."),
+            "The maximum time by which a record's timestamp may be behind the broker's clock."),
         ConfigKey.choice(MESSAGE_TIMESTAMP_TYPE, "log.message.timestamp.type", CREATE_TIME,
-            "Whether records keep their producer's timestamp or get the time at which the leader appends them.",
+            "Whether a record's timestamp is set by the producer or is the time at which the leader appends it.",
             CREATE_TIME, LOG_APPEND_TIME),
         ConfigKey.ratio(MIN_CLEANABLE_DIRTY_RATIO, "log.cleaner.min.cleanable.ratio", "0.5",
-            "A compacted topic is cleaned when this part of what can be cleaned is new."),
+            "The dirty ratio that triggers compaction: the fraction of the cleanable log that is not yet compacted."),
         ConfigKey.number(MIN_COMPACTION_LAG_MS, "log.cleaner.min.compaction.lag.ms", 0, 0, MAX, MILLIS,
-            "Records younger than this are not compacted, whatever `max.compaction.lag.ms` says."),
+            "The minimum age of a record before it can be compacted. Takes precedence over `max.compaction.lag.ms`."),
         ConfigKey.number(MIN_INSYNC_REPLICAS, ClusterConfigs.MIN_INSYNC_REPLICAS, 2, 1, MAX_INT,
-            "replicas", "In-sync replicas that an `acks=all` write needs. At most the replication factor."),
-        ConfigKey.flag(PREALLOCATE, "log.preallocate", "Whether the file of a segment gets its whole size at once.")
+            "replicas", "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed the replication factor."),
+        ConfigKey.flag(PREALLOCATE, "log.preallocate", "Whether a new segment file is preallocated at its full size.")
             .withoutEffect("files grow as records are written"),
         ConfigKey.number(RETENTION_BYTES, "log.retention.bytes", -1, -1, MAX, "bytes; -1 for no limit",
-            "Old segments are removed while a partition has at least this much without them."),
+            "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least this size."),
         ConfigKey.number(RETENTION_MS, "log.retention.ms", 7 * DAY_MS, -1, MAX, "milliseconds; -1 for no limit",
-            "Segments are removed when all of their records are older than this."),
+            "The retention time. A segment is deleted when all of its records are older than this."),
         ConfigKey.number(SEGMENT_BYTES, "log.segment.bytes", 1 << 30, 1024, MAX_INT, BYTES,
-            "Size at which a segment is closed and the next begun; a larger batch gets one of its own."),
+            "The segment size at which the log rolls to a new segment. A larger batch gets its own segment."),
         ConfigKey.number(SEGMENT_INDEX_BYTES, "log.index.size.max.bytes", 10_485_760, 4, MAX_INT, BYTES,
-            "Size of an index at which a segment is closed and the next begun."),
+            "The index size at which the log rolls to a new segment."),
         ConfigKey.number(SEGMENT_JITTER_MS, "log.roll.jitter.ms", 0, 0, MAX, MILLIS,
-            "Segments are closed up to this much earlier than `segment.ms` says, each by another part of it."),
+            "The maximum jitter subtracted from `segment.ms`. The jitter differs from segment to segment."),
         ConfigKey.number(SEGMENT_MS, "log.roll.ms", 7 * DAY_MS, 1, MAX, MILLIS,
-            "A segment is closed and the next begun before it spans more time than this."),
+            "The maximum time that a segment spans before the log rolls to a new segment."),
         ConfigKey.flag(UNCLEAN_LEADER_ELECTION_ENABLE, UNCLEAN_LEADER_ELECTION_ENABLE,
-            "Whether a replica that may lack acknowledged records may lead when no other can."),
+            "Whether a replica that may lack acknowledged records can be elected leader as a last resort."),
         ConfigKey.choice(UNCLEAN_RECOVERY, UNCLEAN_RECOVERY, "",
-            "Whether the last known leader may lead when no safe replica is left; when empty not with "
-                + "`durability=sync`, else yes.",
+            "Whether the last known leader can be elected when no replica is known to hold all committed records. An empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);

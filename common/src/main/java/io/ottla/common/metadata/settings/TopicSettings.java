@@ -4,23 +4,25 @@ import java.util.Arrays;
 import java.util.function.UnaryOperator;
 
 /**
- * The settings in force for a topic, as what they mean: the only place where a setting's text becomes a number. Reading
- * cannot fail, since the metadata image puts no value in force that the catalogue does not accept.
+ * Typed access to a topic's effective settings, which are described in {@link TopicConfigs}. Only this class parses
+ * their string values. Parsing cannot fail, because the metadata image never makes an invalid value effective.
  */
 public final class TopicSettings {
   private final UnaryOperator<String> values;
 
-  /** @param values the value in force by name, in its usual spelling */
+  /**
+   * @param values returns the effective value of the named setting, in canonical form
+   */
   public TopicSettings(UnaryOperator<String> values) {
     this.values = values;
   }
 
-  /** Whether old segments are removed by age and size. */
+  /** Returns whether old segments are deleted by age and size. */
   public boolean deletes() {
     return cleans(TopicConfigs.DELETE);
   }
 
-  /** Whether of each key the newest record stays; then every record needs one. */
+  /** Returns whether the topic is compacted, in which case every record must have a key. */
   public boolean compacts() {
     return cleans(TopicConfigs.COMPACT);
   }
@@ -29,112 +31,104 @@ public final class TopicSettings {
     return Arrays.asList(values.apply(TopicConfigs.CLEANUP_POLICY).split(",")).contains(how);
   }
 
-  /** {@code producer}, {@code none}, {@code uncompressed}, or the name of a compression. */
+  /** Returns {@code producer}, {@code none}, {@code uncompressed}, or the name of a compression codec. */
   public String compressionType() {
     return values.apply(TopicConfigs.COMPRESSION_TYPE);
   }
 
-  /** How long a tombstone stays. */
   public long deleteRetentionMs() {
     return number(TopicConfigs.DELETE_RETENTION_MS);
   }
 
-  /** How long files that left the log stay. */
   public long fileDeleteDelayMs() {
     return number(TopicConfigs.FILE_DELETE_DELAY_MS);
   }
 
-  /** New records after which they are forced, where acks do not wait for it. */
+  /** Returns the number of unflushed records that triggers a flush, if acknowledgements do not wait for a flush. */
   public long flushMessages() {
     return number(TopicConfigs.FLUSH_MESSAGES);
   }
 
-  /** Time after which new records are forced, where acks do not wait for it. */
+  /** Returns the maximum time before new records are flushed, if acknowledgements do not wait for a flush. */
   public long flushMs() {
     return number(TopicConfigs.FLUSH_MS);
   }
 
-  /** Bytes between two index entries. */
   public int indexIntervalBytes() {
     return (int) number(TopicConfigs.INDEX_INTERVAL_BYTES);
   }
 
-  /** Age at which a record must be cleaned. */
   public long maxCompactionLagMs() {
     return number(TopicConfigs.MAX_COMPACTION_LAG_MS);
   }
 
-  /** Largest batch. */
   public int maxMessageBytes() {
     return (int) number(TopicConfigs.MAX_MESSAGE_BYTES);
   }
 
-  /** How far a timestamp may lie in the future; up to {@link Long#MAX_VALUE}. */
+  /** Returns how far a record's timestamp may be in the future. The value can be {@link Long#MAX_VALUE}. */
   public long timestampAfterMaxMs() {
     return number(TopicConfigs.MESSAGE_TIMESTAMP_AFTER_MAX_MS);
   }
 
-  /** How far a timestamp may lie in the past; up to {@link Long#MAX_VALUE}. */
+  /** Returns how far a record's timestamp may be in the past. The value can be {@link Long#MAX_VALUE}. */
   public long timestampBeforeMaxMs() {
     return number(TopicConfigs.MESSAGE_TIMESTAMP_BEFORE_MAX_MS);
   }
 
-  /** Whether records get the leader's time in place of their own. */
+  /** Returns whether the leader replaces each record's timestamp with the append time. */
   public boolean logAppendTime() {
     return values.apply(TopicConfigs.MESSAGE_TIMESTAMP_TYPE).equals(TopicConfigs.LOG_APPEND_TIME);
   }
 
-  /** Part of a log that must be new before it is cleaned. */
   public double minCleanableDirtyRatio() {
     return Double.parseDouble(values.apply(TopicConfigs.MIN_CLEANABLE_DIRTY_RATIO));
   }
 
-  /** Age below which a record is not cleaned. */
   public long minCompactionLagMs() {
     return number(TopicConfigs.MIN_COMPACTION_LAG_MS);
   }
 
-  /** Least in-sync replicas, whatever the number of replicas. */
+  /** Returns the configured min ISR, without capping it at the number of replicas. */
   public int minInsyncReplicas() {
     return (int) number(TopicConfigs.MIN_INSYNC_REPLICAS);
   }
 
-  /** Size beyond which old segments go, -1 for none. */
+  /** Returns the log size above which old segments are deleted, or -1 for no limit. */
   public long retentionBytes() {
     return number(TopicConfigs.RETENTION_BYTES);
   }
 
-  /** Age at which segments go, -1 for none. */
+  /** Returns the age at which segments are deleted, or -1 for no limit. */
   public long retentionMs() {
     return number(TopicConfigs.RETENTION_MS);
   }
 
-  /** Size at which a segment is rolled. */
   public int segmentBytes() {
     return (int) number(TopicConfigs.SEGMENT_BYTES);
   }
 
-  /** Size of an index at which a segment is rolled. */
   public int segmentIndexBytes() {
     return (int) number(TopicConfigs.SEGMENT_INDEX_BYTES);
   }
 
-  /** How much earlier than its age a segment may be rolled. */
   public long segmentJitterMs() {
     return number(TopicConfigs.SEGMENT_JITTER_MS);
   }
 
-  /** Time span at which a segment is rolled. */
   public long segmentMs() {
     return number(TopicConfigs.SEGMENT_MS);
   }
 
-  /** Whether any replica may lead when no safe one is left. */
+  /** Returns whether any replica can be elected leader when no replica is known to hold all committed records. */
   public boolean uncleanLeaderElection() {
     return Boolean.parseBoolean(values.apply(TopicConfigs.UNCLEAN_LEADER_ELECTION_ENABLE));
   }
 
-  /** Whether the last known leader may lead when no safe one is left; empty where the durability mode decides. */
+  /**
+   * Returns the policy for electing the last known leader when no replica is known to hold all committed records. An
+   * empty string means that the durability mode determines the policy.
+   */
   public String uncleanRecovery() {
     return values.apply(TopicConfigs.UNCLEAN_RECOVERY);
   }

@@ -2,7 +2,9 @@ package io.ottla.common.wire.admin;
 
 import java.util.Arrays;
 
-/** The calls that carry administrators' requests to the active controller: {@code POST} of the request as JSON. */
+/**
+ * The active controller's admin endpoints. Each endpoint takes its {@link AdminRequest} as a JSON {@code POST} body.
+ */
 public enum AdminCall {
   CREATE_TOPIC("/cluster/v1/topics", CreateTopicRequest.class, CreateTopicResponse.class),
   DELETE_TOPIC("/cluster/v1/topics/delete", DeleteTopicRequest.class, DeleteTopicResponse.class),
@@ -29,22 +31,20 @@ public enum AdminCall {
     this.response = response;
   }
 
-  /** The call for a request. */
+  /** Returns the endpoint that handles the given request. */
   public static AdminCall of(AdminRequest<?> request) {
     return Arrays.stream(values()).filter(call -> call.request == request.getClass()).findFirst().orElseThrow();
   }
 
-  /** Path on the controllers' internal servers. */
+  /** Returns the endpoint's path on a controller's internal server. */
   public String path() {
     return path;
   }
 
-  /** Class of the request. */
   public Class<? extends AdminRequest<?>> request() {
     return request;
   }
 
-  /** Class of the answer. */
   public Class<? extends AdminResponse> response() {
     return response;
   }

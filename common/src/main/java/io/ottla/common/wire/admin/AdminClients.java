@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For whom an administrator's request is made, so that the controller decides again whether they may. Stands in the
- * same JSON as the fields of the request, which is all that older controllers read.
+ * The clients on whose behalf a broker forwards an admin request, so that the controller can authorize the request
+ * again. The list is an additional field in the request's JSON object, which older controllers ignore.
  *
- * @param clients null where there is nothing to decide, and from older brokers
+ * @param clients null if no authorization is needed, or if an older broker sent the request
  */
 public record AdminClients(@Nullable List<Caller> clients) {
-  /** What to send. */
+  /** Returns the body to send: the request, with the {@code clients} field added unless it is null. */
   public Object with(AdminRequest<?> request) {
     return clients == null
         ? request

@@ -1,10 +1,10 @@
 package io.ottla.common.wire.admin;
 
 /**
- * What an administrator asks of the active controller. The same record goes all the way, from the broker that was asked
- * to the decision; {@link AdminCall} says how.
+ * An admin request to the active controller. The same record is used from the broker that receives the request through
+ * to the controller's state machine. {@link AdminCall} maps each request type to its endpoint.
  *
- * @param <R> the answer
+ * @param <R> the response type
  */
 public sealed interface AdminRequest<R extends AdminResponse>
     permits AlterClusterConfigsRequest, AlterSecurityRequest, AlterTopicConfigsRequest, CreateOffsetsTopicRequest,

@@ -1,10 +1,10 @@
 package io.ottla.common.wire.admin;
 
-/** The active controller's answer to an {@link AdminRequest}. */
+/** The active controller's response to an {@link AdminRequest}. */
 public interface AdminResponse {
   /**
-   * Index of the entry with the change; of an earlier one when nothing had to be changed, 0 for a creation that was
-   * only validated.
+   * Returns the index of the metadata log entry that contains the change. Returns an earlier index if no change was
+   * needed, and 0 for a validate-only creation.
    */
   long metadataIndex();
 }

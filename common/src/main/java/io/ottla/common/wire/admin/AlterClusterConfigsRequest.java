@@ -4,14 +4,14 @@ import io.ottla.common.wire.admin.AlterTopicConfigsRequest.Change;
 import java.util.List;
 
 /**
- * {@code POST /cluster/v1/configs}: settings of the whole cluster are stored or reset, the others stay.
+ * The request body of {@code POST /cluster/v1/configs}. Sets or resets the listed cluster-wide settings and leaves all
+ * others unchanged.
  *
- * @param changes a null value goes back to what the controllers were started with
- * @param validateOnly check everything, change nothing
+ * @param changes the changes; a null value resets a setting to the controllers' start-up configuration
+ * @param validateOnly whether to validate the request without applying it
  */
 public record AlterClusterConfigsRequest(List<Change> changes,
     boolean validateOnly) implements AdminRequest<AlterTopicConfigsResponse> {
-  /** Copies the list. */
   public AlterClusterConfigsRequest {
     changes = List.copyOf(changes);
   }

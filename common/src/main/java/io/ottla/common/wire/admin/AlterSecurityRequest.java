@@ -10,17 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/security}: users, API keys, access control entries and quotas change together or not at all.
- * What is to be removed and is not there, or to be made and is there already, is as it should be.
+ * The request body of {@code POST /cluster/v1/security}. Changes users, API keys, ACLs and quotas atomically. Removing
+ * an item that does not exist, or creating an item that already exists, is a no-op.
  *
- * @param users users to make, change or remove
- * @param newKeys API keys to make
- * @param removedKeys ids of API keys to remove
- * @param newAcls access control entries to make
- * @param removedAcls access control entries to remove
- * @param quotas quotas to set or remove
- * @param restoring whether the entries come from a backup, which may hold ACLs and quotas that would be rejected as new
- *     ones
+ * @param users the users to create, update or delete
+ * @param newKeys the API keys to create
+ * @param removedKeys the ids of the API keys to remove
+ * @param newAcls the ACLs to create
+ * @param removedAcls the ACLs to remove
+ * @param quotas the quotas to set or remove
+ * @param restoring whether the items come from a backup, which may contain ACLs and quotas that would otherwise be
+ *     rejected
  */
 public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys,
     List<Acl> newAcls, List<Acl> removedAcls,
@@ -28,7 +28,6 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean restoring)
     implements
       AdminRequest<AlterTopicConfigsResponse> {
-  /** Copies the lists. */
   public AlterSecurityRequest {
     users = List.copyOf(users);
     newKeys = List.copyOf(newKeys);
@@ -38,38 +37,38 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
     quotas = List.copyOf(quotas);
   }
 
-  /** A change that does not come from a backup. */
+  /** Creates a request that is not part of restoring a backup. */
   public AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys, List<String> removedKeys, List<Acl> newAcls,
       List<Acl> removedAcls, List<QuotaChange> quotas) {
     this(users, newKeys, removedKeys, newAcls, removedAcls, quotas, false);
   }
 
-  /** The same change, as part of restoring a backup. */
+  /** Returns a copy of this request that is marked as restoring a backup. */
   public AlterSecurityRequest asRestore() {
     return new AlterSecurityRequest(users, newKeys, removedKeys, newAcls, removedAcls, quotas, true);
   }
 
-  /** A change of one user. */
+  /** Returns a request that changes one user. */
   public static AlterSecurityRequest of(UserChange user) {
     return new AlterSecurityRequest(List.of(user), List.of(), List.of(), List.of(), List.of(), List.of());
   }
 
-  /** API keys to make and remove. */
+  /** Returns a request that creates and removes API keys. */
   public static AlterSecurityRequest ofKeys(List<ApiKey> made, List<String> removed) {
     return new AlterSecurityRequest(List.of(), made, removed, List.of(), List.of(), List.of());
   }
 
-  /** Access control entries to make and remove. */
+  /** Returns a request that creates and removes ACLs. */
   public static AlterSecurityRequest ofAcls(List<Acl> made, List<Acl> removed) {
     return new AlterSecurityRequest(List.of(), List.of(), List.of(), made, removed, List.of());
   }
 
-  /** Quotas to set and remove. */
+  /** Returns a request that sets and removes quotas. */
   public static AlterSecurityRequest ofQuotas(List<QuotaChange> quotas) {
     return new AlterSecurityRequest(List.of(), List.of(), List.of(), List.of(), List.of(), quotas);
   }
 
-  /** What makes all of an image in a cluster that has nothing of it. */
+  /** Returns a request that re-creates the contents of the given image in an empty cluster. */
   public static AlterSecurityRequest making(SecurityImage image) {
     List<QuotaChange> quotas = new ArrayList<>();
     image.quotas().forEach(
@@ -79,35 +78,33 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
         List.copyOf(image.keys().values()), List.of(), List.copyOf(image.acls()), List.of(), quotas);
   }
 
-  /** Whether this is another password for one user, named as a principal, and nothing else. */
+  /** Returns whether this request does nothing but change the password of the given principal. */
   public boolean isPasswordOf(String principal) {
     return users.size() == 1 && users.getFirst().isPasswordOf(principal) && equals(of(users.getFirst()));
   }
 
-  /** What happens to a user. */
+  /** The operation to apply to a user. */
   public enum UserAction {
-    /** The user is made, and must not be there. */
+    /** Creates the user, who must not already exist. */
     CREATE,
-    /** What is given changes; the user must be there. */
+    /** Changes the non-null fields of an existing user. */
     UPDATE,
-    /** The user is removed with its API keys. */
+    /** Deletes the user and the user's API keys. */
     DELETE
   }
 
   /**
-   * A change of one user.
+   * A change to one user.
    *
-   * @param name the user
-   * @param action what happens
-   * @param verifier of a new password, or null
-   * @param enabled whether the user may log in, or null
+   * @param verifier the verifier (hash) of the new password, or null
+   * @param enabled whether the user may authenticate, or null
    */
   public record UserChange(String name, UserAction action, @Nullable String verifier, @Nullable Boolean enabled) {
     private boolean isPasswordOf(String principal) {
       return action == UserAction.UPDATE && verifier != null && enabled == null && principal.equals("User:" + name);
     }
 
-    /** Without the verifier: this text may end up in logs. */
+    /** Omits the verifier, because the result may be logged. */
     @Override
     public String toString() {
       return action + " " + name + (verifier == null ? "" : " password=set")
@@ -116,11 +113,11 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
   }
 
   /**
-   * A change of one quota.
+   * A change to one quota.
    *
-   * @param entity whom it is for
-   * @param key what is limited
-   * @param value the most of it, or null to remove the quota
+   * @param entity the entity that the quota applies to
+   * @param key the quota type
+   * @param value the limit, or null to remove the quota
    */
   public record QuotaChange(QuotaEntity entity, String key, @Nullable Double value) {}
 }

@@ -5,26 +5,25 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/topics/configs}: settings of a topic are stored or reset, the others stay.
+ * The request body of {@code POST /cluster/v1/topics/configs}. Sets or resets the listed settings of a topic and leaves
+ * all others unchanged.
  *
- * @param topic the topic's name
- * @param validateOnly check everything, change nothing
+ * @param topic the topic name
+ * @param validateOnly whether to validate the request without applying it
  */
 public record AlterTopicConfigsRequest(String topic, List<Change> changes,
     boolean validateOnly) implements AdminRequest<AlterTopicConfigsResponse> {
-  /** Copies the list. */
   public AlterTopicConfigsRequest {
     Objects.requireNonNull(topic, "topic is missing");
     changes = List.copyOf(changes);
   }
 
   /**
-   * One change.
+   * A change to one setting.
    *
-   * @param value the new value, null to go back to the default
+   * @param value the new value, or null to reset the setting to its default
    */
   public record Change(String name, @Nullable String value) {
-    /** A change needs a name. */
     public Change {
       Objects.requireNonNull(name, "name is missing");
     }

@@ -1,4 +1,4 @@
 package io.ottla.common.wire.admin;
 
-/** @param metadataIndex index of the entry with the change; of an earlier one when nothing had to be changed */
+/** The response to a change of topic settings, cluster settings or security data. */
 public record AlterTopicConfigsResponse(long metadataIndex) implements AdminResponse {}

@@ -1,7 +1,7 @@
 package io.ottla.common.wire.admin;
 
 /**
- * {@code POST /cluster/v1/topics/offsets}: makes the internal topic that keeps consumer groups, or tells which it is.
- * May be repeated at will.
+ * The request body of {@code POST /cluster/v1/topics/offsets}. Creates the internal offsets topic, or returns the
+ * existing one. The request is idempotent.
  */
 public record CreateOffsetsTopicRequest() implements AdminRequest<CreateTopicResponse> {}

@@ -3,15 +3,14 @@ package io.ottla.common.wire.admin;
 import java.util.Objects;
 
 /**
- * {@code POST /cluster/v1/topics/partitions}: a topic gets more partitions.
+ * The request body of {@code POST /cluster/v1/topics/partitions}, which adds partitions to a topic.
  *
- * @param topic the topic's name
- * @param partitions how many it is to have in all
- * @param validateOnly check everything, change nothing
+ * @param topic the topic name
+ * @param partitions the new total number of partitions
+ * @param validateOnly whether to validate the request without applying it
  */
 public record CreatePartitionsRequest(String topic, int partitions,
     boolean validateOnly) implements AdminRequest<CreatePartitionsResponse> {
-  /** A topic is always named. */
   public CreatePartitionsRequest {
     Objects.requireNonNull(topic, "topic is missing");
   }

@@ -7,35 +7,33 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/topics}.
+ * The request body of {@code POST /cluster/v1/topics}, which creates a topic.
  *
- * @param name the topic's name
- * @param partitions number of partitions; null for the default, or when assignments are given
- * @param replicationFactor replicas per partition; null for the default, or when assignments are given
- * @param assignments broker ids by partition number, instead of the two counts
- * @param configs topic settings
- * @param validateOnly check everything, create nothing
- * @param topicId id chosen by the sender, so that the request can be sent again when its answer is lost; null to let
- *     the controller choose
- * @param chosenAtIndex an index that the metadata had reached when the id was chosen, so that the id was in no entry up
- *     to it
+ * @param partitions the partition count; null to use the default, or if assignments are given
+ * @param replicationFactor the replication factor; null to use the default, or if assignments are given
+ * @param assignments the broker ids for each partition number, as an alternative to the two counts
+ * @param configs the topic settings
+ * @param validateOnly whether to validate the request without creating the topic
+ * @param topicId a topic id chosen by the sender, which makes it safe to retry after a lost response; null to let the
+ *     controller choose
+ * @param chosenAtIndex a metadata log index that had been reached when the id was chosen, so no entry up to this index
+ *     contains the id
  */
 public record CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
     @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly,
     @Nullable UUID topicId, long chosenAtIndex) implements AdminRequest<CreateTopicResponse> {
-  /** A topic needs a name; settings are optional. */
   public CreateTopicRequest {
     Objects.requireNonNull(name, "name is missing");
     configs = configs == null ? Map.of() : configs;
   }
 
-  /** A request that leaves the id to the controller. */
+  /** Creates a request that lets the controller choose the topic id. */
   public CreateTopicRequest(String name, @Nullable Integer partitions, @Nullable Integer replicationFactor,
       @Nullable Map<Integer, List<Integer>> assignments, Map<String, String> configs, boolean validateOnly) {
     this(name, partitions, replicationFactor, assignments, configs, validateOnly, null, 0);
   }
 
-  /** The same request with a chosen id. */
+  /** Returns a copy of this request with a topic id chosen by the sender. */
   public CreateTopicRequest withId(UUID id, long atIndex) {
     return new CreateTopicRequest(name, partitions, replicationFactor, assignments, configs, validateOnly, id, atIndex);
   }

@@ -1,9 +1,10 @@
 package io.ottla.common.wire.admin;
 
 /**
- * {@code POST /cluster/v1/brokers/decommission}: a broker's replicas go elsewhere, and then the broker.
+ * The request body of {@code POST /cluster/v1/brokers/decommission}. The controller reassigns the broker's replicas to
+ * other brokers and then unregisters the broker.
  *
- * @param cancel to stop it
+ * @param cancel whether to cancel a decommissioning that is in progress
  */
 public record DecommissionBrokerRequest(int brokerId,
     boolean cancel) implements AdminRequest<DecommissionBrokerResponse> {}

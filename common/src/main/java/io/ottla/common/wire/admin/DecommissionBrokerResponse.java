@@ -1,7 +1,8 @@
 package io.ottla.common.wire.admin;
 
 /**
- * @param replicas how many replicas the broker holds now
- * @param metadataIndex index of the entry with the change; of an earlier one when nothing had to be changed
+ * The response to a {@link DecommissionBrokerRequest}.
+ *
+ * @param replicas the number of replicas that the broker currently hosts
  */
 public record DecommissionBrokerResponse(int replicas, long metadataIndex) implements AdminResponse {}

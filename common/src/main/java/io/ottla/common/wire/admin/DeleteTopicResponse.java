@@ -2,8 +2,5 @@ package io.ottla.common.wire.admin;
 
 import java.util.UUID;
 
-/**
- * @param topicId id of the topic that is gone
- * @param metadataIndex index of the entry that removed it
- */
+/** The response to a {@link DeleteTopicRequest}, with the id of the deleted topic. */
 public record DeleteTopicResponse(UUID topicId, long metadataIndex) implements AdminResponse {}

@@ -4,23 +4,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/partitions/elect}: preferred leaders, or any where there is none and records may be lost.
+ * The request body of {@code POST /cluster/v1/partitions/elect}, which triggers preferred or unclean leader elections.
  *
- * @param topic name of the topic; null for all
- * @param partition number; null for all of the topic
+ * @param topic the topic name, or null for all topics
+ * @param partition the partition number, or null for all partitions of the topic
  */
 public record ElectLeadersRequest(Type type, @Nullable String topic,
     @Nullable Integer partition) implements AdminRequest<ElectLeadersResponse> {
-  /** There is no default type: an unclean election may lose records. */
+  /** Requires an explicit type, because an unclean election may lose records. */
   public ElectLeadersRequest {
     Objects.requireNonNull(type, "type is missing");
   }
 
-  /** What is to be elected. */
   public enum Type {
-    /** The first replica in assignment order. */
+    /** Elects the first replica in assignment order. */
     PREFERRED,
-    /** Any replica in service, when there is no leader: committed records may be lost. */
+    /** Elects any replica on an active broker if the partition has no leader. Committed records may be lost. */
     UNCLEAN
   }
 }

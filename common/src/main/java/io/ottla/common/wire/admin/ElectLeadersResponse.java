@@ -4,22 +4,22 @@ import io.ottla.common.error.ErrorCode;
 import java.util.List;
 
 /**
- * Partitions that were led as asked already are not mentioned.
+ * The response to an {@link ElectLeadersRequest}. Partitions that needed no election are omitted.
  *
- * @param elected partitions with their new leaders
- * @param failures partitions for which the one asked for cannot lead
- * @param more whether there is more to do than fitted one entry: ask again
- * @param metadataIndex index of the entry with the elections
+ * @param elected the partitions that have a new leader
+ * @param failures the partitions for which the requested election was not possible
+ * @param more whether further elections did not fit into the log entry, so the client must repeat the request
+ * @param metadataIndex the index of the entry that contains the elections
  */
 public record ElectLeadersResponse(List<Elected> elected, List<Failure> failures, boolean more,
     long metadataIndex) implements AdminResponse {
   /**
-   * An election held.
+   * A successful election.
    *
-   * @param unclean whether committed records may be lost by it
+   * @param unclean whether the election may have lost committed records
    */
   public record Elected(String topic, int partition, int leader, boolean unclean) {}
 
-  /** An election that could not be held. */
+  /** A failed election. */
   public record Failure(String topic, int partition, ErrorCode code, String message) {}
 }

@@ -5,14 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param answers in the order of the request
- * @param metadataIndex index of the entry with what was accepted; of an earlier one when nothing had to be changed
+ * The response to a {@link ReassignPartitionsRequest}.
+ *
+ * @param answers the result for each partition, in request order
+ * @param metadataIndex the index of the entry with the accepted changes, or an earlier index if no change was needed
  */
 public record ReassignPartitionsResponse(List<Answer> answers, long metadataIndex) implements AdminResponse {
   /**
-   * What became of one partition.
+   * The result for one partition.
    *
-   * @param error why it was refused, null when it was accepted
+   * @param error the reason for the rejection, or null if the change was accepted
    */
   public record Answer(String topic, int partition, @Nullable ErrorCode error, @Nullable String message) {}
 }

@@ -1,4 +1,7 @@
 package io.ottla.common.wire.admin;
 
-/** {@code POST /cluster/v1/brokers/unregister}: a broker that is gone and holds nothing is forgotten. */
+/**
+ * The request body of {@code POST /cluster/v1/brokers/unregister}, which removes the registration of a broker that is
+ * out of service and hosts no replicas.
+ */
 public record UnregisterBrokerRequest(int brokerId) implements AdminRequest<UnregisterBrokerResponse> {}

@@ -1,4 +1,4 @@
 package io.ottla.common.wire.admin;
 
-/** @param metadataIndex index of the entry that removed it */
+/** The response to an {@link UnregisterBrokerRequest}. */
 public record UnregisterBrokerResponse(long metadataIndex) implements AdminResponse {}

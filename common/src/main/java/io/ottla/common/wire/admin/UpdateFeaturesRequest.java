@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/features}: the cluster's metadata get a higher level, or tell their level.
+ * The request body of {@code POST /cluster/v1/features}, which raises or queries the cluster's metadata level.
  *
- * @param level the level to raise to, or null to change nothing
- * @param validateOnly check everything, change nothing
- * @param controllers what the controllers support, filled in by the active one
+ * @param level the new level, or null to only query the current level
+ * @param validateOnly whether to validate the request without applying it
+ * @param controllers the levels that each controller supports; filled in by the active controller
  */
 public record UpdateFeaturesRequest(@Nullable Integer level, boolean validateOnly,
     @Nullable List<Node> controllers) implements AdminRequest<UpdateFeaturesResponse> {
-  /** The same, knowing the controllers. */
+  /** Returns a copy of this request with the controllers' supported levels filled in. */
   public UpdateFeaturesRequest with(List<Node> known) {
     return new UpdateFeaturesRequest(level, validateOnly, known);
   }

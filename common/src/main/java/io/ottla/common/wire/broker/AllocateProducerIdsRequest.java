@@ -3,9 +3,9 @@ package io.ottla.common.wire.broker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/producer-ids}: a registered broker asks the active controller for a block of producer ids.
- * Asked again, it gets another block: an answer that was lost costs ids and nothing else.
+ * The request body of {@code POST /cluster/v1/producer-ids}, with which a registered broker requests a block of
+ * producer ids from the active controller. A retry allocates another block, so a lost response only wastes ids.
  *
- * @param brokerEpoch the broker's registration; an older one gets nothing
+ * @param brokerEpoch the broker's current epoch; a request with a stale epoch is rejected
  */
 public record AllocateProducerIdsRequest(@Nullable String clusterId, int brokerId, long brokerEpoch) {}

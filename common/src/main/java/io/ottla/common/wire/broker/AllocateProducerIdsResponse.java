@@ -1,9 +1,7 @@
 package io.ottla.common.wire.broker;
 
 /**
- * A block that is the broker's alone: the entry that gives it is committed.
- *
- * @param firstProducerId its first id
- * @param count number of ids in it
+ * A block of producer ids that belongs exclusively to the requesting broker. The controller responds only after the
+ * allocation is committed.
  */
 public record AllocateProducerIdsResponse(long firstProducerId, int count) {}

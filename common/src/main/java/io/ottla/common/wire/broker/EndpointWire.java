@@ -1,10 +1,10 @@
 package io.ottla.common.wire.broker;
 
 /**
- * A named address of a broker.
+ * An advertised listener in a broker's registration request.
  *
- * @param name CLIENT, INTERNAL or MANAGEMENT
- * @param host advertised host name
- * @param port advertised port
+ * @param name the listener name: CLIENT, INTERNAL or MANAGEMENT
+ * @param host the advertised host name
+ * @param port the advertised port
  */
 public record EndpointWire(String name, String host, int port) {}

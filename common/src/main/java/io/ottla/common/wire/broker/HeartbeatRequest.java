@@ -5,16 +5,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/brokers/heartbeat}.
+ * The request body of {@code POST /cluster/v1/brokers/heartbeat}.
  *
- * @param appliedMetadataIndex index of the last entry the broker has applied, not merely received
- * @param wantFence the broker asks to stay fenced (it is still starting)
- * @param wantShutdown the broker asks for a controlled shutdown
- * @param offlineDirectoryIds directories that failed
- * @param lostReplicas replicas whose log cannot be used any more
- * @param replicaDirectories replicas that are in another directory than the metadata says, or in one it does not know
- *     of
- * @param clockMs what the broker's wall clock says; null from an older one
+ * @param appliedMetadataIndex the index of the last entry that the broker has applied, not merely received
+ * @param wantFence whether the broker wants to stay fenced because it is still starting
+ * @param wantShutdown whether the broker requests a controlled shutdown
+ * @param offlineDirectoryIds the log directories that have failed
+ * @param lostReplicas the replicas whose logs are no longer usable
+ * @param replicaDirectories the replicas whose actual log directory differs from the metadata or is not recorded in it
+ * @param clockMs the broker's wall-clock time; null if an older broker sent the request
  */
 public record HeartbeatRequest(String clusterId, int brokerId, long brokerEpoch, long appliedMetadataIndex,
     boolean wantFence, boolean wantShutdown, List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,

@@ -4,12 +4,14 @@ import io.ottla.common.time.TimeInterval;
 import org.jspecify.annotations.Nullable;
 
 /**
- * @param fenced whether the controller holds the broker fenced
- * @param shouldShutdown whether a controlled shutdown may now end the process
- * @param caughtUp whether the broker has applied its own registration
+ * The response to a {@link HeartbeatRequest}.
+ *
+ * @param fenced whether the broker is fenced
+ * @param shouldShutdown whether the controlled shutdown is complete, so the broker may exit
+ * @param caughtUp whether the broker has applied the metadata log up to its own registration
  * @param term the controller's term
- * @param commitIndex the committed end of the metadata log
- * @param clocks what the clocks of most brokers said when the heartbeat arrived; null while that is not known
+ * @param commitIndex the commit index of the metadata log
+ * @param clocks the wall-clock time according to most brokers when the heartbeat arrived, or null if it is not known
  */
 public record HeartbeatResponse(boolean fenced, boolean shouldShutdown, boolean caughtUp, long term,
     long commitIndex, @Nullable TimeInterval clocks) {}

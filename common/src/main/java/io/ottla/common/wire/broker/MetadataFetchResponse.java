@@ -6,18 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /cluster/v1/metadata?fromIndex=&maxBytes=&maxWaitMs=}: committed entries only, every index present. For an
- * index below the log's start there are none, and the broker needs a snapshot first ({@link MetadataSnapshotCall}).
+ * The response to {@code GET /cluster/v1/metadata?fromIndex=&maxBytes=&maxWaitMs=}. It contains only committed entries,
+ * with consecutive indexes. If {@code fromIndex} is below the log start, it contains no entries, and the broker must
+ * first fetch a snapshot ({@link MetadataSnapshotCall}).
  *
- * @param logStartIndex first index that can be asked for
- * @param leader the active controller, when known
+ * @param logStartIndex the first index that can be fetched
+ * @param leader the active controller, if known
  */
 public record MetadataFetchResponse(String clusterId, long term, long commitIndex, long logStartIndex,
     @Nullable LeaderAddress leader, List<Entry> entries) {
   /**
-   * One committed entry; applied as a whole.
+   * One committed entry, which the broker applies atomically.
    *
-   * @param records a JSON array of metadata records; empty for entries that only concern the quorum
+   * @param records a JSON array of metadata records; empty for entries that concern only the quorum
    */
   public record Entry(long index, long term, JsonNode records) {}
 }

@@ -1,20 +1,17 @@
 package io.ottla.common.wire.broker;
 
 /**
- * {@code GET /cluster/v1/snapshot} of a controller: the state in its newest snapshot, as written by
- * {@link io.ottla.common.metadata.json.ImageSnapshot}, streamed. What it is of is said in headers, since it is known
- * before the body is.
+ * Constants for a controller's {@code GET /cluster/v1/snapshot} endpoint, which streams the latest metadata snapshot in
+ * the format of {@link io.ottla.common.metadata.json.ImageSnapshot}. The snapshot's index, term and cluster id are sent
+ * as headers, because they are known before the body is written.
  */
 public final class MetadataSnapshotCall {
-  /** Path of the call. */
   public static final String PATH = "/cluster/v1/snapshot";
-  /** Media type of the body: lines of JSON. */
   public static final String MEDIA_TYPE = "application/x-ndjson";
-  /** Header with the index of the last entry in the snapshot. */
+  /** The header that contains the index of the last entry in the snapshot. */
   public static final String INDEX_HEADER = "Ottla-Snapshot-Index";
-  /** Header with that entry's term. */
+  /** The header that contains the term of the last entry in the snapshot. */
   public static final String TERM_HEADER = "Ottla-Snapshot-Term";
-  /** Header with the id of the cluster. */
   public static final String CLUSTER_HEADER = "Ottla-Cluster-Id";
 
   private MetadataSnapshotCall() {

@@ -7,18 +7,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /cluster/v1/brokers/register}.
+ * The request body of {@code POST /cluster/v1/brokers/register}.
  *
- * @param clusterId the cluster the broker's directories belong to; null on an unused directory
+ * @param clusterId the cluster that the broker's log directories belong to, or null if they have never been used
  * @param brokerId the node id
- * @param incarnationId random per process start; the same value retried gets the same broker epoch
- * @param directoryIds ids of the log directories
- * @param endpoints addresses to publish
- * @param rack rack, or null
- * @param previousBrokerEpoch last epoch these directories belonged to, -1 for none
- * @param restartClass what the broker can prove about its logs
+ * @param incarnationId a random id generated at each process start; a retry with the same id gets the same broker epoch
+ * @param directoryIds the ids of the log directories
+ * @param endpoints the advertised listeners
+ * @param rack the rack, or null
+ * @param previousBrokerEpoch the last broker epoch in which these directories were used, or -1 for none
+ * @param restartClass the guarantee that the broker can give about its logs after the restart
  * @param durability the broker's durability mode, which must equal the cluster's
- * @param features levels that it supports, by feature; null from versions before there were any
+ * @param features the supported levels by feature name; null if the broker's version predates feature levels
  */
 public record RegisterBrokerRequest(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds,

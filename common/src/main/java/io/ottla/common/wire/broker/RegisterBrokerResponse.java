@@ -1,7 +1,8 @@
 package io.ottla.common.wire.broker;
 
 /**
- * @param clusterId the cluster's id
- * @param brokerEpoch the epoch of this registration: the index of its metadata entry
+ * The response to a {@link RegisterBrokerRequest}.
+ *
+ * @param brokerEpoch the new broker epoch, which is the index of the registration's log entry
  */
 public record RegisterBrokerResponse(String clusterId, long brokerEpoch) {}

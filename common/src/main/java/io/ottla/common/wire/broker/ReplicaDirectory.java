@@ -2,9 +2,5 @@ package io.ottla.common.wire.broker;
 
 import java.util.UUID;
 
-/**
- * Where a broker keeps a replica, when it is not where the metadata says.
- *
- * @param directoryId one of the broker's log directories
- */
+/** A broker's report of the log directory that holds a replica, sent if the metadata records a different directory. */
 public record ReplicaDirectory(UUID topicId, int partition, UUID directoryId) {}

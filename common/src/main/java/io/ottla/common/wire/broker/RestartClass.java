@@ -1,11 +1,13 @@
 package io.ottla.common.wire.broker;
 
-/** What a broker can prove about its logs after a restart. */
+/** The guarantee that a broker can give about its logs after a restart. */
 public enum RestartClass {
-  /** Shut down in order: every log was forced and closed. */
+  /** The broker shut down cleanly: every log was flushed and closed. */
   CLEAN,
-  /** Died, but nothing confirmed can be missing. */
+  /** The broker crashed, but no acknowledged record can be missing. */
   CRASH_DURABLE,
-  /** Something confirmed may be missing: fresh disk, corruption, or an unforced mode. */
+  /**
+   * Acknowledged records may be missing, because of a new disk, corruption, or a durability mode that does not flush.
+   */
   LOSSY
 }

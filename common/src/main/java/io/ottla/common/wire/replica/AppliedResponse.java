@@ -1,12 +1,11 @@
 package io.ottla.common.wire.replica;
 
 /**
- * {@code GET /replica/v1/applied?index=&maxWaitMs=}: how far a broker has applied the metadata, once that is the index
- * asked for or the wait is over.
+ * The response to {@code GET /replica/v1/applied?index=&maxWaitMs=}. The broker responds when it has applied the
+ * metadata log up to the requested index, or when the wait times out.
  *
- * @param index the last entry applied
+ * @param index the index of the last applied entry
  */
 public record AppliedResponse(long index) {
-  /** Where to ask. */
   public static final String PATH = "/replica/v1/applied";
 }

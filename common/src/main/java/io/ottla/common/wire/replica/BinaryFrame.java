@@ -5,25 +5,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A JSON header and raw bytes in one body: header length (int32, big-endian), header, payload. Used where record
- * batches travel verbatim.
+ * A message body that combines a JSON header with raw bytes, used to send record batches verbatim. The layout is the
+ * header length (int32, big-endian), the header, and the payload.
  *
- * @param header the JSON header's bytes
- * @param payload what follows
+ * @param header the bytes of the JSON header
+ * @param payload the bytes after the header
  */
 public record BinaryFrame(byte[] header, ByteBuffer payload) {
-  /** Media type of such bodies. */
   public static final String MEDIA_TYPE = "application/vnd.ottla.frame";
-  /** Bytes before the header. */
+  /** The size of the length prefix that precedes the header. */
   public static final int PREFIX_LENGTH = 4;
 
-  /** The prefix and header, to be followed by the payload. */
+  /** Returns the length prefix and the serialized header. The caller sends the payload after them. */
   public static byte[] head(Object header) {
     byte[] json = WireJson.write(header);
     return ByteBuffer.allocate(PREFIX_LENGTH + json.length).putInt(json.length).put(json).array();
   }
 
-  /** Splits a body. */
+  /** Splits a body into header and payload. */
   public static BinaryFrame parse(byte[] body) throws IOException {
     if (body.length < PREFIX_LENGTH) {
       throw new IOException("frame of " + body.length + " bytes has no header length");
@@ -31,14 +30,14 @@ public record BinaryFrame(byte[] header, ByteBuffer payload) {
     ByteBuffer buffer = ByteBuffer.wrap(body);
     int length = buffer.getInt();
     if (length < 0 || length > buffer.remaining()) {
-      throw new IOException("frame header of " + length + " bytes in a body of " + body.length);
+      throw new IOException("invalid frame header length " + length + " for a body of " + body.length + " bytes");
     }
     byte[] header = new byte[length];
     buffer.get(header);
     return new BinaryFrame(header, buffer.slice());
   }
 
-  /** The header as a record. */
+  /** Deserializes the header. */
   public <T> T header(Class<T> type) throws IOException {
     return WireJson.read(header, type);
   }

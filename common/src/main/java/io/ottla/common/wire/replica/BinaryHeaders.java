@@ -12,26 +12,30 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The headers that every produce needs several of, fetches and forwarded appends with their answers: as plain fields
- * for peers that read them, else as JSON. The first byte of a body tells which it is. Answers with an error or a
- * truncation are rare, and always JSON. Stateless.
+ * The codec for the headers on the produce hot path: replica fetches, forwarded appends, and their responses. A header
+ * is encoded as binary fields if the peer supports that, and otherwise as JSON. The first byte of a body identifies the
+ * encoding. Responses that contain an error or require a truncation are rare and always use JSON. This class is
+ * stateless.
  */
 public final class BinaryHeaders {
-  /** Begins neither JSON nor the length of a {@link BinaryFrame}'s header. Other fields need another mark. */
+  /**
+   * The magic byte of a binary header. Neither JSON nor a {@link BinaryFrame} can start with this byte. A different
+   * field layout needs a different magic byte.
+   */
   private static final byte MARK = (byte) 0xB1;
 
   private BinaryHeaders() {
   }
 
-  /** A header and the record batches behind it. */
+  /** A decoded header and the record batches that follow it. */
   public record WithBatches<T>(T header, ByteBuffer batches) {}
 
-  /** Whether a body has a binary header; its sender reads one, too. */
+  /** Returns whether a body has a binary header, which implies that its sender can also read binary headers. */
   public static boolean isBinary(byte[] body) {
     return body.length > 0 && body[0] == MARK;
   }
 
-  /** The body of a fetch. */
+  /** Encodes the body of a fetch request. */
   public static ByteBuffer write(FetchRequest request, boolean binary) {
     FetchRequest.Session session = request.session();
     if (!binary || session == null) {
@@ -48,7 +52,7 @@ public final class BinaryHeaders {
     return out.int64(session.id()).int32(session.round()).finish();
   }
 
-  /** What stands before the batches in the answer to a fetch. */
+  /** Encodes the header that precedes the batches in a fetch response. */
   public static ByteBuffer write(FetchResponse response, boolean binary) {
     if (!binary) {
       return ByteBuffer.wrap(BinaryFrame.head(response));
@@ -64,7 +68,7 @@ public final class BinaryHeaders {
     return out.flag(response.sessionGoesOn()).finish();
   }
 
-  /** What stands before the batches of a forwarded append. */
+  /** Encodes the header that precedes the batches in a forwarded append. */
   public static ByteBuffer write(ForwardAppendRequest request, boolean binary) {
     if (!binary) {
       return ByteBuffer.wrap(BinaryFrame.head(request));
@@ -87,7 +91,7 @@ public final class BinaryHeaders {
     return out.finish();
   }
 
-  /** The answer to a forwarded append. */
+  /** Encodes the response to a forwarded append. */
   public static ByteBuffer write(ForwardAppendResponse response, boolean binary) {
     if (!binary) {
       return ByteBuffer.wrap(WireJson.write(response));
@@ -111,7 +115,7 @@ public final class BinaryHeaders {
     return new FieldWriter().int8(MARK);
   }
 
-  /** Reads a fetch in either form. */
+  /** Decodes a fetch request in either encoding. */
   public static FetchRequest fetchRequest(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return WireJson.read(body, FetchRequest.class);
@@ -130,7 +134,7 @@ public final class BinaryHeaders {
     return partitions;
   }
 
-  /** Reads the answer to a fetch in either form. */
+  /** Decodes a fetch response in either encoding. */
   public static WithBatches<FetchResponse> fetchResponse(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return framed(body, FetchResponse.class);
@@ -144,7 +148,7 @@ public final class BinaryHeaders {
     return new WithBatches<>(new FetchResponse(partitions, in.flag()), in.rest());
   }
 
-  /** Reads a forwarded append in either form. */
+  /** Decodes a forwarded append in either encoding. */
   public static WithBatches<ForwardAppendRequest> appendRequest(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return framed(body, ForwardAppendRequest.class);
@@ -175,7 +179,7 @@ public final class BinaryHeaders {
     return clients;
   }
 
-  /** Reads the answer to a forwarded append in either form. */
+  /** Decodes the response to a forwarded append in either encoding. */
   public static ForwardAppendResponse appendResponse(byte[] body) throws IOException {
     if (!isBinary(body)) {
       return WireJson.read(body, ForwardAppendResponse.class);

@@ -5,46 +5,49 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /replica/v1/fetch}: a follower asks a leader for records.
+ * The request body of {@code POST /replica/v1/fetch}, with which a follower fetches records from a leader.
  *
- * @param brokerId the follower
- * @param brokerEpoch its registration's epoch
- * @param requestSeq grows with each request of this fetcher; older ones are ignored
- * @param maxWaitMs how long the leader may hold the request while nothing is there
- * @param minBytes answer as soon as this much is there
- * @param maxBytes bound of the whole answer
- * @param partitions where the follower stands; in a session only those that it has not asked for since it heard of them
- * @param session null when the leader is to keep nothing of this request
+ * @param brokerId the follower's broker id
+ * @param brokerEpoch the follower's broker epoch
+ * @param requestSeq increases with each request from this fetcher; the leader ignores older requests
+ * @param maxWaitMs how long the leader may delay the response while there are no records
+ * @param minBytes the leader responds as soon as this many bytes are available
+ * @param maxBytes the size limit of the whole response
+ * @param partitions the follower's fetch positions; within a session, only the partitions that the follower has not
+ *     requested again since they last appeared in a response
+ * @param session the fetch session, or null if the leader should keep no state for this request
  */
 public record FetchRequest(String clusterId, int brokerId, long brokerEpoch, long requestSeq, int maxWaitMs,
     int minBytes,
     int maxBytes, List<Partition> partitions, @Nullable Session session) {
 
-  /** Outside of any session. */
+  /** Creates a request without a fetch session. */
   public FetchRequest(String clusterId, int brokerId, long brokerEpoch, long requestSeq, int maxWaitMs, int minBytes,
       int maxBytes, List<Partition> partitions) {
     this(clusterId, brokerId, brokerEpoch, requestSeq, maxWaitMs, minBytes, maxBytes, partitions, null);
   }
 
   /**
-   * A series of requests, each sent after the answer to the one before. The leader remembers what was asked for and not
-   * answered yet.
+   * An incremental fetch session, in which the follower sends each request after the response to the previous request.
+   * The leader remembers the requested partitions for which it has not yet responded.
    *
-   * @param round 0 for the first one, which names all partitions; {@link #HURRY} for one beside them, which says that
-   *     the follower has more to ask for, so that the request under way is answered at once
+   * @param round 0 for the first request, which lists all partitions; {@link #HURRY} for an out-of-band request, which
+   *     signals that the follower has more to fetch, so the leader must complete the pending request immediately
    */
   public record Session(long id, int round) {
-    /** The round of a request that hurries the one under way. */
+    /** The {@code round} of an out-of-band request that makes the leader complete the pending request immediately. */
     public static final int HURRY = -1;
   }
 
   /**
-   * @param replicaIncarnation random id written when the local log was created from nothing
-   * @param currentLeaderEpoch the leader epoch the follower knows
+   * The follower's fetch position in one partition.
+   *
+   * @param replicaIncarnation a random id that was stored when the follower created its log from scratch
+   * @param currentLeaderEpoch the leader epoch known to the follower
    * @param fetchOffset the follower's log end offset
-   * @param lastFetchedEpoch epoch of its last record, -1 for a fresh log
-   * @param durableOffset end of what it has forced
-   * @param knownHighWatermark the high watermark it knows; the leader answers early when its own is higher
+   * @param lastFetchedEpoch the leader epoch of the follower's last record, or -1 for a new log
+   * @param durableOffset the offset up to which the follower has flushed its log
+   * @param knownHighWatermark the follower's high watermark; the leader responds early if its own is higher
    */
   public record Partition(UUID topicId, int partition, UUID replicaIncarnation, int currentLeaderEpoch,
       long fetchOffset,

@@ -6,22 +6,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a fetch answer; the record batches follow it verbatim, in the order of the partitions (see
+ * The header of a fetch response. The record batches follow it verbatim, in the order of {@code partitions} (see
  * {@link BinaryFrame}).
  *
- * @param partitions those that there is something to say of
- * @param sessionGoesOn whether the leader remembers what else was asked for; otherwise the next request names all
- *     partitions
+ * @param partitions only the partitions for which the leader has records or other updates
+ * @param sessionGoesOn whether the leader still remembers the other requested partitions; if false, the next request
+ *     must list all partitions
  */
 public record FetchResponse(List<Partition> partitions, boolean sessionGoesOn) {
   /**
-   * @param error null when the fetch succeeded
-   * @param diverging set when the follower must truncate first; then there are no records
-   * @param recordsLength bytes of this partition's batches in the body
+   * The fetch result for one partition.
+   *
+   * @param error null if the fetch succeeded
+   * @param diverging set if the follower must first truncate its log, in which case there are no records
+   * @param recordsLength the size in bytes of this partition's batches in the body
    */
   public record Partition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch, long highWatermark,
       long logStartOffset, @Nullable Diverging diverging, int recordsLength) {}
 
-  /** The leader's end offset for the largest epoch not above the follower's last one. */
+  /** The leader's largest epoch that does not exceed the follower's last fetched epoch, and that epoch's end offset. */
   public record Diverging(int epoch, long endOffset) {}
 }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Reads what {@link FieldWriter} wrote. No length is believed beyond the bytes that are there. One use. */
+/** A single-use reader for the output of {@link FieldWriter}. It checks every length against the remaining bytes. */
 final class FieldReader {
   private final byte[] bytes;
   private int at;
@@ -32,11 +32,11 @@ final class FieldReader {
     return new UUID(int64(), int64());
   }
 
-  /** How many elements follow; none is shorter than two bytes. */
+  /** Reads an element count and checks that it is plausible, given that every element takes at least two bytes. */
   int count() throws IOException {
     int count = int32();
     if (count < 0 || count > (bytes.length - at) / 2) {
-      throw new IOException(count + " elements in " + (bytes.length - at) + " bytes");
+      throw new IOException("invalid count of " + count + " elements in " + (bytes.length - at) + " bytes");
     }
     return count;
   }
@@ -50,14 +50,14 @@ final class FieldReader {
     return new String(text);
   }
 
-  /** What follows the header. */
+  /** Returns the unread bytes, which follow the header. */
   ByteBuffer rest() {
     return ByteBuffer.wrap(bytes, at, bytes.length - at).slice();
   }
 
   private int take(int length) throws IOException {
     if (length > bytes.length - at) {
-      throw new IOException("the header breaks off after " + bytes.length + " bytes");
+      throw new IOException("the header is truncated after " + bytes.length + " bytes");
     }
     at += length;
     return at - length;

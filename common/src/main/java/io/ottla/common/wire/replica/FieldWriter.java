@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** Writes the fields of a binary header, big-endian. One use. */
+/** A single-use writer for the big-endian fields of a binary header. */
 final class FieldWriter {
   private byte[] bytes = new byte[256];
   private int at;
@@ -37,7 +37,7 @@ final class FieldWriter {
     return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
   }
 
-  /** Its length, then its UTF-16 code units: every name arrives as it was, also one that UTF-8 has no bytes for. */
+  /** Writes a string as its length and its UTF-16 code units, which preserves even strings that UTF-8 cannot encode. */
   FieldWriter string(String value) {
     int32(value.length()).room(2 * value.length());
     for (int i = 0; i < value.length(); i++) {

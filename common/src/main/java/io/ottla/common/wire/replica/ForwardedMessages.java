@@ -14,14 +14,14 @@ public final class ForwardedMessages {
   }
 
   /**
-   * The header of {@code POST /replica/v1/append}: produce batches that reached another broker than the leader. The
-   * batches follow in order (see {@link BinaryFrame}).
+   * The header of {@code POST /replica/v1/append}, which forwards produce batches from the broker that received them to
+   * the leader. The batches follow in the order of the items (see {@link BinaryFrame}).
    *
    * @param fromBroker the broker that received the client's request
    * @param acks 0, 1 or -1 (all)
-   * @param timeoutMs how long the leader may wait for the acks
-   * @param clients whose records these are, so that the leader decides again whether they may write; null where there
-   *     is nothing to decide, and from older brokers
+   * @param timeoutMs how long the leader may wait for acknowledgements
+   * @param clients the clients that produced the records, so that the leader can authorize the write again; null if no
+   *     authorization is needed, or if an older broker sent the request
    */
   public record ForwardAppendRequest(String clusterId, int fromBroker, int acks, int timeoutMs,
       List<ForwardAppendRequest.Item> items,
@@ -30,118 +30,126 @@ public final class ForwardedMessages {
     public record Item(UUID topicId, int partition, int length) {}
   }
 
-  /** Answers in the order of the request. */
+  /** The response to a {@link ForwardAppendRequest}, with one result per batch in request order. */
   public record ForwardAppendResponse(List<ForwardAppendResponse.Item> items) {
     /**
-     * @param error null on success; its outcome says whether anything was written
-     * @param baseOffset offset of the batch's first record, -1 on error
-     * @param timeMs the time that the leader gave to records, null if none got one
-     * @param timeToAll whether all records got it, or only those without a timestamp
-     * @param records those for which the batch was refused, null if it was not about single records
+     * The result for one batch.
+     *
+     * @param error null on success; otherwise, the error's outcome indicates whether the batch was written
+     * @param baseOffset the offset of the batch's first record, or -1 on error
+     * @param timeMs the timestamp that the leader assigned to records, or null if it assigned none
+     * @param timeToAll whether the leader assigned {@code timeMs} to all records, or only to records without a
+     *     timestamp
+     * @param records the records that caused the batch to be rejected, or null if the error is not specific to records
      */
     public record Item(@Nullable ErrorCode error, @Nullable String message, long baseOffset, int leaderEpoch,
         @Nullable Long timeMs, boolean timeToAll, @Nullable List<Refused> records) {}
 
-    /** A record, by its index in the batch, and why it is refused. */
+    /** The index in the batch of a rejected record, and the reason for the rejection. */
     public record Refused(int index, ErrorCode error, String message) {}
   }
 
   /**
-   * {@code POST /replica/v1/read}: a client's read that reached another broker than the leader.
+   * The request body of {@code POST /replica/v1/read}, which forwards a client's read to the leader.
    *
-   * @param offset first offset wanted, or {@link #EARLIEST}, {@link #LATEST}, {@code LATEST - n} for n before the end,
-   *     or {@code AT_TIMESTAMP     + t} for the first record at or after a time
-   * @param maxBytes bound; at least one batch is returned when there is one
+   * @param offset the first offset to read; or {@link #EARLIEST}, {@link #LATEST}, {@code LATEST - n} for n records
+   *     before the end, or {@code AT_TIMESTAMP + t} for the first record at or after time t
+   * @param maxBytes the size limit; if a batch is available, at least one is returned regardless
    * @param maxWaitMs how long to wait for the first record
-   * @param many set when more partitions than this one are meant; a broker that does not know it answers for this one
-   * @param group set when not this partition of the offsets topic is meant but the coordinator of its groups: the call
-   *     for it, which is answered with a {@link ForwardGroupResponse}
-   * @param clients for whom it is, as in {@link ForwardAppendRequest}
+   * @param many set for a multi-partition read; an older broker ignores this field and reads only {@code partition}
+   * @param group set if this is not a read but a request to the group coordinator for this partition of the offsets
+   *     topic; the response is then a {@link ForwardGroupResponse}
+   * @param clients the clients to authorize, as in {@link ForwardAppendRequest}
    */
   public record ForwardReadRequest(String clusterId, UUID topicId, int partition, long offset, int maxBytes,
       int minBytes,
       int maxWaitMs, @Nullable Many many, @Nullable JsonNode group,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {
-    /** The first readable offset. */
+    /** The {@code offset} value that selects the first readable offset. */
     public static final long EARLIEST = Long.MIN_VALUE;
-    /** The high watermark. Smaller values (down to the lowest int) count back from it. */
+    /**
+     * The {@code offset} value that selects the high watermark. Smaller values, down to {@link Integer#MIN_VALUE},
+     * count back from the high watermark.
+     */
     public static final long LATEST = -1L;
     /**
-     * Plus a timestamp, in milliseconds since 1970: the first record that is not earlier, or the high watermark if
-     * there is none.
+     * The base {@code offset} value for a search by time. Adding a timestamp in epoch milliseconds selects the first
+     * record at or after that time, or the high watermark if there is no such record.
      */
     public static final long AT_TIMESTAMP = Long.MIN_VALUE + 1;
-    /** Largest timestamp that can be asked for. */
+    /** The largest timestamp that can be added to {@link #AT_TIMESTAMP}. */
     public static final long MAX_TIMESTAMP = 1L << 62;
 
-    /** JSON has its own null. */
+    /** Normalizes a JSON null node in {@code group} to a Java null. */
     public ForwardReadRequest {
       group = group == null || group.isNull() ? null : group;
     }
 
     /**
-     * Partitions of the topic that the leader answers for at once, with a {@link ForwardReadManyResponse}.
+     * A read of several partitions of the topic, to which the leader responds with one {@link ForwardReadManyResponse}.
      *
-     * @param positions where to begin in each, in the order in which they are served
-     * @param maxBytes bound for all of them together
-     * @param newsWithinMs 0 to read; more to wait for records instead, at most so long: the answer then has none, and
-     *     says only that it is time to read
+     * @param positions the start offset in each partition, in the order in which the leader reads them
+     * @param maxBytes the size limit for all partitions together
+     * @param newsWithinMs 0 to read records; a positive value to only wait up to that long for new records, in which
+     *     case the response contains no records and only signals that the sender should read again
      */
     public record Many(List<Position> positions, int maxBytes, int newsWithinMs) {}
 
-    /** @param offset as {@link ForwardReadRequest#offset} */
+    /** The start position in one partition. The offset has the same meaning as {@link ForwardReadRequest#offset}. */
     public record Position(int partition, long offset) {}
   }
 
   /**
-   * The header of a read's answer; whole record batches follow, which may begin before the offset asked for (see
-   * {@link BinaryFrame}).
+   * The header of a read response. Whole record batches follow (see {@link BinaryFrame}); the first batch may start
+   * before the requested offset.
    *
-   * @param startOffset the offset the read resolved to
-   * @param highWatermark first offset not committed
-   * @param logStartOffset first readable offset
-   * @param recordsLength bytes of batches that follow
+   * @param startOffset the absolute offset that the requested offset resolved to
+   * @param highWatermark the first uncommitted offset
+   * @param logStartOffset the first readable offset
+   * @param recordsLength the size in bytes of the batches that follow
    */
   public record ForwardReadResponse(long startOffset, long highWatermark, long logStartOffset, int leaderEpoch,
       int recordsLength) {}
 
   /**
-   * The header of the answer to a read of many partitions; their record batches follow in the same order (see
+   * The header of the response to a multi-partition read. The record batches follow in the order of {@code parts} (see
    * {@link BinaryFrame}).
    *
-   * @param parts one for each position, but for the last ones when there was no room for more; null from a broker that
-   *     does not know such reads
+   * @param parts one result per requested position, omitting the last positions if the size limit was reached; null if
+   *     the responding broker does not support multi-partition reads
    */
   public record ForwardReadManyResponse(@Nullable List<Part> parts) {
     /**
-     * What a {@link ForwardReadResponse} says of one partition.
+     * The result for one partition, with the same fields as a {@link ForwardReadResponse}.
      *
-     * @param error null when it was read; then the message is null as well
+     * @param error null if the read succeeded, in which case {@code message} is also null
      */
     public record Part(@Nullable ErrorCode error, @Nullable String message, long startOffset, long highWatermark,
         long logStartOffset, int leaderEpoch, int recordsLength) {}
   }
 
   /**
-   * The header of a group coordinator's answer; nothing follows (see {@link BinaryFrame}).
+   * The header of a group coordinator's response, which has no payload (see {@link BinaryFrame}).
    *
-   * @param answer null from a broker that knows no groups, and has answered with records
+   * @param answer the coordinator's response; null if the responding broker does not support groups and has returned
+   *     records instead
    */
   public record ForwardGroupResponse(@Nullable JsonNode answer) {}
 
   /**
-   * {@link ReplicaCalls#DELETE_RECORDS}: asks a partition's leader to delete the oldest records.
+   * The body of a {@link ReplicaCalls#DELETE_RECORDS} request, which makes a partition's leader delete its oldest
+   * records.
    *
    * @param offset the first offset to keep, or {@link ForwardReadRequest#LATEST} for the high watermark
-   * @param clients for whom it is, as in {@link ForwardAppendRequest}
+   * @param clients the clients to authorize, as in {@link ForwardAppendRequest}
    */
   public record DeleteRecordsRequest(String clusterId, UUID topicId, int partition, long offset,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Caller> clients) {}
 
   /**
-   * The records below are gone.
+   * The response to a {@link DeleteRecordsRequest}.
    *
-   * @param logStartOffset first readable offset at the leader; followers come after
+   * @param logStartOffset the leader's new log start offset; the followers advance theirs later
    */
   public record DeleteRecordsResponse(long logStartOffset) {}
 }

@@ -8,30 +8,30 @@ import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadResponse;
 
 /**
- * The kinds of calls that brokers make on their stream. Bodies are a {@link BinaryFrame}, JSON where no batches follow,
- * or {@link BinaryHeaders}.
+ * The request types on the stream between two brokers, comparable to Kafka's API keys. A body is a {@link BinaryFrame},
+ * plain JSON if it contains no batches, or a message encoded by {@link BinaryHeaders}.
  */
 public final class ReplicaCalls {
-  /** {@link FetchRequest}, answered by a {@link FetchResponse} and batches. */
+  /** A {@link FetchRequest}. The response is a {@link FetchResponse} followed by batches. */
   public static final int FETCH = 1;
-  /** {@link ForwardAppendRequest} and batches, answered by a {@link ForwardAppendResponse}. */
+  /** A {@link ForwardAppendRequest} followed by batches. The response is a {@link ForwardAppendResponse}. */
   public static final int APPEND = 2;
-  /** {@link ForwardReadRequest}, answered by a {@link ForwardReadResponse} and batches. */
+  /** A {@link ForwardReadRequest}. The response is a {@link ForwardReadResponse} followed by batches. */
   public static final int READ = 3;
-  /** {@link DeleteRecordsRequest}, answered by a {@link DeleteRecordsResponse}. */
+  /** A {@link DeleteRecordsRequest}. The response is a {@link DeleteRecordsResponse}. */
   public static final int DELETE_RECORDS = 4;
 
   private ReplicaCalls() {
   }
 
-  /** Where brokers from before the stream take and make calls of a kind, with the same bodies. */
+  /** Returns the HTTP path for a request type. Brokers that predate the stream exchange the same bodies over HTTP. */
   public static String httpPath(int kind) {
     return switch (kind) {
       case FETCH -> "/replica/v1/fetch";
       case APPEND -> "/replica/v1/append";
       case READ -> "/replica/v1/read";
       case DELETE_RECORDS -> "/replica/v1/delete-records";
-      default -> throw new IllegalArgumentException("no such call: " + kind);
+      default -> throw new IllegalArgumentException("unknown request type: " + kind);
     };
   }
 }

@@ -3,12 +3,16 @@ package io.ottla.common.wire.replica;
 import java.util.List;
 import java.util.UUID;
 
-/** {@code GET /replica/v1/status}: what this broker holds, for checkers and operators. */
+/**
+ * The response to {@code GET /replica/v1/status}: the state of a broker's replicas, for operators and test checkers.
+ */
 public record ReplicaStatusResponse(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean fenced,
     List<Replica> replicas) {
   /**
+   * The state of one local replica.
+   *
    * @param role LEADER, FOLLOWER or OFFLINE
-   * @param digest of the bytes in {@code [logStartOffset, highWatermark)}, only when asked for with
+   * @param digest a digest of the bytes in {@code [logStartOffset, highWatermark)}; computed only if requested with
    *     {@code ?digest=true}
    */
   public record Replica(UUID topicId, String topic, int partition, String role, int leaderEpoch, long logStartOffset,
