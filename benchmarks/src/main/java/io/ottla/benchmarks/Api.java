@@ -15,26 +15,29 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Calls around a measurement, where their own cost does not matter. */
+/**
+ * An HTTP client for the setup and verification requests around a measurement, where the client's overhead does not
+ * matter.
+ */
 public final class Api {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final long STEP_MS = 100;
 
   private final HttpTransport transport;
 
-  /** For clients. */
+  /** Creates a client for the public REST API. */
   public Api() {
     this(() -> NodeSecrets.NONE);
   }
 
-  /** @param secrets for what nodes serve only to each other */
+  /** Creates a client that signs its requests with {@code secrets}, so that it can call internal endpoints. */
   public Api(Supplier<NodeSecrets> secrets) {
     transport = new HttpTransport(secrets);
   }
 
-  /** An answer of any status. */
+  /** An HTTP response with any status. */
   public record Answer(int status, String body) {
-    /** The body as JSON; a missing node when it is none. */
+    /** Returns the body as JSON, or a missing node if the body is not valid JSON. */
     public JsonNode json() {
       try {
         return JSON.readTree(body);
@@ -69,17 +72,17 @@ public final class Api {
     }
   }
 
-  /** The id of the cluster behind a broker. */
+  /** Returns the id of the cluster that the broker belongs to. */
   public String clusterId(String broker) {
     try {
       return get(broker + "/v3/clusters", Duration.ofSeconds(5)).json().path("data").path(0).path("cluster_id")
           .asText();
     } catch (IOException e) {
-      throw new BenchmarkFailure("no answer from " + broker, e);
+      throw new BenchmarkFailure("no response from " + broker, e);
     }
   }
 
-  /** One attempt to create a topic. */
+  /** Sends one request to create a topic, without retries. */
   public Answer createTopic(String broker, String clusterId, String topic, int partitions, int replicas, Duration limit)
       throws IOException {
     String body = JSON.createObjectNode().put("topic_name", topic).put("partitions_count", partitions)
@@ -87,7 +90,7 @@ public final class Api {
     return post(broker + "/v3/clusters/" + clusterId + "/topics", "application/json", body, limit);
   }
 
-  /** Creates a topic and waits until every replica of it is in sync. */
+  /** Creates a topic and waits until all of its replicas are in sync. */
   public void createAndAwait(String broker, String topic, int partitions, int replicas) {
     try {
       Answer answer = createTopic(broker, clusterId(broker), topic, partitions, replicas, Duration.ofSeconds(30));
@@ -100,7 +103,7 @@ public final class Api {
     awaitInSync(broker, topic, partitions, replicas, Duration.ofMinutes(1));
   }
 
-  /** Waits until every partition has a leader and all replicas in sync; returns the topic's description. */
+  /** Waits until every partition has a leader and all replicas are in sync, and returns the topic's description. */
   public JsonNode awaitInSync(String broker, String topic, int partitions, int replicas, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     String last = "";
@@ -119,7 +122,7 @@ public final class Api {
     throw new BenchmarkFailure(topic + " is not in sync within " + limit.toSeconds() + " s: " + last);
   }
 
-  /** Waits a moment between two attempts. */
+  /** Sleeps for the given time, for example between two attempts. */
   public static void pause(long milliseconds) {
     try {
       Thread.sleep(milliseconds);

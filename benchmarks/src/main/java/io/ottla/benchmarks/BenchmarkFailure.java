@@ -1,6 +1,6 @@
 package io.ottla.benchmarks;
 
-/** A measurement that must not be believed: a request failed, or the cluster does not answer as it should. */
+/** Thrown when a measurement is invalid because a request failed or the cluster did not respond as expected. */
 public final class BenchmarkFailure extends RuntimeException {
   private static final long serialVersionUID = 1;
 

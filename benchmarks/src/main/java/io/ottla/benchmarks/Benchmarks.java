@@ -8,14 +8,14 @@ import io.ottla.benchmarks.scale.TopicsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Entry point; the scripts beside this module call it. */
+/** The entry point of the benchmark commands, called by the shell scripts of this module. */
 @Command(name = "benchmarks", mixinStandardHelpOptions = true, subcommands = {FailoverCommand.class, ScaleCommand.class,
     BrokerLossCommand.class, TopicsCommand.class, RestCommand.class})
 public final class Benchmarks {
   private Benchmarks() {
   }
 
-  /** Runs a measurement; the exit code is not zero when it failed. */
+  /** Runs a benchmark and exits with a non-zero code if it fails. */
   public static void main(String[] arguments) {
     CommandLine line = new CommandLine(new Benchmarks());
     line.setExecutionExceptionHandler((failure, command, parsed) -> {

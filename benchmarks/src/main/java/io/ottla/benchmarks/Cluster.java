@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A cluster on this machine as {@code ottla up} starts it, whose nodes are killed, stopped and started again. One
- * thread, but for {@link #close}.
+ * A local cluster, started in the same way as by {@code ottla up}, whose nodes a benchmark can kill, suspend and
+ * restart. This class is not thread-safe, except for {@link #close}.
  */
 public final class Cluster implements AutoCloseable {
   private static final Duration END_LIMIT = Duration.ofSeconds(40);
@@ -27,10 +27,10 @@ public final class Cluster implements AutoCloseable {
   private final Distribution distribution;
 
   /**
-   * A cluster that is to be started.
+   * Creates a cluster without starting it.
    *
-   * @param root the checkout whose packaged services are run
-   * @param flags of each node's JVM, laid over the usual ones
+   * @param root the source checkout whose packaged services are run
+   * @param flags returns the JVM flags for a node, which override the default flags
    */
   public Cluster(Path root, Path dataDir, ClusterSpec spec, Function<NodeSpec, List<String>> flags) {
     this.cluster = new LocalCluster(new DataDirectory(dataDir), spec);
@@ -38,7 +38,7 @@ public final class Cluster implements AutoCloseable {
     this.distribution = new Distribution(new Installation(root.toAbsolutePath()), java);
   }
 
-  /** The one that {@code ottla up} has started there. */
+  /** Returns the cluster that {@code ottla up} has started in {@code dataDir}. */
   public static Cluster running(Path root, Path dataDir) {
     return new Cluster(root, dataDir, new DataDirectory(dataDir).require(), _ -> List.of());
   }
@@ -63,25 +63,25 @@ public final class Cluster implements AutoCloseable {
     return cluster.spec().node(id).orElseThrow(() -> new BenchmarkFailure("no node " + id + " in the cluster"));
   }
 
-  /** Its process, which must run. */
+  /** Returns the node's process, which must be running. */
   public ProcessHandle process(NodeSpec node) {
     return cluster.process(node).running().orElseThrow(
-        () -> new BenchmarkFailure(node.title() + " does not run; see " + directory().logFile(node)));
+        () -> new BenchmarkFailure(node.title() + " is not running; see " + directory().logFile(node)));
   }
 
-  /** Starts these and waits until they are ready. */
+  /** Starts the nodes and waits until they are ready. */
   public void start(List<NodeSpec> nodes, Duration limit) {
     launch(nodes);
     awaitReady(nodes, limit);
   }
 
-  /** Starts these, without waiting. */
+  /** Starts the nodes without waiting for them. */
   public void launch(List<NodeSpec> nodes) {
     cluster.start(nodes, (node, marker) -> new NodeCommandLine(java).of(directory(), cluster.spec(), node,
         distribution.unpacked(node.app()), marker, flags.apply(node)), Listener.SILENT);
   }
 
-  /** Waits until these are ready. */
+  /** Waits until the nodes are ready. */
   public void awaitReady(List<NodeSpec> nodes, Duration limit) {
     try {
       cluster.awaitReady(nodes, limit, Listener.SILENT);
@@ -95,18 +95,18 @@ public final class Cluster implements AutoCloseable {
     NodeProcess.signal(process(node), name);
   }
 
-  /** SIGKILL; returns when it is gone. */
+  /** Sends SIGKILL to the node and waits until its process has exited. */
   public void kill(NodeSpec node) {
     ProcessHandle victim = process(node);
     victim.destroyForcibly();
     awaitEnd(node, victim);
   }
 
-  /** Waits until a process that was told to end is gone. */
+  /** Waits until a process that has been signalled to terminate has exited. */
   public static void awaitEnd(NodeSpec node, ProcessHandle victim) {
     try {
       if (!NodeProcess.awaitExit(victim, END_LIMIT)) {
-        throw new BenchmarkFailure(node.title() + " does not end");
+        throw new BenchmarkFailure(node.title() + " did not exit within " + END_LIMIT.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       throw interrupted(e);
@@ -118,7 +118,7 @@ public final class Cluster implements AutoCloseable {
     return new BenchmarkFailure("interrupted", e);
   }
 
-  /** Kills what runs. */
+  /** Kills all running nodes. */
   @Override
   public void close() {
     nodes().forEach(node -> cluster.process(node).running().ifPresent(ProcessHandle::destroyForcibly));

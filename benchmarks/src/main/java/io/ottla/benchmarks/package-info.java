@@ -1,4 +1,4 @@
-/** Measurements on a running cluster: failovers, as a client sees them. */
+/** Benchmarks that run against a live cluster and measure, for example, failover times as clients observe them. */
 @NullMarked
 package io.ottla.benchmarks;
 

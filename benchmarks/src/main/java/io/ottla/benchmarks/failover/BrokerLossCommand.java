@@ -23,12 +23,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code broker-loss}: many partitions on three real brokers; one is killed, and the leaders it had are counted until
- * all are back.
+ * The {@code broker-loss} benchmark. It creates many partitions on three real brokers, kills one broker, and measures
+ * the time until every partition that the broker led has a new leader.
  */
 @Command(name = "broker-loss", mixinStandardHelpOptions = true, description = {
     "Kill a broker that leads a third of many partitions, and measure until all of them have leaders again.",
-    "Fails when a survivor gets more of them than 1.5 times its share (M30), or replicas do not come back in sync."})
+    "Fails if a surviving broker takes over more than 1.5 times its share (M30), or if replicas do not rejoin the ISR."})
 public final class BrokerLossCommand implements Callable<Integer> {
   private static final String TOPIC = "many";
   private static final int REPLICAS = 3;
@@ -41,7 +41,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
       description = "The checkout whose packaged services are run.")
   private Path root = Path.of("");
   @Option(names = "--data-dir", required = true, paramLabel = "DIR",
-      description = "Where the nodes keep data and logs.")
+      description = "Directory for the nodes' data and logs.")
   private Path dataDir = Path.of("");
   @Option(names = "--base-port", defaultValue = "28000",
       description = "First of the ports used (default: ${DEFAULT-VALUE}).")
@@ -49,9 +49,9 @@ public final class BrokerLossCommand implements Callable<Integer> {
   @Option(names = "--partitions", defaultValue = "1000",
       description = "Partitions, with three replicas each (default: ${DEFAULT-VALUE}).")
   private int partitions;
-  @Option(names = "--kills", defaultValue = "3", description = "How often (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--kills", defaultValue = "3", description = "Number of brokers to kill, one at a time (default: ${DEFAULT-VALUE}).")
   private int kills;
-  @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures there as JSON.")
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
   private @Nullable Path jsonFile;
 
   private final Api api = new Api();
@@ -106,7 +106,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
     long firstMs = -1;
     while (now.contains(victim.id()) || now.contains(-1) || now.isEmpty()) {
       if (millisSince(start) > LIMIT.toMillis()) {
-        throw new BenchmarkFailure("not all leaders are back within " + LIMIT.toSeconds() + " s");
+        throw new BenchmarkFailure("not all partitions had a new leader within " + LIMIT.toSeconds() + " s");
       }
       Api.pause(10);
       now = leaders(witness);
@@ -130,7 +130,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
       api.get(witness.clientUrl() + "/topics/" + TOPIC, ASK).json().path("partitions")
           .forEach(partition -> leaders.add(partition.path("leader").asInt(-1)));
     } catch (IOException e) {
-      // The next answer tells.
+      // The caller retries when the list is empty.
     }
     return leaders;
   }
@@ -147,7 +147,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
     taken.forEach((broker, count) -> round.withObject("taken").put(Integer.toString(broker), count));
     long bound = (long) Math.ceil(GREATEST_SHARE * led / survivors);
     if (taken.values().stream().anyMatch(count -> count > bound)) {
-      throw new BenchmarkFailure("a survivor got more than " + bound + ": " + taken);
+      throw new BenchmarkFailure("a surviving broker took over more than " + bound + " partitions: " + taken);
     }
   }
 

@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Deaths of the active controller while a client of a broker creates topics back to back. One thread. */
+/**
+ * Measures controller failover: repeatedly kills or suspends the active controller while a client creates topics
+ * through a broker, one after another. This class is not thread-safe.
+ */
 final class ControllerDeaths {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(10);
   private static final Duration RESTART_LIMIT = Duration.ofSeconds(60);
   private static final long WAIT_SECONDS = 60;
   private static final int CREATIONS_AROUND = 10;
   /**
-   * On each broker before the first round: those just started take several times as long, and they are not what is
-   * measured.
+   * The number of topics created through each broker before the first round. Requests to a newly started broker take
+   * several times as long and would distort the measurement.
    */
   private static final int WARM_UP_CREATIONS = 100;
   private static final int MOST_DELAY_MS = 200;
@@ -31,7 +34,9 @@ final class ControllerDeaths {
   private final TopicLedger ledger;
   private final Random random;
 
-  /** @param random decides the moment of each death */
+  /**
+   * @param random chooses the time of each failure
+   */
   ControllerDeaths(Cluster cluster, Api api, TopicLedger ledger, Random random) {
     this.cluster = cluster;
     this.quorum = new Quorum(cluster, api);
@@ -40,7 +45,7 @@ final class ControllerDeaths {
     this.random = random;
   }
 
-  /** All rounds of one kind, with the verification of every round. */
+  /** Runs the given number of rounds with one kind of failure, and verifies the topics after each round. */
   FailoverResult measure(Death death, int rounds) {
     String kind = "topic creation, active controller " + death.words();
     List<Double> gaps = new ArrayList<>();
@@ -58,12 +63,12 @@ final class ControllerDeaths {
           number -> ledger.create(broker.clientUrl(), clusterId, prefix + number, CREATE_LIMIT))) {
         client.await(CREATIONS_AROUND, 0, WAIT_SECONDS);
         Api.pause(random.nextInt(MOST_DELAY_MS));
-        Instant when = Instant.now(); // to be found in the nodes' logs
+        Instant when = Instant.now(); // Wall-clock time, for finding the event in the nodes' logs.
         long since = System.nanoTime();
         ProcessHandle process = cluster.process(victim);
         cluster.signal(victim, death.signal());
         if (death != Death.STOP) {
-          Cluster.awaitEnd(victim, process); // one that is asked to end decides on for a moment
+          Cluster.awaitEnd(victim, process); // After SIGTERM, the controller stays active for a short time.
         }
         client.await(CREATIONS_AROUND, death == Death.STOP ? since : System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));

@@ -1,12 +1,12 @@
 package io.ottla.benchmarks.failover;
 
-/** How a leader goes. */
+/** The way in which a benchmark makes a leader fail. */
 enum Death {
-  /** The process is gone at once, its connections with it. */
+  /** The process exits immediately, and its connections are closed. */
   KILL("killed"),
-  /** The process stands still, its connections stay open; it wakes up when another leads. */
+  /** The process is suspended with its connections open. It is resumed after another node has become the leader. */
   STOP("stopped, connections open"),
-  /** The process is asked to end. */
+  /** The process shuts down gracefully. */
   TERM("asked to end");
 
   private final String words;

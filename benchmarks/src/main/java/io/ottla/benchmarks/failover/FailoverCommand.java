@@ -20,14 +20,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code failover}: ends the active controller, then the leader of a partition, again and again, measures what clients
- * notice, and compares what they were told with what is there.
+ * The {@code failover} benchmark. It repeatedly terminates the active controller and then a partition leader, measures
+ * the unavailability that clients observe, and checks the responses that they received against the cluster's state.
  */
 @Command(name = "failover", mixinStandardHelpOptions = true, description = {
-    "End leaders and measure the gaps between acknowledgements that a client of a surviving broker sees.",
-    "Topics have one partition; each is looked at after its own and the next failover, and then deleted."})
+    "Terminate leaders and measure the gaps between acknowledgements that a client of a surviving broker sees.",
+    "Topics have one partition; each is verified after its own and the next failover, and then deleted."})
 public final class FailoverCommand implements Callable<Integer> {
-  /** Which process ends, and how. */
+  /** The process to terminate and the signal to send. */
   enum Kind {
     CONTROLLER_KILL,
     CONTROLLER_STOP,
@@ -45,12 +45,12 @@ public final class FailoverCommand implements Callable<Integer> {
   private int kills;
   @Option(names = "--kinds", split = ",",
       defaultValue = "CONTROLLER_KILL,CONTROLLER_STOP,CONTROLLER_TERM,LEADER_KILL,LEADER_TERM",
-      description = "Which kinds: ${COMPLETION-CANDIDATES} (default: all).")
+      description = "Kinds of failure: ${COMPLETION-CANDIDATES} (default: all).")
   private List<Kind> kinds = List.of();
   @Option(names = "--seed", defaultValue = "1",
-      description = "Seed of the moments of death (default: ${DEFAULT-VALUE}).")
+      description = "Random seed for the times of the failures (default: ${DEFAULT-VALUE}).")
   private long seed;
-  @Option(names = "--json", paramLabel = "FILE", description = "Also write the results there as JSON.")
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
   private @Nullable Path jsonFile;
 
   @Override

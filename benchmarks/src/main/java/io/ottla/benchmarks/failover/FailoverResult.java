@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What clients saw in all rounds of one kind of death. One thread. */
+/** The results that clients observed in all rounds of one kind of failure. This class is not thread-safe. */
 final class FailoverResult {
   private final String kind;
   private final SortedMap<String, Integer> problems = new TreeMap<>();
@@ -27,7 +27,7 @@ final class FailoverResult {
     this.kind = kind;
   }
 
-  /** A client's whole life. */
+  /** Adds the outcomes of all requests of one client. */
   void add(AckTimeline timeline) {
     acknowledged += timeline.count();
     refused += timeline.refusedCount();
@@ -35,7 +35,9 @@ final class FailoverResult {
     timeline.problems().forEach((what, count) -> problems.merge(what, count, Integer::sum));
   }
 
-  /** @param termGrowth of the quorum in each round; empty where it is not looked at */
+  /**
+   * @param termGrowth the increase of the Raft term in each round, or an empty list if it was not measured
+   */
   void measured(Gaps main, List<Double> termGrowth) {
     gaps = main;
     terms.addAll(termGrowth);

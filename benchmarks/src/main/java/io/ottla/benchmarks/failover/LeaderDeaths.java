@@ -16,7 +16,8 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Deaths of the leader of a partition while a client of a surviving broker produces back to back, acks=all. One thread.
+ * Measures partition leader failover: repeatedly terminates the leader while a client produces with acks=all through a
+ * surviving broker, one record after another. This class is not thread-safe.
  */
 final class LeaderDeaths {
   private static final int REPLICAS = 3;
@@ -33,7 +34,9 @@ final class LeaderDeaths {
   private final Death death;
   private final String topic;
 
-  /** @param random decides the moment of each death */
+  /**
+   * @param random chooses the time of each failure
+   */
   LeaderDeaths(Cluster cluster, Api api, Random random, Death death) {
     this.cluster = cluster;
     this.api = api;
@@ -42,7 +45,7 @@ final class LeaderDeaths {
     this.topic = "failover-" + death.name().toLowerCase(Locale.ROOT);
   }
 
-  /** All rounds. */
+  /** Runs the given number of rounds. */
   FailoverResult measure(int rounds) {
     String kind = "produce acks=all, partition leader " + death.words();
     FailoverResult result = new FailoverResult(kind);
@@ -59,7 +62,7 @@ final class LeaderDeaths {
         long since = System.nanoTime();
         ProcessHandle process = cluster.process(leader);
         cluster.signal(leader, death.signal());
-        // One that is asked to end leads on for a while.
+        // After SIGTERM, the broker remains the leader for a short time.
         Cluster.awaitEnd(leader, process);
         client.await(RECORDS_AROUND, System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The controllers of a cluster, as they describe themselves. One thread. */
+/** Reads the state of the controller quorum from the controllers' status endpoints. This class is not thread-safe. */
 final class Quorum {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(2);
   private static final long WAIT_SECONDS = 60;
@@ -19,7 +19,7 @@ final class Quorum {
   private final Cluster cluster;
   private final Api api;
 
-  /** The leader of the quorum, and its term. */
+  /** The active controller and its term. */
   record Active(NodeSpec node, long term) {}
 
   Quorum(Cluster cluster, Api api) {
@@ -27,7 +27,7 @@ final class Quorum {
     this.api = api;
   }
 
-  /** Waits until all controllers run, one of them decides, and the others have its whole log. */
+  /** Waits until all controllers are running, one is active, and the others have replicated its whole log. */
   Active awaitInSync() {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS);
     while (System.nanoTime() < deadline) {

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a client was told about every topic it created, and the comparison with what the cluster has: acknowledged
- * topics exist, refused ones do not, those of unknown outcome either way, and each that exists is whole. One thread at
- * a time.
+ * Records the outcome that a client received for each topic creation, and checks the outcomes against the cluster.
+ * Acknowledged topics must exist, rejected topics must not exist, and topics with an unknown outcome may exist. Every
+ * existing topic must have all of its partitions. Only one thread may use this class at a time.
  *
- * <p> Topics are deleted once they have survived the failover after their own, so that thousands of them do not slow
- * down what is measured. A deleted one must not come back.
+ * <p>A topic is deleted after it has survived the failover that follows the one in which it was created, so that
+ * thousands of topics do not slow down the measurement. A deleted topic must not reappear.
  */
 final class TopicLedger {
   private static final Duration CALL = Duration.ofSeconds(20);
@@ -37,15 +37,17 @@ final class TopicLedger {
   private final Map<Meaning, Integer> totals = new HashMap<>();
   private int unknownFound;
 
-  /** @param partitions of each topic */
+  /**
+   * @param partitions the number of partitions of each topic
+   */
   TopicLedger(Api api, int partitions) {
     this.api = api;
     this.partitions = partitions;
   }
 
-  /** Creates a topic and notes the answer. */
+  /** Sends a request to create a topic and records the outcome. */
   Answer create(String broker, String clusterId, String topic, Duration limit) throws IOException {
-    note(topic, Meaning.UNKNOWN); // until the answer is there
+    note(topic, Meaning.UNKNOWN); // The outcome is unknown until the response arrives.
     Answer answer = meaning(api.createTopic(broker, clusterId, topic, partitions, 1, limit));
     note(topic, answer.meaning());
     return answer;
@@ -74,7 +76,7 @@ final class TopicLedger {
     return totals.getOrDefault(meaning, 0);
   }
 
-  /** Of the topics whose creation had an unknown outcome, those that were found to exist. */
+  /** Returns the number of topics whose creation had an unknown outcome and that were later found to exist. */
   synchronized int unknownFound() {
     return unknownFound;
   }
@@ -83,7 +85,10 @@ final class TopicLedger {
     return deleted.size();
   }
 
-  /** Compares, as one broker sees the cluster; acknowledged topics get a moment to become visible there. */
+  /**
+   * Checks the recorded outcomes against the topics that the broker lists. Waits a short time for acknowledged topics
+   * to become visible on that broker.
+   */
   synchronized void verify(String broker) {
     long deadline = System.nanoTime() + Duration.ofSeconds(VISIBLE_SECONDS).toNanos();
     Map<String, Integer> existing = existing(broker);
@@ -94,20 +99,20 @@ final class TopicLedger {
       missing = missing(existing);
     }
     List<String> wrong = new ArrayList<>();
-    missing.forEach(topic -> wrong.add(topic + " was acknowledged and is not there"));
+    missing.forEach(topic -> wrong.add(topic + " was acknowledged but does not exist"));
     existing.forEach((topic, count) -> {
       if (told.get(topic) == Meaning.REFUSED) {
-        wrong.add(topic + " was refused and exists");
+        wrong.add(topic + " was rejected but exists");
       }
       if (deleted.contains(topic)) {
-        wrong.add(topic + " was deleted and exists");
+        wrong.add(topic + " was deleted but exists");
       }
       if (told.containsKey(topic) && count != partitions) {
         wrong.add(topic + " has " + count + " of " + partitions + " partitions");
       }
     });
     if (!wrong.isEmpty()) {
-      throw new BenchmarkFailure(wrong.size() + " topics are not as clients were told: "
+      throw new BenchmarkFailure(wrong.size() + " topics contradict the responses that clients received: "
           + wrong.subList(0, Math.min(10, wrong.size())));
     }
   }
@@ -126,18 +131,18 @@ final class TopicLedger {
     try {
       JsonNode topics = api.get(broker + "/v3/clusters/" + api.clusterId(broker) + "/topics", CALL).json();
       if (!topics.path("data").isArray()) {
-        throw new BenchmarkFailure("no list of topics from " + broker + ": " + topics);
+        throw new BenchmarkFailure("cannot list the topics on " + broker + ": " + topics);
       }
       Map<String, Integer> partitionCounts = new HashMap<>();
       topics.path("data").forEach(
           topic -> partitionCounts.put(topic.path("topic_name").asText(), topic.path("partitions_count").asInt(-1)));
       return partitionCounts;
     } catch (IOException e) {
-      throw new BenchmarkFailure("no list of topics from " + broker, e);
+      throw new BenchmarkFailure("cannot list the topics on " + broker, e);
     }
   }
 
-  /** Deletes what existed when this was called last and still exists; what is new stays for one failover more. */
+  /** Deletes the topics that already existed at the previous call. Newer topics are kept for one more failover. */
   synchronized void deleteSettled(String broker) {
     Map<String, Integer> existing = existing(broker);
     String clusterId = api.clusterId(broker);

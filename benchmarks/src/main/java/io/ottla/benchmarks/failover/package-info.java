@@ -1,4 +1,4 @@
-/** How long a client waits when a leader dies. */
+/** Benchmarks that measure how long a client waits when a leader fails. */
 @NullMarked
 package io.ottla.benchmarks.failover;
 

@@ -6,8 +6,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * When a client was acknowledged, on the clock of {@link System#nanoTime()}, and what it was told otherwise. Written by
- * one thread, read by another.
+ * Records the time of each acknowledgement that a client receives ({@link System#nanoTime()}), and counts all other
+ * outcomes. One thread writes the timeline while another reads it.
  */
 public final class AckTimeline {
   private static final double NANOS_PER_MS = 1e6;
@@ -31,12 +31,12 @@ public final class AckTimeline {
     problems.merge("unknown: " + what, 1, Integer::sum);
   }
 
-  /** How many calls were acknowledged. */
+  /** Returns the number of acknowledged requests. */
   public synchronized int count() {
     return acknowledgedAt.size();
   }
 
-  /** How many acknowledgements came after that time. */
+  /** Returns the number of acknowledgements received after the given time. */
   public synchronized int countAfter(long nanos) {
     int count = 0;
     for (int i = acknowledgedAt.size() - 1; i >= 0 && acknowledgedAt.get(i) > nanos; i--) {
@@ -45,29 +45,33 @@ public final class AckTimeline {
     return count;
   }
 
-  /** How many calls certainly had no effect. */
+  /** Returns the number of requests that definitely had no effect. */
   public synchronized int refusedCount() {
     return refused;
   }
 
-  /** How many calls may or may not have had an effect. */
+  /** Returns the number of requests that may or may not have had an effect. */
   public synchronized int unknownCount() {
     return unknown;
   }
 
-  /** What the client was told instead of an acknowledgement, and how often. */
+  /** Returns the number of occurrences of each error that the client received. */
   public synchronized SortedMap<String, Integer> problems() {
     return new TreeMap<>(problems);
   }
 
   /**
-   * The longest time between one acknowledgement and the next that lies partly after the given time, in milliseconds.
+   * Returns the longest gap between two consecutive acknowledgements, in milliseconds, among the gaps that end after
+   * the given time.
    */
   public double longestGapMs(long afterNanos) {
     return longestGapMs(afterNanos, Long.MAX_VALUE);
   }
 
-  /** As the other form, for gaps that lie partly between two times. */
+  /**
+   * Returns the longest gap between two consecutive acknowledgements, in milliseconds, among the gaps that overlap the
+   * given interval.
+   */
   public synchronized double longestGapMs(long afterNanos, long beforeNanos) {
     long longest = 0;
     for (int i = 1; i < acknowledgedAt.size(); i++) {

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** Durations in milliseconds of several events of one kind; at least one. */
+/** The durations, in milliseconds, of one or more events of the same kind. */
 public record Gaps(String kind, List<Double> milliseconds) {
   private static final double P95 = 0.95;
 
@@ -17,19 +17,18 @@ public record Gaps(String kind, List<Double> milliseconds) {
     milliseconds = List.copyOf(milliseconds);
   }
 
-  /** The longest. */
+  /** Returns the longest duration. */
   public double worst() {
     return Collections.max(milliseconds);
   }
 
-  /** Half of them are shorter. */
   public double median() {
     List<Double> sorted = sorted();
     int middle = sorted.size() / 2;
     return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  /** The shortest that at least 95 of 100 do not exceed; of fewer than twenty that is the longest. */
+  /** Returns the 95th percentile. With fewer than 20 durations, this is the longest duration. */
   public double p95() {
     return sorted().get((int) Math.ceil(P95 * milliseconds.size()) - 1);
   }
@@ -40,13 +39,13 @@ public record Gaps(String kind, List<Double> milliseconds) {
     return sorted;
   }
 
-  /** For people. */
+  /** Returns a human-readable summary on one line. */
   public String line() {
     return String.format(Locale.ROOT, "%-52s %3d x, median %7.0f ms, p95 %7.0f ms, worst %7.0f ms", kind,
         milliseconds.size(), median(), p95(), worst());
   }
 
-  /** For scripts. */
+  /** Adds the summary and all durations to the JSON object. */
   public void writeTo(ObjectNode json) {
     json.put("kind", kind).put("median_ms", median()).put("p95_ms", p95()).put("worst_ms", worst());
     milliseconds.forEach(json.putArray("gaps_ms")::add);

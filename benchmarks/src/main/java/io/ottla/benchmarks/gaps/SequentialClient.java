@@ -7,32 +7,33 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One client that makes one call after the other and notes when it was acknowledged. Owns one thread. */
+/**
+ * A closed-loop client that sends one request at a time on its own thread and records the time of each acknowledgement.
+ */
 public final class SequentialClient implements AutoCloseable {
-  /** A call that returns its answer's meaning; an exception leaves its effect unknown. */
+  /** Sends a request and classifies the response. If it throws an exception, the outcome is unknown. */
   public interface Call {
-    /** Makes the call of that number, which only ever grows. */
+    /** Sends the request with the given sequence number, which increases with every call. */
     Answer make(int number) throws IOException;
   }
 
-  /** What an answer means. */
+  /** The outcome of a request. */
   public enum Meaning {
-    /** It happened. */
+    /** The request took effect. */
     ACKNOWLEDGED,
-    /** It certainly did not and will not happen. */
+    /** The request definitely had no effect and will have none. */
     REFUSED,
-    /** It may have happened, or may yet. */
+    /** The request may have taken effect, or may still do so. */
     UNKNOWN
   }
 
   /**
-   * An answer.
+   * The classified response to a request.
    *
-   * @param what why it is no acknowledgement, in the server's words; without names and numbers, so that equal reasons
-   *     are equal
+   * @param what the server's reason for not acknowledging the request, with names and numbers removed so that equal
+   *     reasons can be counted together
    */
   public record Answer(Meaning meaning, String what) {
-    /** It happened. */
     public static Answer acknowledged() {
       return new Answer(Meaning.ACKNOWLEDGED, "");
     }
@@ -46,7 +47,7 @@ public final class SequentialClient implements AutoCloseable {
   private volatile boolean stopping;
   private volatile @Nullable RuntimeException failure;
 
-  /** Starts calling, without a pause after acknowledgements. */
+  /** Starts the client's thread, which sends the next request immediately after each acknowledgement. */
   public SequentialClient(String name, Call call) {
     thread = Thread.ofPlatform().name(name).daemon().start(() -> {
       try {
@@ -79,12 +80,12 @@ public final class SequentialClient implements AutoCloseable {
     }
   }
 
-  /** What happened so far; goes on growing. */
+  /** Returns the timeline, which the client's thread continues to update. */
   public AckTimeline timeline() {
     return timeline;
   }
 
-  /** Waits until that many acknowledgements came after the time. */
+  /** Waits until the given number of acknowledgements has been received after {@code afterNanos}. */
   public void await(int acknowledgements, long afterNanos, long limitSeconds) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(limitSeconds);
     while (timeline.countAfter(afterNanos) < acknowledgements) {
@@ -93,20 +94,20 @@ public final class SequentialClient implements AutoCloseable {
         throw failed;
       }
       if (System.nanoTime() > deadline) {
-        throw new BenchmarkFailure("no " + acknowledgements + " acknowledgements within " + limitSeconds + " s; "
+        throw new BenchmarkFailure("fewer than " + acknowledgements + " acknowledgements within " + limitSeconds + " s; "
             + timeline.count() + " before, " + timeline.problems());
       }
       Api.pause(1);
     }
   }
 
-  /** Ends after the call under way. */
+  /** Stops the client after the request in progress has completed. */
   @Override
   public void close() {
     stopping = true;
     try {
       if (!thread.join(LAST_CALL)) {
-        throw new BenchmarkFailure("a client does not end");
+        throw new BenchmarkFailure("a client did not stop within " + LAST_CALL.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

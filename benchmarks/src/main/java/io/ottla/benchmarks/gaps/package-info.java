@@ -1,4 +1,4 @@
-/** Clients that make one call after the other, and the gaps between their acknowledgements. */
+/** Closed-loop clients that send one request at a time, and statistics on the gaps between their acknowledgements. */
 @NullMarked
 package io.ottla.benchmarks.gaps;
 

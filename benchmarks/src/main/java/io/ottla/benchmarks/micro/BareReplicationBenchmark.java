@@ -27,9 +27,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * The floor of one produce: nothing but its messages and forces. A caller writes to a broker, which passes the bytes on
- * to the leader, which sends them to two followers; these three each overwrite a part of a file and force it. Each has
- * one thread, all in one process, and none looks at a byte.
+ * Measures the lower bound of produce latency: only the network messages and the flushes. A client writes to a broker,
+ * which forwards the bytes to the leader, which sends them to two followers. The leader and both followers each
+ * overwrite part of a file and flush it. Every node is one thread in the same process, and no node parses the bytes.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
@@ -45,13 +45,15 @@ public class BareReplicationBenchmark {
   private final List<SocketChannel> broker = new ArrayList<>();
   private final ByteBuffer message = ByteBuffer.allocateDirect(BYTES);
 
-  /** What a node does between passing a message on and waiting for the answers. */
+  /** The work that a node performs after forwarding a message and before waiting for the responses. */
   @FunctionalInterface
   private interface Work {
     void on(ByteBuffer message) throws IOException;
   }
 
-  /** Starts the nodes. Their files lie in the working directory, as the temporary one may be no disk. */
+  /**
+   * Starts the nodes. Their files are in the working directory, because the temporary directory may not be on a disk.
+   */
   @Setup
   public void start() throws IOException {
     SocketChannel leader = node(forcing(), List.of(node(forcing(), List.of()), node(forcing(), List.of())));
@@ -73,7 +75,7 @@ public class BareReplicationBenchmark {
     };
   }
 
-  /** Returns the connection to a new node. */
+  /** Starts a node and returns a connection to it. */
   private SocketChannel node(Work work, List<SocketChannel> next) throws IOException {
     try (ServerSocketChannel server = ServerSocketChannel.open()
         .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
@@ -94,7 +96,7 @@ public class BareReplicationBenchmark {
         caller.write(bytes.clear());
       }
     } catch (IOException e) {
-      // The run is over; if it is not, the closed connection fails it.
+      // The run has finished. Otherwise, closing the connection makes the run fail.
     }
   }
 
@@ -112,18 +114,18 @@ public class BareReplicationBenchmark {
     bytes.clear();
     while (bytes.hasRemaining()) {
       if (from.read(bytes) < 0) {
-        throw new IOException("the connection has ended");
+        throw new IOException("the connection was closed");
       }
     }
   }
 
-  /** One write, until all three have forced it. */
+  /** Sends one write and waits until all three replicas have flushed it. */
   @Benchmark
   public void produce() throws IOException {
     call(broker, _ -> {}, message);
   }
 
-  /** Ends the nodes, and removes their files. */
+  /** Stops the nodes and deletes their files. */
   @TearDown
   public void stop() throws IOException {
     for (Channel channel : open) {

@@ -19,7 +19,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Building, checking and reading a batch of 100 records of 100 bytes. */
+/** Measures building, validating and decoding a batch of 100 records of 100 bytes each. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -34,7 +34,7 @@ public class BatchBenchmark {
   private final BatchBuilder builder = new BatchBuilder(16_384);
   private final ByteBuffer batch = build();
 
-  /** What the gateway does for a produce request. */
+  /** Builds a batch, as the gateway does for a produce request. */
   @Benchmark
   public ByteBuffer build() {
     builder.reset();
@@ -44,13 +44,13 @@ public class BatchBenchmark {
     return builder.build();
   }
 
-  /** What the leader does before an append. */
+  /** Validates a batch, as the leader does before an append. */
   @Benchmark
   public int checkForAppend() {
     return BatchValidator.checkForAppend(batch, 0, batch.limit(), AppendLimits.DEFAULT, NOW);
   }
 
-  /** What a consumer's broker does before it writes JSON. */
+  /** Decodes a batch, as a broker does before it writes the records to a consumer as JSON. */
   @Benchmark
   public long decode() {
     long bytes = 0;

@@ -21,7 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Building a batch of 100 small JSON records, and reading it, for each compression. */
+/** Measures building and reading a batch of 100 small JSON records with each compression codec. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -39,7 +39,7 @@ public class CompressionBenchmark {
   private final BatchBuilder builder = new BatchBuilder(32_768);
   private ByteBuffer stored = ByteBuffer.allocate(0);
 
-  /** Makes the records, and the batch to read. */
+  /** Creates the record values and the batch to read. */
   @Setup
   public void fill() {
     for (int i = 0; i < RECORDS; i++) {
@@ -49,7 +49,7 @@ public class CompressionBenchmark {
     stored = build();
   }
 
-  /** A batch ready to be appended. */
+  /** Builds a compressed batch that is ready to be appended. */
   @Benchmark
   public ByteBuffer build() {
     builder.reset();
@@ -59,7 +59,7 @@ public class CompressionBenchmark {
     return builder.build(compression);
   }
 
-  /** Checksum, decompression, and every record's fields. */
+  /** Verifies the checksum, decompresses the batch and parses every record. */
   @Benchmark
   public long read() {
     RecordBatch batch = RecordBatches.verified(stored).getFirst();

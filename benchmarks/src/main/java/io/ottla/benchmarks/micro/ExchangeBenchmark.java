@@ -39,7 +39,10 @@ import org.openjdk.jmh.annotations.Warmup;
 import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
-/** A call between two nodes with 300 bytes each way, for 8 callers: as an HTTP request, and on a stream. */
+/**
+ * Measures the throughput of requests between two nodes, over HTTP and over a stream, with 8 concurrent clients and 300
+ * bytes in each direction.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
 @OutputTimeUnit(TimeUnit.SECONDS)
@@ -52,7 +55,7 @@ public class ExchangeBenchmark {
   private static final int KIND = 1;
   private static final int MAX_BYTES = 1 << 20;
 
-  /** Whether the nodes ask each other for a secret. */
+  /** Whether the nodes authenticate each other with a shared secret. */
   @Param({"false", "true"})
   public boolean secret;
 
@@ -63,7 +66,7 @@ public class ExchangeBenchmark {
   private @Nullable StreamLoop streams;
   private @Nullable StreamClient stream;
 
-  /** A server that answers with what it was sent. */
+  /** Starts an echo server and the clients. */
   @Setup
   public void start() throws IOException {
     NodeCredentials credentials = secret ? credentials() : NodeCredentials.NONE;
@@ -88,19 +91,19 @@ public class ExchangeBenchmark {
         "controller.quorum.bootstrap.servers", "127.0.0.1:1", "broker.secret.file", file.toString())));
   }
 
-  /** With WebClient. */
+  /** Sends one HTTP request with WebClient. */
   @Benchmark
   public PeerResponse http() {
     return Objects.requireNonNull(http).post("/echo", MediaType.APPLICATION_OCTET_STREAM, body, PATIENCE).join();
   }
 
-  /** As frames. */
+  /** Sends one request as frames on the stream. */
   @Benchmark
   public PeerResponse stream() {
     return Objects.requireNonNull(stream).call(KIND, PATIENCE, HeldMemory.unlimited(), ByteBuffer.wrap(body)).join();
   }
 
-  /** Ends both sides. */
+  /** Closes the clients and the server. */
   @TearDown
   public void stop() {
     Objects.requireNonNull(http).close();

@@ -40,9 +40,9 @@ import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * The bare HTTP exchange of a produce, answered by a plain servlet, a functional endpoint and an annotated controller:
- * Tomcat on virtual threads, one caller, no filters, nothing parsed or written. No produce can be cheaper than the
- * first of them.
+ * Measures the bare HTTP exchange of a produce request when it is handled by a plain servlet, a functional endpoint or
+ * an annotated controller. Tomcat runs on virtual threads, with one client, no filters, no parsing and no log writes.
+ * The plain servlet is a lower bound for the cost of any produce request.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.SampleTime)
@@ -56,7 +56,7 @@ public class HandlerBenchmark {
       .getBytes(StandardCharsets.UTF_8);
   private static final int BODY_BYTES = 150;
 
-  /** What answers. */
+  /** The kind of handler to measure. */
   @Param({"servlet", "functional", "annotated"})
   public String handler = "";
 
@@ -99,7 +99,7 @@ public class HandlerBenchmark {
     out.getOutputStream().write(ANSWER);
   }
 
-  /** Starts the server, and connects. */
+  /** Starts the server and connects to it. */
   @Setup
   public void start() throws IOException, LifecycleException {
     LoggingSystem.get(getClass().getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
@@ -122,7 +122,10 @@ public class HandlerBenchmark {
         + BODY_BYTES + "\r\n\r\n" + "x".repeat(BODY_BYTES)).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** One request. An error's page does not end as the answer does, and fails the run. */
+  /**
+   * Sends one request and reads the response. An error page lacks the final {@code $} of the expected response, so it
+   * makes the run fail.
+   */
   @Benchmark
   public int exchange() throws IOException {
     socket.getOutputStream().write(request);
@@ -133,7 +136,7 @@ public class HandlerBenchmark {
     return length;
   }
 
-  /** Ends both sides. */
+  /** Closes the connection and stops the server. */
   @TearDown
   public void stop() throws IOException, LifecycleException {
     socket.close();

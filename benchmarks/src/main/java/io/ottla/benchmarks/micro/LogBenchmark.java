@@ -31,7 +31,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Appending a batch of 100 records to a log on disk, with and without a force, and reading at its end. */
+/** Measures appending a batch of 100 records to a log on disk, with and without a flush, and reading the last batch. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -59,7 +59,7 @@ public class LogBenchmark {
       root = Files.createTempDirectory("ottla-benchmark");
       store = new LogStore(NioLogDirectory.open(root, "benchmark", 1, new UUID(9, 9)), config);
     } catch (IOException e) {
-      throw new IllegalStateException("cannot make a directory to measure in", e);
+      throw new IllegalStateException("cannot create a directory for the benchmark", e);
     }
     store.start();
     log = store.create(new PartitionMetadata(ID, "benchmark", new UUID(2, 2)));
@@ -74,7 +74,7 @@ public class LogBenchmark {
     log.appendAsLeader(batch, 1, NOW);
   }
 
-  /** Removes the files. */
+  /** Deletes the files. */
   @TearDown
   public void remove() throws IOException {
     store.delete(List.of(ID));
@@ -87,20 +87,20 @@ public class LogBenchmark {
     Files.delete(root);
   }
 
-  /** Into the page cache. */
+  /** Appends a batch to the page cache, without a flush. */
   @Benchmark
   public AppendResult append() {
     return log.appendAsLeader(batch, 1, NOW);
   }
 
-  /** One append per force: the worst case of durability {@code sync}. */
+  /** Flushes after every append, which is the worst case for durability {@code sync}. */
   @Benchmark
   public long appendAndForce() {
     log.appendAsLeader(batch, 1, NOW);
     return log.force();
   }
 
-  /** What a follower at the end of the log asks for. */
+  /** Reads the last batch, as a caught-up follower does. */
   @Benchmark
   public LogSlice readLastBatch() {
     return log.read(log.logEndOffset() - 1, 1024 * 1024, log.logEndOffset());

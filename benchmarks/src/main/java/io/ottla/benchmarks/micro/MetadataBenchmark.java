@@ -41,8 +41,9 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * What one change costs the controller among few and among very many partitions: a leader takes a replica out of the
- * ISR, and back in. Judged, encoded, appended, decoded, committed and applied; all but the quorum and the disk.
+ * Measures the controller's cost for one metadata change in a small and in a very large cluster. A leader alternately
+ * removes a replica from the ISR and adds it back. Each change is validated, encoded, appended, decoded, committed and
+ * applied; replication and disk I/O are excluded.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
@@ -57,7 +58,7 @@ public class MetadataBenchmark {
   private static final long NOW_MS = 100_000;
   private static final int SESSION_MS = 3_000;
 
-  /** Topics of a hundred partitions each. */
+  /** The number of topics, each with 100 partitions. */
   @Param({"10", "1000"})
   public int topics;
 
@@ -71,7 +72,7 @@ public class MetadataBenchmark {
     return new ClusterControl(ControlSettings.of(CLUSTER, configs, SESSION_MS), new SecureRandomSource());
   }
 
-  /** Ten brokers, and the topics on them. */
+  /** Registers ten brokers and creates the topics. */
   @Setup
   public void fill() {
     control = control();
@@ -134,7 +135,7 @@ public class MetadataBenchmark {
     control.applyCommitted(index, 1, MetadataJson.decode(entry));
   }
 
-  /** One ISR change. */
+  /** Performs one ISR change. */
   @Benchmark
   public int alterPartition() {
     PartitionState state = image().partition(partition.topicId(), partition.partition()).orElseThrow();

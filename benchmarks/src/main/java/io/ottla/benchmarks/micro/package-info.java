@@ -1,4 +1,4 @@
-/** Micro-benchmarks of the data path and of metadata; {@code benchmarks/micro.sh} runs them. */
+/** Microbenchmarks of the data path and of metadata changes, run by {@code benchmarks/micro.sh}. */
 @NullMarked
 package io.ottla.benchmarks.micro;
 

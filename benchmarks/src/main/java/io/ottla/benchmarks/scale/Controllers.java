@@ -14,7 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The controllers' internal API, for a client that finds the active one by hints and by trying. Any thread. */
+/**
+ * A client for the controllers' internal API. It finds the active controller by following leader hints and by trying
+ * each controller in turn. This class is thread-safe.
+ */
 final class Controllers {
   private static final int MOST_HINTS = 2;
 
@@ -22,30 +25,37 @@ final class Controllers {
   private final Api api = new Api();
   private volatile String active;
 
-  /** How a call ended. */
+  /** The outcome of a request. */
   sealed interface Reply<T> {
-    /** @param url of the controller that did it */
+    /**
+     * @param url the URL of the controller that executed the request
+     */
     record Done<T>(T value, String url) implements Reply<T> {}
 
-    /** It certainly had no effect. */
+    /** The request definitely had no effect. */
     record Refused<T>(ErrorCode code, String message) implements Reply<T> {}
 
-    /** It may have had an effect. */
+    /** The request may have taken effect. */
     record Unknown<T>(String why) implements Reply<T> {}
   }
 
-  /** @param urls bases of the internal listeners */
+  /**
+   * @param urls the base URLs of the controllers' internal listeners
+   */
   Controllers(List<String> urls) {
     this.urls = List.copyOf(urls);
     this.active = urls.getFirst();
   }
 
-  /** The controller that did the last thing it was asked, or is said to be the active one. */
+  /** Returns the URL of the controller that most recently executed a request, or initially the first URL. */
   String active() {
     return active;
   }
 
-  /** Asks one controller after the other until one takes it; a request that may have been seen is not sent again. */
+  /**
+   * Sends the request to one controller after another until one accepts it. A request that a controller may have
+   * processed is not retried.
+   */
   <T> Reply<T> post(String path, Object request, Class<T> type, Duration limit) {
     Set<String> candidates = new LinkedHashSet<>(List.of(active));
     candidates.addAll(urls);
@@ -58,7 +68,7 @@ final class Controllers {
         try {
           response = api.post(url + path, "application/json", body, limit);
         } catch (ConnectException e) {
-          last = url + " does not listen";
+          last = url + " is not accepting connections";
           break;
         } catch (IOException e) {
           return new Reply.Unknown<>(String.valueOf(e.getMessage()));
@@ -87,7 +97,7 @@ final class Controllers {
     try {
       return new Reply.Done<>(WireJson.read(bytes(response), type), url);
     } catch (IOException e) {
-      throw new BenchmarkFailure("not a " + type.getSimpleName(), e);
+      throw new BenchmarkFailure("the response is not a " + type.getSimpleName(), e);
     }
   }
 

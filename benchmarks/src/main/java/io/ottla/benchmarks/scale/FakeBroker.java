@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as far as controllers see one: registered, heard of in time, and listening on a socket of its own, so that a
- * controller that looks whether its process is there finds it. It holds no logs and answers nothing. Owns a few virtual
+ * A simulated broker that registers with the controllers and sends heartbeats. It listens on its own socket, so that a
+ * controller's process watch finds it alive. It stores no logs and responds to no requests. It runs on a few virtual
  * threads.
  */
 final class FakeBroker implements AutoCloseable {
@@ -70,17 +70,17 @@ final class FakeBroker implements AutoCloseable {
         connections.add(connection);
         Thread.startVirtualThread(() -> swallow(connection));
       } catch (IOException e) {
-        return; // closed
+        return; // The socket was closed.
       }
     }
   }
 
-  /** Keeps the connection until the other side ends it. */
+  /** Discards all input until the peer closes the connection. */
   private void swallow(Socket connection) {
     try (connection) {
       connection.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
-      // The other side is gone, which is as good as closed.
+      // A broken connection is treated like a closed one.
     }
     connections.remove(connection);
   }
@@ -103,10 +103,10 @@ final class FakeBroker implements AutoCloseable {
       }
       Api.pause(100);
     }
-    throw new BenchmarkFailure("broker " + id + " is not registered: " + reply);
+    throw new BenchmarkFailure("broker " + id + " could not register: " + reply);
   }
 
-  /** Sends heartbeats from now on. */
+  /** Starts sending heartbeats. */
   void startBeating() {
     beating = true;
     heart = Thread.ofVirtual().name("broker-" + id).start(() -> {
@@ -121,7 +121,7 @@ final class FakeBroker implements AutoCloseable {
   private void beat() {
     long applied = epoch;
     while (beating) {
-      // It says it has applied whatever the controller last called committed: a broker that is never behind.
+      // Report the controller's last commit index as applied, to simulate a broker that never lags.
       HeartbeatRequest request = new HeartbeatRequest(clusterId, id, epoch, applied, false, false, List.of(),
           List.of(), List.of(), null);
       long sentAt = System.nanoTime();
@@ -138,7 +138,10 @@ final class FakeBroker implements AutoCloseable {
     }
   }
 
-  /** Falls silent, listening all the same: a process that hangs. Returns when the last heartbeat was sent. */
+  /**
+   * Simulates a hung process: stops the heartbeats but keeps listening. Returns the {@code nanoTime} at which the last
+   * successful heartbeat was sent.
+   */
   long stopBeating() {
     beating = false;
     Thread beater = heart;
@@ -153,7 +156,10 @@ final class FakeBroker implements AutoCloseable {
     return lastBeatNanos;
   }
 
-  /** Ends as a process does: its port refuses connections, and those it had are closed. Returns when that was. */
+  /**
+   * Simulates a process exit: closes the listening socket and all connections. Returns the {@code nanoTime} of the
+   * exit.
+   */
   long die() {
     stopBeating();
     long now = System.nanoTime();
@@ -161,7 +167,7 @@ final class FakeBroker implements AutoCloseable {
     return now;
   }
 
-  /** Heartbeats that no controller took; throws when one was refused for good. */
+  /** Returns the number of heartbeats that no controller accepted. Throws if a heartbeat was rejected permanently. */
   long missed() {
     RuntimeException failed = failure;
     if (failed != null) {

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the committed metadata as a broker does, from the first entry on, and tells when something came true. Owns
- * one thread.
+ * Replays the committed metadata log from the first entry, as a broker does, and lets callers wait until the image
+ * satisfies a condition. It runs on its own thread.
  */
 final class MetadataWatch implements AutoCloseable {
   private static final int PAGE_BYTES = 4 << 20;
@@ -31,7 +31,7 @@ final class MetadataWatch implements AutoCloseable {
   private long appliedAtNanos;
   private @Nullable RuntimeException failure;
 
-  /** What was seen first. */
+  /** An image that satisfies the awaited condition, and the time at which it was applied. */
   record Seen(MetadataImage image, long atNanos) {}
 
   MetadataWatch(List<String> urls) {
@@ -52,7 +52,7 @@ final class MetadataWatch implements AutoCloseable {
     }
   }
 
-  /** One call; false when another controller should be asked next. */
+  /** Fetches and applies one page of entries. Returns false if the next fetch should go to another controller. */
   private boolean round(String url) {
     String query = "/cluster/v1/metadata?fromIndex=" + (image().index() + 1) + "&maxBytes=" + PAGE_BYTES + "&maxWaitMs="
         + WAIT_MS;
@@ -82,12 +82,15 @@ final class MetadataWatch implements AutoCloseable {
     notifyAll();
   }
 
-  /** All that is known to be committed. */
+  /** Returns the image of all committed entries that have been fetched. */
   synchronized MetadataImage image() {
     return image;
   }
 
-  /** Waits until the metadata is as wanted; looks at it after entries were applied, not necessarily after each. */
+  /**
+   * Waits until the image satisfies {@code wanted}. The condition is checked after entries have been applied, but not
+   * necessarily after each entry.
+   */
   synchronized Seen await(String what, Predicate<MetadataImage> wanted, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     while (!wanted.test(image)) {
@@ -96,7 +99,7 @@ final class MetadataWatch implements AutoCloseable {
       }
       long leftMs = (deadline - System.nanoTime()) / 1_000_000;
       if (leftMs <= 0) {
-        throw new BenchmarkFailure("not within " + limit.toSeconds() + " s: " + what + "; " + image);
+        throw new BenchmarkFailure("timed out after " + limit.toSeconds() + " s waiting for: " + what + "; " + image);
       }
       try {
         wait(leftMs);

@@ -19,11 +19,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * What a cluster without clients takes, beside its floor: as many bare HTTP exchanges as three controllers have Raft
- * heartbeats.
+ * The {@code rest} benchmark. It measures the CPU usage of an idle cluster and compares it with a lower bound: bare
+ * HTTP exchanges at the rate of the Raft heartbeats of three controllers.
  */
 @Command(name = "rest", mixinStandardHelpOptions = true,
-    description = "Processor time of nodes at rest, and the time of their heartbeats' HTTP alone.")
+    description = "Measure the CPU usage of idle nodes, and of the bare HTTP exchanges for their heartbeats.")
 public final class RestCommand implements Callable<Integer> {
   private static final long HEARTBEAT_NANOS = 50_000_000;
   private static final int FOLLOWERS = 2;
@@ -34,11 +34,11 @@ public final class RestCommand implements Callable<Integer> {
   private List<Path> pidFiles = List.of();
 
   @Option(names = "--settle", defaultValue = "120",
-      description = "Seconds before anything is measured, in which the JVMs compile (default: ${DEFAULT-VALUE}).")
+      description = "Seconds to wait for JIT compilation before measuring (default: ${DEFAULT-VALUE}).")
   private int settleSeconds;
 
   @Option(names = "--seconds", defaultValue = "30",
-      description = "How long each is measured (default: ${DEFAULT-VALUE}).")
+      description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Override
@@ -46,7 +46,7 @@ public final class RestCommand implements Callable<Integer> {
     List<ProcessHandle> nodes = new ArrayList<>();
     for (Path file : pidFiles) {
       nodes.add(ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
-          .orElseThrow(() -> new BenchmarkFailure("the process of " + file + " does not run")));
+          .orElseThrow(() -> new BenchmarkFailure("the process of " + file + " is not running")));
     }
     Api.pause(settleSeconds * 1_000L);
     double ofNodes = percent(nodes, () -> Api.pause(seconds * 1_000L));
@@ -56,9 +56,9 @@ public final class RestCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** WebClient to Tomcat in this one process: no JSON, no signature, no Raft. */
+  /** Measures the CPU usage of WebClient requests to Tomcat within this process, without JSON, signatures or Raft. */
   private double ofBareExchanges() {
-    InternalServer server = InternalServer.start("127.0.0.1", 0); // ends with the process
+    InternalServer server = InternalServer.start("127.0.0.1", 0); // Runs until the process exits.
     server.route("POST", "/echo",
         (request, response) -> request.getInputStream().transferTo(response.getOutputStream()));
     WebClient client = WebClient.create("http://127.0.0.1:" + server.port());
@@ -67,7 +67,7 @@ public final class RestCommand implements Callable<Integer> {
     for (int i = 0; i < WARM_UP_EXCHANGES; i++) {
       exchange.run();
     }
-    beat(exchange); // the compilers come to their end
+    beat(exchange); // Let JIT compilation finish.
     return percent(List.of(ProcessHandle.current()), () -> beat(exchange));
   }
 
@@ -90,7 +90,7 @@ public final class RestCommand implements Callable<Integer> {
 
   private static long processorNanos(List<ProcessHandle> processes) {
     return processes.stream().mapToLong(process -> process.info().totalCpuDuration()
-        .orElseThrow(() -> new BenchmarkFailure("process " + process.pid() + " tells no processor time")).toNanos())
+        .orElseThrow(() -> new BenchmarkFailure("process " + process.pid() + " does not report its CPU time")).toNanos())
         .sum();
   }
 }

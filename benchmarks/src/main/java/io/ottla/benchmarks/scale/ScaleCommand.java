@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code scale}: real controllers, brokers that only heartbeat, and as many partitions as asked for. */
+/**
+ * The {@code scale} benchmark. It runs real controllers with simulated brokers and a configurable number of partitions.
+ */
 @Command(name = "scale", mixinStandardHelpOptions = true,
-    description = "Fill real controllers with partitions of brokers that only heartbeat, and measure.")
+    description = "Measure real controllers that manage many partitions on simulated brokers.")
 public final class ScaleCommand implements Callable<Integer> {
   private static final int CONTROLLERS = 3;
   private static final int FIRST_FAKE_BROKER = 201;
@@ -27,31 +29,31 @@ public final class ScaleCommand implements Callable<Integer> {
       description = "The checkout whose packaged services are run.")
   private Path root = Path.of("");
   @Option(names = "--data-dir", required = true, paramLabel = "DIR",
-      description = "Where the nodes keep their data and logs.")
+      description = "Directory for the nodes' data and logs.")
   private Path dataDir = Path.of("");
   @Option(names = "--base-port", defaultValue = "28000",
       description = "First of the ports used (default: ${DEFAULT-VALUE}).")
   private int basePort;
   @Option(names = "--topics", defaultValue = "1000", description = "Topics (default: ${DEFAULT-VALUE}).")
   private int topics;
-  @Option(names = "--partitions", defaultValue = "100", description = "Partitions of each (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--partitions", defaultValue = "100", description = "Partitions per topic (default: ${DEFAULT-VALUE}).")
   private int partitions;
   @Option(names = "--replicas", defaultValue = "3",
       description = "Replicas of each partition (default: ${DEFAULT-VALUE}).")
   private int replicas;
   @Option(names = "--brokers", defaultValue = "10",
-      description = "Brokers that only heartbeat (default: ${DEFAULT-VALUE}).")
+      description = "Simulated brokers, which only send heartbeats (default: ${DEFAULT-VALUE}).")
   private int brokers;
   @Option(names = "--kills", defaultValue = "5",
-      description = "Deaths of the active controller (default: ${DEFAULT-VALUE}).")
+      description = "How many times to kill the active controller (default: ${DEFAULT-VALUE}).")
   private int kills;
   @Option(names = "--controller-heap", defaultValue = "160m",
-      description = "Greatest heap of a controller (default: ${DEFAULT-VALUE}, as `ottla up`).")
+      description = "Maximum heap of a controller (default: ${DEFAULT-VALUE}, as `ottla up`).")
   private String controllerHeap = "";
   @Option(names = "--broker-heap", defaultValue = "320m",
-      description = "Greatest heap of the real broker (default: ${DEFAULT-VALUE}, as `ottla up`).")
+      description = "Maximum heap of the real broker (default: ${DEFAULT-VALUE}, as `ottla up`).")
   private String brokerHeap = "";
-  @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures there as JSON.")
+  @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
   private @Nullable Path jsonFile;
 
   @Override

@@ -20,7 +20,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** One real process of the cluster, with what can be measured of it from outside. One thread. */
+/**
+ * A real node process in the scale benchmark, with the measurements that can be taken from outside the process. This
+ * class is not thread-safe.
+ */
 final class ScaleNode {
   private static final Pattern HEAP = Pattern.compile("^jvm_memory_used_bytes\\{area=\"heap\".*} ([0-9.E]+)$",
       Pattern.MULTILINE);
@@ -36,7 +39,7 @@ final class ScaleNode {
     this.spec = spec;
   }
 
-  /** Flags that make a JVM tell what is measured, and limit its heap. */
+  /** Returns the JVM flags that limit the heap and enable the garbage collection log. */
   static List<String> flags(Path dataDir, NodeSpec node, String heap) {
     return List.of("-Xmx" + heap, "-Xlog:gc:file=" + gcLog(dataDir, node) + "::filecount=0");
   }
@@ -58,17 +61,17 @@ final class ScaleNode {
     return spec.managementUrl();
   }
 
-  /** Starts it, without waiting. */
+  /** Starts the node without waiting for it. */
   void start() {
     cluster.launch(List.of(spec));
   }
 
-  /** Waits until it says it is ready. */
+  /** Waits until the node reports that it is ready. */
   void awaitReady(Duration limit) {
     cluster.awaitReady(List.of(spec), limit);
   }
 
-  /** SIGKILL; returns when it is gone. */
+  /** Sends SIGKILL to the node and waits until its process has exited. */
   void kill() {
     cluster.kill(spec);
   }
@@ -77,7 +80,7 @@ final class ScaleNode {
     return Machine.residentBytes(cluster.process(spec).pid());
   }
 
-  /** Used heap, garbage included. */
+  /** Returns the used heap, including garbage, or an empty value if the metric is unavailable. */
   OptionalDouble heapBytes(Api api) {
     try {
       Matcher matcher = HEAP.matcher(api.get(managementUrl() + "/actuator/prometheus", SCRAPE).body());
@@ -93,15 +96,18 @@ final class ScaleNode {
     }
   }
 
-  /** Has the JVM collect all garbage, which stops it for a moment; false where there is no {@code jcmd}. */
+  /**
+   * Triggers a full garbage collection, which briefly pauses the node. Returns false if {@code jcmd} is missing or
+   * fails.
+   */
   boolean collectGarbage() {
     return jcmd("GC.run", Redirect.DISCARD);
   }
 
-  /** Writes what all threads do to a file beside the node's log. */
+  /** Appends a thread dump to a file next to the node's log. */
   void dumpThreads() {
     if (!jcmd("Thread.print", Redirect.appendTo(new File(cluster.directory().logFile(spec) + ".threads")))) {
-      System.err.println("no thread dump of " + spec.title());
+      System.err.println("cannot take a thread dump of " + spec.title());
     }
   }
 
@@ -126,7 +132,7 @@ final class ScaleNode {
     }
   }
 
-  /** The longest the collector stopped the present process, milliseconds. */
+  /** Returns the longest garbage collection pause of the node's current process, in milliseconds. */
   double longestPauseMs() {
     try {
       Matcher matcher = PAUSE.matcher(Files.readString(gcLog(cluster.directory().root(), spec)));
@@ -140,7 +146,7 @@ final class ScaleNode {
     }
   }
 
-  /** Bytes of the files of its metadata directory whose names end so. */
+  /** Returns the total size of the files in the node's metadata directory whose names end with {@code suffix}. */
   long metadataBytes(String suffix) {
     try (Stream<Path> files = Files.walk(cluster.directory().nodeData(spec).resolve("metadata"))) {
       long sum = 0;

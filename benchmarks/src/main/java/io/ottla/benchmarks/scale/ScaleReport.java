@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.benchmarks.gaps.Gaps;
 import java.util.Locale;
 
-/** Figures, printed as soon as they are known: a run that breaks has told what it saw until then. One thread. */
+/**
+ * Collects the results of the scale benchmark. Each result is printed immediately, so that a failed run still shows its
+ * partial results. This class is not thread-safe.
+ */
 final class ScaleReport {
   private static final double MIB = 1 << 20;
 

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** The measurements, in the order in which they build on each other. One thread. */
+/**
+ * Runs the measurements of the scale benchmark in order; each step builds on the state that the previous steps left.
+ * This class is not thread-safe.
+ */
 final class ScaleRun {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(30);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
@@ -98,7 +101,8 @@ final class ScaleRun {
   }
 
   /**
-   * What was refused for now, or may have happened, is tried again, as a client would: leadership may move at any time.
+   * Creates a topic. Like a client, it retries after a rejection or an unknown outcome, because the active controller
+   * may change at any time.
    */
   private void mustCreate(String name, int partitions, int replicas) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -131,7 +135,7 @@ final class ScaleRun {
   private void memory(String when) {
     for (ScaleNode node : controllers) {
       boolean active = node.internalUrl().equals(client.active());
-      // The collection stops the process; the active controller could lose its leadership by that.
+      // A full garbage collection pauses the process, which could cost the active controller its leadership.
       boolean collected = !active && node.collectGarbage();
       String name = (active ? "active controller " : "controller ") + node.id() + " " + when + ", ";
       node.heapBytes(api).ifPresent(
@@ -151,7 +155,7 @@ final class ScaleRun {
     report.gaps(new Gaps("one change (a topic of 1 partition) " + when, millis));
   }
 
-  /** What operators and health checks ask all the time. */
+  /** Measures the status request, which operators and health checks send frequently. */
   private void status() {
     long applied = -1;
     double millis = 0;
@@ -176,7 +180,7 @@ final class ScaleRun {
     }
   }
 
-  /** Says less than the status, and costs nothing. */
+  /** Returns the node's readiness report, which has less detail than the status but is cheap to compute. */
   private JsonNode health(ScaleNode node) {
     try {
       return api.get(node.managementUrl() + "/actuator/health/readiness", STATUS_LIMIT).json();
@@ -280,7 +284,9 @@ final class ScaleRun {
     report.mebibytes("  resident", broker.residentBytes());
   }
 
-  /** @param end makes the broker go, and tells since when it is gone */
+  /**
+   * @param end makes the broker fail and returns the {@code nanoTime} from which the failure is measured
+   */
   private void lose(String name, FakeBroker fake, ToLongFunction<FakeBroker> end) {
     int[] roles = roles(watch.image(), fake.id());
     long index = watch.image().index();
@@ -300,7 +306,10 @@ final class ScaleRun {
     report.number("  brokers still unfenced", activeBrokers(last.image()), "of " + (fakes.size() + 1));
   }
 
-  /** Partitions it leads, ISRs it is in, partitions without a leader. */
+  /**
+   * Returns three counts: the partitions that the broker leads, the ISRs that contain it, and all partitions without a
+   * leader.
+   */
   private static int[] roles(MetadataImage image, int brokerId) {
     int[] counts = new int[3];
     image.forEachPartition((topic, number, state) -> {

@@ -16,19 +16,19 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** How long new partitions take, on a cluster that runs. */
+/** The {@code topics} benchmark. It measures how long a running cluster takes to create partitions. */
 @Command(name = "topics", mixinStandardHelpOptions = true,
-    description = "Creates 100 topics of 10 partitions, then one of 1,000 and writes to each of these.")
+    description = "Create 100 topics of 10 partitions, then one topic of 1,000 partitions, and write to each of its partitions.")
 public final class TopicsCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int SMALL_TOPICS = 100;
   private static final int SMALL = 10;
   private static final int LARGE = 1_000;
 
-  @Option(names = "--url", required = true, description = "A broker.")
+  @Option(names = "--url", required = true, description = "The URL of a broker.")
   private String url = "";
 
-  @Option(names = "--rounds", defaultValue = "3", description = "How often (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--rounds", defaultValue = "3", description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   private final Api api = new Api();
@@ -61,7 +61,10 @@ public final class TopicsCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** The floor of creating a topic: the same calls between the nodes, and nothing to do on a broker's disk. */
+  /**
+   * Measures setting changes per second as a baseline for topic creation. A setting change needs the same requests
+   * between nodes, but no work on a broker's disk.
+   */
   private double changesPerSecond(String cluster, String topic) throws IOException {
     long begun = System.nanoTime();
     for (int i = 0; i < SMALL_TOPICS; i++) {
@@ -86,13 +89,13 @@ public final class TopicsCommand implements Callable<Integer> {
     }
   }
 
-  /** One request with a record for each partition, and another for those that were not acknowledged. */
+  /** Produces one record to each partition in a single request, and retries the records that were not acknowledged. */
   private void writeToEach(String topic) throws IOException {
     Set<Integer> left = IntStream.range(0, LARGE).boxed().collect(Collectors.toCollection(TreeSet::new));
     long begun = System.nanoTime();
     while (!left.isEmpty()) {
       if (secondsSince(begun) > LIMIT.toSeconds()) {
-        throw new BenchmarkFailure(left.size() + " partitions take no write");
+        throw new BenchmarkFailure(left.size() + " partitions did not acknowledge a write in time");
       }
       String body = left.stream().map(partition -> "{\"partition\":" + partition + ",\"value\":1}")
           .collect(Collectors.joining(",", "{\"records\":[", "]}"));

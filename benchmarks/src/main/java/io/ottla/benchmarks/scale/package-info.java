@@ -1,4 +1,4 @@
-/** How controllers bear a hundred thousand partitions. */
+/** Benchmarks that measure how controllers perform with 100,000 partitions. */
 @NullMarked
 package io.ottla.benchmarks.scale;
 

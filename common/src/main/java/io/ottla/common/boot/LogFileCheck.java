@@ -16,11 +16,11 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.util.ResourceUtils;
 
 /**
- * Tries the files of the log before it begins. Without one to write to a node runs all the same, and says so in a line
- * where Spring Boot prints stack traces.
+ * Checks the log file and the logging configuration before logging is initialized. If the log file is not writable, the
+ * node logs to the console only and prints a one-line warning instead of Spring Boot's stack traces.
  */
 final class LogFileCheck implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
-  /** The settings are read by then, and the log has not begun. */
+  /** Orders this listener after the settings are loaded and before logging is initialized. */
   @Override
   public int getOrder() {
     return LoggingApplicationListener.DEFAULT_ORDER - 1;

@@ -71,7 +71,7 @@ public final class NodeApplication {
       String reason = StartFailure.reason(e);
       System.err.println("ottla: " + (reason == null ? "cannot start" : reason));
       if (reason == null) {
-        e.printStackTrace(); // the log has ended with the application
+        e.printStackTrace(); // Logging has already shut down with the application.
       }
       System.exit(EXIT_NOT_STARTED);
     }
@@ -84,7 +84,7 @@ public final class NodeApplication {
         return variables;
       }
 
-      // Spring Boot refuses a management address where the management server is the only one, as on a controller.
+      // Spring Boot rejects a management address if the management server is the only web server, as on a controller.
       @Override
       public @Nullable String getProperty(String key) {
         return key.equals("management.server.address") && !roles.contains(Role.BROKER) ? null : super.getProperty(key);
@@ -117,10 +117,10 @@ public final class NodeApplication {
     NodeConfig config = NodeSettings.read(context.getEnvironment());
     if (!config.roles().equals(roles)) {
       throw new ConfigException("process.roles must be " + String.join(",", names(roles)) + " here, not "
-          + String.join(",", names(config.roles())) + ": each of these has an application of its own");
+          + String.join(",", names(config.roles())) + ": each combination of roles has a separate application");
     }
     context.getBeanFactory().registerSingleton("nodeConfig", config);
-    // The management server has an environment of its own, which would read all variables of the machine.
+    // The management server creates its own Spring environment, which would otherwise read all environment variables.
     SpringProperties.setFlag(AbstractEnvironment.IGNORE_GETENV_PROPERTY_NAME);
     context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("listeners", servers(config)));
   }
@@ -129,7 +129,10 @@ public final class NodeApplication {
     return roles.stream().sorted().map(role -> role.name().toLowerCase(Locale.ROOT)).toList();
   }
 
-  /** Addresses of Spring Boot's web servers. The only one of a controller is its management server. */
+  /**
+   * Returns the address properties of Spring Boot's web servers. On a controller, the management server is the only
+   * one.
+   */
   private static Map<String, Object> servers(NodeConfig config) {
     if (!config.has(Role.BROKER)) {
       return Map.of("server.address", config.managementHost(), "server.port", config.managementPort(),

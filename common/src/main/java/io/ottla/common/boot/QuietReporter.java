@@ -2,7 +2,10 @@ package io.ottla.common.boot;
 
 import org.springframework.boot.SpringBootExceptionReporter;
 
-/** Keeps Spring Boot from telling at length why a start failed: {@link NodeApplication} does, in one line. */
+/**
+ * Suppresses Spring Boot's long report of a start-up failure. {@link NodeApplication} reports the failure in one line
+ * instead.
+ */
 final class QuietReporter implements SpringBootExceptionReporter {
   @Override
   public boolean reportException(Throwable failure) {

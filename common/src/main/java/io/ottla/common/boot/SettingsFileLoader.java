@@ -16,15 +16,15 @@ import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Reads files of settings as Spring Boot does, and says of one that cannot be read which it is, and where in it the
- * fault lies.
+ * Loads settings files with Spring Boot's loaders. If a file cannot be read, the error names the file and, for YAML
+ * syntax errors, the line.
  */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class SettingsFileLoader implements PropertySourceLoader {
   private final PropertySourceLoader yaml = new YamlPropertySourceLoader();
   private final PropertySourceLoader properties = new PropertiesPropertySourceLoader();
 
-  /** In Spring Boot's order, which decides whose settings win. */
+  /** Returns the extensions in Spring Boot's order, which determines the precedence of the files. */
   @Override
   public String[] getFileExtensions() {
     return new String[] {"properties", "xml", "yml", "yaml"};
@@ -45,7 +45,7 @@ final class SettingsFileLoader implements PropertySourceLoader {
     }
   }
 
-  /** The name of a file as an operator finds it. */
+  /** Returns the absolute path of the file for error messages, or a description if the resource is not a file. */
   static String path(@Nullable Resource file) {
     try {
       return file != null && file.isFile() ? file.getFile().getAbsoluteFile().toPath().normalize().toString()

@@ -17,14 +17,14 @@ import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.util.PlaceholderResolutionException;
 
-/** Tells the reasons not to start that an operator can do something about from bugs. Stateless. */
+/** Distinguishes start-up failures that an operator can fix from bugs. */
 final class StartFailure {
   private static final Pattern CONNECTOR = Pattern.compile("Connector\\[\"[a-z]+-[a-z\\d]+-(.+)-(\\d+)\"]");
 
   private StartFailure() {
   }
 
-  /** What to tell the operator, in one line; null for a bug, which shows where it happened. */
+  /** Returns a one-line explanation for the operator, or null if the failure is a bug and needs a stack trace. */
   static @Nullable String reason(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       String reason = switch (cause) {
@@ -46,7 +46,7 @@ final class StartFailure {
     return null;
   }
 
-  /** One of Spring Boot's own settings has a value that it cannot use. */
+  /** Describes an invalid value for one of Spring Boot's own settings. */
   private static String unusable(BindException failure) {
     ConfigurationProperty property = failure.getProperty();
     Class<?> type = failure.getTarget().getType().resolve(Object.class);
@@ -64,7 +64,10 @@ final class StartFailure {
     return property.getName() + "=" + property.getValue() + " " + expected + where;
   }
 
-  /** Tomcat names the address only in the name of its connector. */
+  /**
+   * Describes a failure to bind a port, or returns null for any other failure. Tomcat reports the address only as part
+   * of the connector's name.
+   */
   private static @Nullable String notListening(IllegalArgumentException failure) {
     Matcher connector = CONNECTOR.matcher(Objects.requireNonNullElse(failure.getMessage(), ""));
     return connector.find()

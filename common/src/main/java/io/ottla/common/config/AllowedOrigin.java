@@ -5,15 +5,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where web pages may come from that call a broker.
+ * A CORS origin whose web pages may call a broker.
  *
- * @param listener the name of the only listener for which it holds, null for all
- * @param origin scheme, host and, where it is not the scheme's own, port; {@code *} for any
+ * @param listener the name of the listener to which the entry applies, or null for all listeners
+ * @param origin the scheme, the host and, unless it is the scheme's default, the port; {@code *} for any origin
  */
 public record AllowedOrigin(@Nullable String listener, String origin) {
   private static final Pattern FORM = Pattern.compile("(?:([A-Z]+)=)?(\\*|https?://[^/\\s]+)");
 
-  /** Reads what a setting says. */
+  /** Parses one element of the setting's value. */
   public static AllowedOrigin valueOf(String text) {
     Matcher parts = FORM.matcher(text);
     if (!parts.matches()) {

@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes names of users from the names in certificates, by Kafka's rules: {@code RULE:pattern/replacement/} with an
- * {@code L} or {@code U} behind it for small or capital letters, or {@code DEFAULT} for the name as it is. The first
- * rule whose pattern matches the whole name counts.
+ * Maps a certificate's distinguished name to a user name, using Kafka's principal mapping rules. A rule is either
+ * {@code RULE:pattern/replacement/}, optionally followed by {@code L} (lower case) or {@code U} (upper case), or
+ * {@code DEFAULT}, which keeps the name unchanged. The first rule whose pattern matches the whole name applies.
  */
 public final class CertificateNames {
   private static final String PART = "((?:\\\\.|[^/\\\\])*)/";
@@ -21,9 +21,9 @@ public final class CertificateNames {
   private record Rule(Pattern pattern, String replacement, String letters) {}
 
   /**
-   * Reads rules that are separated by commas.
+   * Parses a comma-separated list of rules.
    *
-   * @throws IllegalArgumentException when they cannot be understood
+   * @throws IllegalArgumentException if a rule is malformed
    */
   public CertificateNames(String text) {
     Matcher rule = RULE.matcher(text);
@@ -40,7 +40,7 @@ public final class CertificateNames {
     }
   }
 
-  /** The user whose certificate has this name (RFC 2253), if a rule knows it. */
+  /** Returns the user name for a distinguished name (RFC 2253), or an empty value if no rule matches. */
   public Optional<String> user(String name) {
     for (Rule rule : rules) {
       Matcher match = rule.pattern.matcher(name);

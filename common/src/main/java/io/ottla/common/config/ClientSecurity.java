@@ -15,50 +15,42 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
 // @formatter:off: as in NodeConfig
-/** Whom the listeners for clients let in, over which connections, and what they may do. */
+/** The TLS, authentication and authorization settings of the client listeners. */
 public record ClientSecurity(
     @Name("ssl.bundle.client")
-    @Doc("TLS for clients: the name of one of Spring Boot's SSL bundles, `spring.ssl.bundle.pem.NAME.*`. Without it "
-        + "clients talk plain HTTP.")
+    @Doc("The name of the Spring Boot SSL bundle (`spring.ssl.bundle.pem.NAME.*`) that enables TLS for clients. If unset, clients use plain HTTP.")
     @Nullable String sslBundle,
     @Name("listener.security.protocol.map") @DefaultValue
-    @Doc("Listeners for clients that differ, `NAME:PLAINTEXT,...`: plain HTTP although there is a bundle, for "
-        + "instance behind a proxy that ends TLS.")
+    @Doc("The client listeners that use plain HTTP even though `ssl.bundle.client` is set, as `NAME:PLAINTEXT,...`; for example, behind a proxy that terminates TLS.")
     List<String> protocols,
     @Name("authentication.mechanisms") @DefaultValue
-    @Doc("How clients log in: `basic` (users and passwords), `bearer` (tokens of an OIDC issuer), `mtls` "
-        + "(certificates that "
-        + "the bundle's trust store knows), or several. Without it nobody has to.")
+    @Doc("The enabled authentication mechanisms, one or more of `basic` (user name and password), `bearer` (tokens from an OIDC issuer) and `mtls` (client certificates that the bundle's trust store trusts). If empty, authentication is disabled.")
     Set<Mechanism> mechanisms,
     @Name("ssl.principal.mapping.rules") @DefaultValue("DEFAULT")
-    @Doc("Who the owner of a client's certificate is, as in Kafka: `RULE:pattern/replacement/[LU],...`; `DEFAULT` is "
-        + "the "
-        + "whole name in the certificate. Whom no rule knows is not let in.")
+    @Doc("Rules that map a client certificate's distinguished name to a user name, in Kafka's syntax: `RULE:pattern/replacement/[LU],...`. `DEFAULT` uses the whole distinguished name. The first matching rule applies. If no rule matches, authentication fails.")
     String certificateRules,
     @Name("allow.anonymous")
-    @Doc("Whether clients may also come without logging in, as `User:ANONYMOUS`; `true` as long as there is no way to "
-        + "log in.")
+    @Doc("Whether clients without credentials are accepted as `User:ANONYMOUS`. Defaults to `true` if `authentication.mechanisms` is empty, and to `false` otherwise.")
     @Nullable Boolean anonymous,
     @Name("authorizer") @DefaultValue("none")
-    @Doc("Who decides what clients may do: `acl` (the access control lists of the cluster), or `none`: all may do "
-        + "everything. The same on all nodes: the one where something happens decides again.")
+    @Doc("How requests are authorized: `acl` enforces the cluster's access control lists (ACLs), and `none` allows every operation. Must be the same on all nodes, because the node that executes a forwarded request authorizes it again.")
     Authorizer authorizer,
     @Name("super.users") @DefaultValue("")
-    @Doc("Who may do everything, whatever the lists say: `User:name;Group:name;...`. The same on all nodes.")
+    @Doc("The principals that may perform every operation regardless of ACLs, as `User:name;Group:name;...`. Must be the same on all nodes.")
     String superUsers,
     @Name("allow.everyone.if.no.acl.found") @DefaultValue("false")
-    @Doc("Whether everybody may use what no access control list is about. The same on all nodes.")
+    @Doc("Whether every principal may access a resource that no ACL covers. Must be the same on all nodes.")
     boolean everyoneWithoutAcl,
     @Valid @Name("") @DefaultValue Issuer issuer) {
 
   /** The OIDC issuer of access tokens. */
   public record Issuer(
       @Name("sasl.oauthbearer.expected.issuer") @DefaultValue("")
-      @Doc("The issuer of access tokens, as they name it.") String name,
+      @Doc("The issuer (`iss` claim) that access tokens must have.") String name,
       @Name("sasl.oauthbearer.expected.audience") @DefaultValue("")
-      @Doc("The audience that access tokens must be for.") String audience,
+      @Doc("The audience (`aud` claim) that access tokens must have.") String audience,
       @Name("sasl.oauthbearer.jwks.endpoint.url")
-      @Doc("Where the issuer publishes its keys.") @Nullable URL keys,
+      @Doc("The URL of the issuer's JSON Web Key Set (JWKS).") @Nullable URL keys,
       @Name("sasl.oauthbearer.jwks.endpoint.ssl.bundle")
       @Doc("The SSL bundle whose trust store verifies the key set's endpoint. By default, the JVM's trust store is "
           + "used.")
@@ -75,54 +67,54 @@ public record ClientSecurity(
 
   // @formatter:on
 
-  /** Who decides what clients may do. */
+  /** The values of the {@code authorizer} setting. */
   public enum Authorizer {
-    /** Nobody. */
+    /** Authorization is disabled, and every operation is allowed. */
     NONE,
-    /** The access control lists of the cluster. */
+    /** The cluster's ACLs are enforced. */
     ACL
   }
 
   private static final String PLAINTEXT = ":PLAINTEXT";
 
-  /** Leaves out what stands between two commas that follow each other. */
+  /** Drops empty list elements. */
   public ClientSecurity {
     protocols = protocols.stream().filter(Objects::nonNull).toList();
     mechanisms = mechanisms.stream().filter(Objects::nonNull).collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether clients of this listener talk TLS. */
+  /** Returns whether the listener uses TLS. */
   public boolean isEncrypted(Listener listener) {
     return sslBundle != null && !protocols.contains(listener.name() + PLAINTEXT);
   }
 
-  /** Whether clients may come without logging in. */
+  /** Returns whether clients without credentials are accepted. */
   public boolean anonymousAllowed() {
     return anonymous == null ? mechanisms.isEmpty() : anonymous;
   }
 
-  /** Makes names of users from names in certificates. */
+  /** Returns the rules that map certificate names to user names. */
   public CertificateNames certificateNames() {
     return new CertificateNames(certificateRules);
   }
 
-  /** Principals that may do everything. */
+  /** Returns the principals in {@code super.users}. */
   public Set<String> superPrincipals() {
     return Arrays.stream(superUsers.split(";")).map(String::strip).filter(one -> !one.isEmpty())
         .collect(Collectors.toUnmodifiableSet());
   }
 
   /**
-   * Checks what belongs together.
+   * Validates the dependencies between the settings.
    *
-   * @param listeners those for clients
-   * @throws ConfigException naming the setting and the remedy
+   * @param listeners the client listeners
+   * @throws ConfigException if the settings are inconsistent; the message names the setting and the remedy
    */
   void check(Collection<Listener> listeners) {
     for (String protocol : protocols) {
       require(listeners.stream().anyMatch(one -> protocol.equals(one.name() + PLAINTEXT)),
           "listener.security.protocol.map=" + protocol
-              + " is not the name of a listener for clients with :PLAINTEXT, such as CLIENT:PLAINTEXT");
+              + " must be the name of a client listener followed by :PLAINTEXT, such as CLIENT:PLAINTEXT");
     }
     for (String principal : superPrincipals()) {
       Principals.problem(principal, "separate them with ';'").ifPresent(problem -> {
@@ -145,17 +137,17 @@ public record ClientSecurity(
       throw new ConfigException("ssl.principal.mapping.rules: " + e.getMessage());
     }
     require(!mechanisms.isEmpty() || anonymousAllowed(),
-        "allow.anonymous=false needs authentication.mechanisms: nobody could come in");
+        "allow.anonymous=false needs authentication.mechanisms: otherwise every request would be rejected");
     require(authorizer == Authorizer.NONE || !mechanisms.isEmpty() || listeners.isEmpty(),
-        "authorizer=acl needs authentication.mechanisms: nobody could be told from others");
+        "authorizer=acl needs authentication.mechanisms: otherwise all clients would be anonymous");
     require(authorizer == Authorizer.NONE || !superPrincipals().isEmpty(),
-        "authorizer=acl needs super.users: nobody could grant anything");
+        "authorizer=acl needs super.users: otherwise no user could create the first ACL");
     if (!mechanisms.isEmpty()) {
       listeners.stream().filter(one -> !isEncrypted(one) && !one.isLoopback()).forEach(
           one -> require(protocols.contains(one.name() + PLAINTEXT), "authentication.mechanisms: passwords and tokens"
-              + " would go over the network in plain text to " + one
+              + " would be sent over the network in plain text to " + one
               + "; set ssl.bundle.client, or, behind a proxy that"
-              + " ends TLS, listener.security.protocol.map=" + one.name() + PLAINTEXT));
+              + " terminates TLS, listener.security.protocol.map=" + one.name() + PLAINTEXT));
     }
   }
 

@@ -1,7 +1,8 @@
 package io.ottla.common.config;
 
 /**
- * The REST proxies for Kafka whose clients a listener serves. They share their paths, and differ in what they answer.
+ * The Kafka REST proxy that a listener is compatible with. The proxies use the same paths but differ in their
+ * responses.
  */
 public enum Dialect {
   /** Confluent's REST Proxy, and Karapace. */

@@ -5,10 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** What a setting means, in one sentence with the unit, for the table in the documentation. */
+/** The description of a setting, including its unit, for the settings table in the documentation. */
 @Target(ElementType.PARAMETER)
 @Retention(RetentionPolicy.RUNTIME)
 @interface Doc {
-  /** The sentence, in Markdown. */
+  /** The description, in Markdown. */
   String value();
 }

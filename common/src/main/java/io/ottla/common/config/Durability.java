@@ -3,27 +3,32 @@ package io.ottla.common.config;
 import java.util.Locale;
 
 /**
- * When a record counts as written with {@code acks=all}. One mode per cluster, because restart classes depend on it.
+ * Defines when a record counts as written for {@code acks=all}. All nodes of a cluster must use the same mode, because
+ * the classification of a broker's restart (whether it may have lost data) depends on the mode.
  */
 public enum Durability {
-  /** Forced to disk on every in-sync replica before the acknowledgement: survives a power cut of all nodes. */
+  /**
+   * Every in-sync replica flushes the record before it is acknowledged. The record survives a power failure of all
+   * nodes.
+   */
   SYNC,
   /**
-   * In the page cache of every in-sync replica; forced every {@code log.flush.interval.ms}: loses up to that on a power
-   * cut of all.
+   * The record is acknowledged once it is in the page cache of every in-sync replica, and is flushed every
+   * {@code log.flush.interval.ms}. A power failure of all nodes loses up to one interval of records.
    */
   INTERVAL,
   /**
-   * In the page cache of every in-sync replica, as Kafka by default: survives process crashes, not a power cut of all.
+   * The record is acknowledged once it is in the page cache of every in-sync replica, as in Kafka by default. It
+   * survives process crashes, but not a power failure of all nodes.
    */
   OS;
 
-  /** Whether an acknowledgement waits for the device. */
+  /** Returns whether an acknowledgement waits for a flush. */
   public boolean forcesBeforeAck() {
     return this == SYNC;
   }
 
-  /** The spelling used in settings and records. */
+  /** Returns the name of this mode as it appears in settings and metadata records. */
   public String settingValue() {
     return name().toLowerCase(Locale.ROOT);
   }

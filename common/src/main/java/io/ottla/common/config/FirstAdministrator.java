@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The user whom a new cluster begins with. There is no default password: without a file there is no such user. */
+/**
+ * Creates the initial {@code admin} user of a new cluster. There is no default password: without a password file, the
+ * user is not created.
+ */
 public final class FirstAdministrator {
   private static final String NAME = "admin";
 
@@ -16,10 +19,10 @@ public final class FirstAdministrator {
   }
 
   /**
-   * The user with the password in a file, or null.
+   * Returns the user with the password from the file, or null if no file is configured or the cluster already exists.
    *
-   * @param formed whether the cluster has begun: then the file does not matter any more
-   * @throws ConfigException when the file is of no use
+   * @param formed whether cluster bootstrap has completed, in which case the file is ignored
+   * @throws ConfigException if the file cannot be read or the password is invalid
    */
   public static @Nullable User of(@Nullable Path passwordFile, boolean formed) {
     if (passwordFile == null || formed) {

@@ -1,8 +1,8 @@
 package io.ottla.common.config;
 
-/** An address, {@code host:port}. */
+/** A network address in the form {@code host:port}. */
 public record HostAndPort(String host, int port) {
-  /** Reads what a setting says. */
+  /** Parses {@code host:port}. */
   public static HostAndPort valueOf(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1) {
@@ -14,7 +14,7 @@ public record HostAndPort(String host, int port) {
         return new HostAndPort(text.substring(0, colon), port);
       }
     } catch (NumberFormatException e) {
-      // told below, with the address that holds it
+      // Reported below, together with the whole address.
     }
     throw new IllegalArgumentException("'" + text + "' has no valid port");
   }

@@ -1,17 +1,17 @@
 package io.ottla.common.config;
 
 /**
- * A named address to bind, or to publish, {@code NAME://host:port}.
+ * A named address to bind or to advertise, in the form {@code NAME://host:port}.
  *
- * @param name CLIENT, INTERNAL, or a {@link Dialect} that more clients talk
+ * @param name CLIENT, INTERNAL, or the name of a {@link Dialect} for an additional client listener
  */
 public record Listener(String name, String host, int port) {
-  /** Where clients talk REST to a broker. */
+  /** The name of the listener on which a broker serves the REST API. */
   public static final String CLIENT = "CLIENT";
-  /** Where nodes talk to each other. */
+  /** The name of the listener for requests between nodes. */
   public static final String INTERNAL = "INTERNAL";
 
-  /** Reads what a setting says. */
+  /** Parses {@code NAME://host:port}. */
   public static Listener valueOf(String text) {
     int scheme = text.indexOf("://");
     if (scheme < 1) {
@@ -21,7 +21,7 @@ public record Listener(String name, String host, int port) {
     return new Listener(text.substring(0, scheme), address.host(), address.port());
   }
 
-  /** Whether only this host can connect, as far as its name tells. */
+  /** Returns whether the host is a loopback address, judging by its text without a DNS lookup. */
   public boolean isLoopback() {
     return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
   }

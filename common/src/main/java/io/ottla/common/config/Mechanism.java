@@ -1,11 +1,11 @@
 package io.ottla.common.config;
 
-/** Ways in which clients say who they are. */
+/** The mechanisms with which clients can authenticate. */
 public enum Mechanism {
-  /** User and password, or an API key, with every request. */
+  /** A user name and password, or an API key, sent with every request. */
   BASIC,
-  /** An access token of an OIDC issuer, or an API key. */
+  /** An access token from an OIDC issuer, or an API key. */
   BEARER,
-  /** A certificate of the client. */
+  /** A client certificate. */
   MTLS
 }

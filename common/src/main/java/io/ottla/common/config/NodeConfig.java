@@ -27,57 +27,47 @@ import org.springframework.boot.context.properties.bind.Name;
 
 // @formatter:off: one component after the other, each with its annotations
 /**
- * All settings of a node: their names, defaults, constraints and meanings. {@link SettingsBinder} makes it from
- * Spring's environment; what is left open is completed here from the other settings, so that every reader sees the
- * value in force.
+ * Defines all settings of a node, with their names, defaults, constraints and descriptions. {@link SettingsBinder}
+ * binds this record from Spring's environment. The constructor derives unset values from other settings, so the
+ * accessors return the effective values.
  *
- * @param hostName this host's name, published in place of 0.0.0.0; no setting
+ * @param hostName this host's name, which is advertised instead of 0.0.0.0; not a setting
  */
 @ConfigurationProperties
 public record NodeConfig(
     @Name("process.roles") @DefaultValue
     @NotEmpty(message = "is missing; set it to controller, broker, or controller,broker")
-    @Doc("Roles of this process: `controller`, `broker`, or `controller,broker`.") Set<Role> roles,
+    @Doc("The roles of this process: `controller`, `broker`, or `controller,broker`.") Set<Role> roles,
     @Name("node.id") @NotNull(message = "is missing; give every node its own number")
     @PositiveOrZero(message = "must be a whole number from 0 to 2147483647")
-    @Doc("Unique id of this node, 0 to 2147483647, across controllers and brokers.") Integer nodeId,
+    @Doc("The id of this node, from 0 to 2147483647. Must be unique across controllers and brokers.") Integer nodeId,
     @Name("cluster.id")
-    @Doc("Id of the cluster; made up at formation when empty, checked against the directory "
-        + "afterwards.")
+    @Doc("The id of the cluster. If unset, an id is generated at cluster bootstrap. Afterwards, the value is checked against the id in the data directory.")
     @Nullable String clusterId,
     @Name("controller.quorum.initial.voters") @DefaultValue
-    @Doc("Controllers that form the cluster, `id@host:port,...` with their INTERNAL addresses; used at "
-        + "formation, and for where these controllers answer. A controller that is not among them, or "
-        + "has none, joins their cluster.")
+    @Doc("The controllers that bootstrap the cluster, as `id@host:port,...` with their INTERNAL addresses. After bootstrap, the list is used to locate these controllers. A controller that is not in the list, or whose list is empty, joins the existing cluster.")
     List<QuorumMember> initialVoters,
     @Name("controller.quorum.bootstrap.servers") @DefaultValue
-    @Doc("INTERNAL addresses of controllers, `host:port,...`; the initial voters when empty. A "
-        + "controller with an empty directory forms no cluster before each of them has answered, and "
-        + "joins theirs if they have one.")
+    @Doc("The INTERNAL addresses of controllers, as `host:port,...`. Defaults to the initial voters. A controller with an empty directory does not bootstrap a cluster until all of these controllers have responded, and joins their cluster if they have one.")
     List<HostAndPort> bootstrap,
     @Name("listeners") @DefaultValue
-    @Doc("Addresses to bind: `CLIENT://host:port` (brokers) and `INTERNAL://host:port`; ports 8082 and "
-        + "9090 on all interfaces when empty. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` "
-        + "serve clients as well, each in its dialect.")
+    @Doc("The addresses to bind: `CLIENT://host:port` (brokers only) and `INTERNAL://host:port`. Defaults to ports 8082 and 9090 on all interfaces. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client listeners that use the dialect of that REST proxy.")
     List<Listener> listeners,
     @Name("advertised.listeners") @DefaultValue
-    @Doc("Addresses others are told to use; the listeners when empty, with this host's name in place "
-        + "of 0.0.0.0.")
+    @Doc("The addresses that are advertised to clients and other nodes. Defaults to `listeners`, with this host's name instead of 0.0.0.0.")
     List<Listener> advertised,
     @Name("management.server.port") @DefaultValue("9091") @PositiveOrZero(message = NOT_A_PORT)
     @Max(value = 65_535, message = NOT_A_PORT)
-    @Doc("Port of the management server (actuator).") int managementPort,
+    @Doc("The port of the management server (Spring Boot Actuator).") int managementPort,
     @Name("management.server.address") @DefaultValue("0.0.0.0")
-    @Doc("Address the management server binds.") String managementHost,
+    @Doc("The address that the management server binds to.") String managementHost,
     @Name("log.dirs") @DefaultValue
-    @Doc("Directories of the partition logs, on disks of their own, separated by commas; `log.dir` "
-        + "when empty.")
+    @Doc("A comma-separated list of directories for the partition logs, each on a separate disk. Defaults to `log.dir`.")
     List<Path> logDirs,
     @Name("log.dir") @DefaultValue("data")
-    @Doc("Directory of the partition logs of a node that has only one.") Path logDir,
+    @Doc("The directory for the partition logs, used if `log.dirs` is empty.") Path logDir,
     @Name("metadata.log.dir")
-    @Doc("Directory of the metadata log (controllers); the folder `metadata` in the first log "
-        + "directory when empty.")
+    @Doc("The directory for a controller's metadata log. Defaults to the `metadata` subdirectory of the first log directory.")
     @Nullable Path metadataDir,
     @Valid @Name("") @DefaultValue MetadataLog metadataLog,
     @Valid @Name("") @DefaultValue BrokerSettings broker,
@@ -93,77 +83,70 @@ public record NodeConfig(
         + "REST API manual.")
     @Nullable Dialect dialect,
     @Name("http.cors.allowed.origins") @DefaultValue
-    @Doc("Web pages from elsewhere that may call the REST API: `https://shop.example,...`, with `STRIMZI=https://...` "
-        + "for those of one listener; none when empty.")
+    @Doc("The origins whose web pages may call the REST API (CORS), as `https://shop.example,...`. An entry such as `STRIMZI=https://...` applies to one listener only. If empty, no cross-origin requests are allowed.")
     List<AllowedOrigin> allowedOrigins,
     @Name("consumer.auto.offset.reset") @DefaultValue("latest")
     @Pattern(regexp = "latest|earliest|none", message = "must be latest, earliest or none")
-    @Doc("Where a consumer begins that does not say it when it is created, and whose group has no offset: "
-        + "`latest`, `earliest` or `none`.")
+    @Doc("Where a consumer starts reading if its group has no committed offset: `latest`, `earliest` or `none`. Applies to consumers that do not specify a value when they are created.")
     String offsetReset,
     @Valid @Name("") @DefaultValue Secrets secrets,
     @Name("bootstrap.admin.password.file")
-    @Doc("File with the password of the user `admin`, who may do everything and whom a new cluster begins with; the "
-        + "same on all controllers. Has no effect on a cluster that exists.")
+    @Doc("A file with the password of `admin`, the initial user of a new cluster, which may perform every operation. Must be the same on all controllers. Has no effect on an existing cluster.")
     @Nullable Path adminPasswordFile,
     @Name("faults.enabled") @DefaultValue("false")
-    @Doc("For tests only: whether this node can be told on its internal listener to lose or delay "
-        + "writes and calls. Refused without `--spring.profiles.active=test`.")
+    @Doc("For tests only. Whether the internal listener accepts fault injection requests, which make this node drop or delay writes and network requests. Requires `--spring.profiles.active=test`.")
     boolean faults,
     @Name(HOST_NAME) @DefaultValue("localhost") String hostName) {
   private static final String NOT_A_PORT = "is not a port";
   private static final Set<String> LISTENERS = Set.of(Listener.CLIENT, Listener.INTERNAL, Dialect.CONFLUENT.name(),
       Dialect.STRIMZI.name(), Dialect.REDPANDA.name());
   private static final String COUNT = "must be between 1 and 2147483647";
-  /** Property that holds what {@code hostName} is. */
+  /** The name of the property that supplies {@code hostName}. */
   public static final String HOST_NAME = "host.name";
 
-  /** Sizes of the metadata log and when it is replaced by a snapshot. */
+  /** The settings for the segments and snapshots of the metadata log. */
   public record MetadataLog(
       @Name("metadata.log.segment.bytes") @DefaultValue("8388608") @Positive(message = COUNT)
-      @Doc("Size at which a segment of the metadata log is closed and the next begun.") int segmentBytes,
+      @Doc("The size in bytes at which the metadata log rolls to a new segment.") int segmentBytes,
       @Name("metadata.log.max.record.bytes.between.snapshots") @DefaultValue("20971520") @Positive(message = COUNT)
-      @Doc("Bytes of metadata log after which a controller writes a snapshot.") int snapshotBytes,
+      @Doc("The number of bytes appended to the metadata log after which a controller writes a snapshot.") int snapshotBytes,
       @Name("metadata.log.max.snapshot.interval.ms") @DefaultValue("3600000") @Positive(message = COUNT)
-      @Doc("Milliseconds after which a controller writes a snapshot, if anything was committed since the "
-          + "last one.")
+      @Doc("The time in milliseconds after which a controller writes a snapshot, if any entry has been committed since the last snapshot.")
       int snapshotMs,
       @Name("metadata.log.retained.entries") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("Entries of the metadata log kept although a snapshot includes them, for controllers that lag "
-          + "a little.")
+      @Doc("The number of metadata log entries that are kept even though a snapshot covers them, so that a slightly lagging controller can catch up from the log.")
       int retainedEntries) {}
 
   /** Settings of the broker role and of broker sessions. */
   public record BrokerSettings(
       @Name("broker.rack")
-      @Doc("Rack of this broker, for placement.") @Nullable String rack,
+      @Doc("The rack of this broker, used for replica placement.") @Nullable String rack,
       @Name("durability") @DefaultValue("sync")
-      @Doc("`sync`: forced to disk before an ack; `interval`: forced every `log.flush.interval.ms`; "
-          + "`os`: left to the operating system. The same on all nodes.")
+      @Doc("When records are flushed to disk (fsync): `sync` flushes before the acknowledgement, `interval` flushes every `log.flush.interval.ms`, and `os` leaves flushing to the operating system. Must be the same on all nodes.")
       Durability durability,
       @Name("log.flush.interval.ms") @DefaultValue("1000") @Positive(message = COUNT)
-      @Doc("With `durability=interval`: milliseconds between forces.") int flushIntervalMs,
+      @Doc("The time in milliseconds between flushes if `durability=interval`.") int flushIntervalMs,
       @Name("broker.heartbeat.interval.ms") @DefaultValue("300") @Positive(message = COUNT)
-      @Doc("Milliseconds between a broker's heartbeats to the active controller.") int heartbeatMs,
+      @Doc("The time in milliseconds between a broker's heartbeats to the active controller.") int heartbeatMs,
       @Name("broker.session.timeout.ms") @DefaultValue("3000") @Positive(message = COUNT)
-      @Doc("A broker not heard of for this long is fenced, milliseconds.") int sessionMs,
+      @Doc("The time in milliseconds without a heartbeat after which a broker is fenced.") int sessionMs,
       @Name("replica.lag.time.max.ms") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("A follower not caught up for this long leaves the ISR, milliseconds.") int replicaLagMs,
+      @Doc("The time in milliseconds after which a follower that has not caught up is removed from the ISR.") int replicaLagMs,
       @Name("replica.fetch.wait.max.ms") @DefaultValue("500") @Positive(message = COUNT)
-      @Doc("How long a leader may hold a follower's fetch while nothing is there, milliseconds.") int fetchWaitMs,
+      @Doc("The maximum time in milliseconds that a leader delays a follower's fetch while there are no new records.") int fetchWaitMs,
       @Name("replica.fetch.max.bytes") @DefaultValue("8388608") @Positive(message = COUNT)
-      @Doc("Bytes of one partition in one answer to a follower.") int fetchMaxBytes,
+      @Doc("The maximum number of bytes per partition in a fetch response to a follower.") int fetchMaxBytes,
       @Name("replica.fetch.response.max.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
-      @Doc("Bytes of one answer to a follower.") int fetchResponseMaxBytes,
+      @Doc("The maximum number of bytes in a fetch response to a follower.") int fetchResponseMaxBytes,
       @Name("log.segment.bytes") @DefaultValue("1073741824") @Positive(message = COUNT)
-      @Doc("Size at which a log segment is closed and the next begun.") int segmentBytes,
+      @Doc("The size in bytes at which a partition log rolls to a new segment.") int segmentBytes,
       @Name("log.index.interval.bytes") @DefaultValue("4096") @Positive(message = COUNT)
-      @Doc("Bytes of records between two entries of the offset index.") int indexIntervalBytes,
+      @Doc("The number of bytes of records between two entries of the offset index.") int indexIntervalBytes,
       @Name("message.max.bytes") @DefaultValue("1048588")
-      @Min(value = TopicConfigs.LEAST_MAX_MESSAGE_BYTES, message = "must be at least {value}: no record fits into less")
-      @Doc("Largest record batch accepted.") int messageMaxBytes,
+      @Min(value = TopicConfigs.LEAST_MAX_MESSAGE_BYTES, message = "must be at least {value}: no record fits into a smaller batch")
+      @Doc("The maximum size of a record batch, in bytes.") int messageMaxBytes,
       @Name("controlled.shutdown.max.wait.ms") @DefaultValue("30000") @Positive(message = COUNT)
-      @Doc("How long a stopping broker waits for its leaderships to move, milliseconds.") int shutdownMaxWaitMs) {
+      @Doc("The maximum time in milliseconds that a broker waits during a controlled shutdown for other brokers to take over its leaderships.") int shutdownMaxWaitMs) {
 
     @AssertTrue(message = "broker.heartbeat.interval.ms must be at most a third of broker.session.timeout.ms")
     boolean isHeartbeatWithinSession() {
@@ -181,19 +164,18 @@ public record NodeConfig(
     }
   }
 
-  /** Timing of the quorum, milliseconds. */
+  /** The timing settings of the Raft quorum, in milliseconds. */
   public record QuorumTiming(
       @Name("controller.quorum.heartbeat.interval.ms") @DefaultValue("50") @Positive(message = COUNT)
-      @Doc("Milliseconds between a Raft leader's heartbeats.") int heartbeatMs,
+      @Doc("The time in milliseconds between a Raft leader's heartbeats.") int heartbeatMs,
       @Name("controller.quorum.election.timeout.min.ms") @DefaultValue("300") @Positive(message = COUNT)
-      @Doc("Lower end of the random election timeout, milliseconds.") int electionMinMs,
+      @Doc("The lower bound of the randomized election timeout, in milliseconds.") int electionMinMs,
       @Name("controller.quorum.election.timeout.max.ms") @DefaultValue("600") @Positive(message = COUNT)
-      @Doc("Upper end (exclusive) of the random election timeout, milliseconds.") int electionMaxMs,
+      @Doc("The exclusive upper bound of the randomized election timeout, in milliseconds.") int electionMaxMs,
       @Name("controller.quorum.check.quorum.window.ms") @DefaultValue("500") @Positive(message = COUNT)
-      @Doc("A leader without answers from a majority for this long steps down, milliseconds.") int checkQuorumMs,
+      @Doc("The time in milliseconds without responses from a majority after which a Raft leader steps down.") int checkQuorumMs,
       @Name("controller.quorum.request.timeout.ms") @DefaultValue("200") @Positive(message = COUNT)
-      @Doc("Time limit of a heartbeat, vote or other short Raft message, milliseconds; entries get more "
-          + "by their size.")
+      @Doc("The timeout in milliseconds for a heartbeat, vote or other short Raft request. Requests with log entries get additional time according to their size.")
       int requestTimeoutMs) {
 
     @AssertTrue(message = "controller.quorum.heartbeat.interval.ms must be at most a fifth of "
@@ -220,24 +202,22 @@ public record NodeConfig(
     }
   }
 
-  /** What a topic gets when it does not say otherwise. */
+  /** The defaults for topics, and the settings for automatic leader rebalancing. */
   public record TopicDefaults(
       @Name("default.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("Replicas of a topic created without a replication factor; never more than there are brokers "
-          + "then.")
+      @Doc("The default replication factor for new topics. It is capped at the number of brokers when the topic is created.")
       int replicationFactor,
       @Name("min.insync.replicas") @DefaultValue("2") @Positive(message = COUNT)
-      @Doc("In-sync replicas that an acks=all write needs, unless the topic says otherwise; never more "
-          + "than the replicas it has.")
+      @Doc("The number of in-sync replicas that a write with acks=all requires, unless the topic overrides it. It is capped at the topic's number of replicas.")
       int minIsr,
       @Name("num.partitions") @DefaultValue("1") @Positive(message = COUNT)
-      @Doc("Partitions of a topic created without a count.") int partitions,
+      @Doc("The default number of partitions for new topics.") int partitions,
       @Name("unclean.leader.election.enable") @DefaultValue("false")
-      @Doc("Whether a replica that may lack acknowledged records may lead when no other can.") boolean uncleanElection,
+      @Doc("Whether a replica that may lack acknowledged records can be elected leader when no other replica is eligible.") boolean uncleanElection,
       @Name("auto.leader.rebalance.enable") @DefaultValue("true")
-      @Doc("Whether leadership returns to the preferred replicas by itself.") boolean leaderRebalance,
+      @Doc("Whether leadership returns to the preferred replicas automatically.") boolean leaderRebalance,
       @Name("leader.imbalance.check.interval.seconds") @DefaultValue("60") @Positive(message = COUNT)
-      @Doc("Seconds between checks of the leadership balance.") int leaderRebalanceSeconds) {
+      @Doc("The time in seconds between checks of the leadership balance.") int leaderRebalanceSeconds) {
 
     @AssertTrue(message = "min.insync.replicas must not exceed default.replication.factor")
     boolean isMinIsrReachable() {
@@ -245,60 +225,53 @@ public record NodeConfig(
     }
   }
 
-  /** How consumer groups are kept. */
+  /** The settings for consumer groups and the offsets topic. */
   public record GroupDefaults(
       @Name("offsets.topic.num.partitions") @DefaultValue("50") @Positive(message = COUNT)
-      @Doc("Partitions of the internal topic that keeps consumer groups, when the first group makes it.")
+      @Doc("The number of partitions of the internal offsets topic, which stores consumer groups. Applies when the topic is created for the first group.")
       int partitions,
       @Name("offsets.topic.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("Replicas of that topic; never more than there are brokers then.") int replicationFactor,
+      @Doc("The replication factor of the offsets topic. It is capped at the number of brokers when the topic is created.") int replicationFactor,
       @Name("offsets.retention.minutes") @DefaultValue("10080") @Positive(message = COUNT)
-      @Doc("Minutes for which the offsets of a consumer group without members are kept.") int retentionMinutes,
+      @Doc("The time in minutes for which the offsets of a consumer group without members are retained.") int retentionMinutes,
       @Name("group.consumer.session.timeout.ms") @DefaultValue("45000") @Positive(message = COUNT)
-      @Doc("Milliseconds of silence after which a consumer's partitions go to others of its group.") int sessionMs,
+      @Doc("The time in milliseconds without a request after which a consumer's partitions are reassigned to other members of its group.") int sessionMs,
       @Name("consumer.instance.timeout.ms") @DefaultValue("300000") @Positive(message = COUNT)
-      @Doc("Milliseconds of silence after which a consumer is removed.") int instanceMs) {}
+      @Doc("The time in milliseconds without a request after which a consumer is removed.") int instanceMs) {}
 
-  /** By what nodes know each other. */
+  /** The settings for authentication and TLS between nodes. */
   public record Secrets(
       @Name("broker.secret.file")
-      @Doc("File with the secret by which all nodes of a cluster know each other, 32 characters or more; during a "
-          + "rotation with a second one on a line of its own. Read again every few seconds. Without it the internal "
-          + "listener is open to everybody who reaches it.")
+      @Doc("A file with the shared secret (at least 32 characters) with which all nodes of a cluster authenticate each other. During a rotation, the file holds a second secret on a separate line. It is reloaded every few seconds. If unset, the internal listener accepts unauthenticated requests.")
       @Nullable Path brokerFile,
       @Name("controller.secret.file")
-      @Doc("File with the secret by which controllers know each other, made like the other one. Controllers need "
-          + "both; brokers must not have it, so that none of them can vote.")
+      @Doc("A file with the shared secret with which controllers authenticate each other, in the same format as `broker.secret.file`. Controllers need both secrets. Brokers must not have this secret, so that they cannot vote.")
       @Nullable Path controllerFile,
       @Name("secret.optional") @DefaultValue("false")
-      @Doc("For a cluster that gets its secrets while it runs: whether this node, which shows its secret, still takes "
-          + "calls of nodes that have none.")
+      @Doc("Whether this node, which has a secret, also accepts requests from nodes without a secret. Use it while adding secrets to a running cluster.")
       boolean optional,
       @Name("ssl.bundle.internal")
-      @Doc("TLS between nodes, beside the secrets: the name of one of Spring Boot's SSL bundles with this node's "
-          + "certificate and the authorities of all nodes' certificates. Without it nodes talk plain HTTP.")
+      @Doc("The name of the Spring Boot SSL bundle that enables TLS between nodes, in addition to the secrets. The bundle holds this node's certificate and the certificate authorities (CAs) of all nodes. If unset, nodes use plain HTTP.")
       @Nullable String sslBundle,
       @Name("ssl.internal.optional") @DefaultValue("false")
-      @Doc("For a cluster that gets TLS between its nodes while it runs: whether this node, which talks TLS, still "
-          + "takes "
-          + "calls without, and calls nodes without that have none.")
+      @Doc("Whether this node, which uses TLS, also accepts plaintext requests and uses plaintext for nodes without TLS. Use it while enabling TLS between the nodes of a running cluster.")
       boolean sslOptional) {}
 
-  /** Limits of the client API. */
+  /** The limits of the REST API. */
   public record HttpLimits(
       @Name("http.max.body.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
-      @Doc("Largest request body accepted from clients, bytes.") int maxBodyBytes,
+      @Doc("The maximum size of a client's request body, in bytes.") int maxBodyBytes,
       @Name("http.max.records") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("Most records in one produce request.") int maxRecords,
+      @Doc("The maximum number of records in a produce request.") int maxRecords,
       @Name("http.max.poll.wait.ms") @DefaultValue("60000") @Positive(message = COUNT)
-      @Doc("Longest wait a reading client may ask for, milliseconds.") int maxPollWaitMs,
+      @Doc("The maximum time in milliseconds that a read request may wait for records.") int maxPollWaitMs,
       @Name("http.produce.timeout.ms") @DefaultValue("30000") @Positive(message = COUNT)
-      @Doc("How long a produce may take before it is answered with an unknown outcome, milliseconds.")
+      @Doc("The time in milliseconds after which a produce request times out with an unknown outcome.")
       int produceTimeoutMs) {}
 
   // @formatter:on
 
-  /** Completes what is left open. */
+  /** Drops empty list elements and derives the values that are not set. */
   public NodeConfig {
     roles = Set.copyOf(given(roles));
     initialVoters = given(initialVoters);
@@ -310,7 +283,7 @@ public record NodeConfig(
     metadataDir = metadataDir == null ? logDirs.getFirst().resolve("metadata") : metadataDir;
   }
 
-  /** Without what stands between two commas that follow each other. */
+  /** Returns the values without the null elements that consecutive commas produce. */
   private static <T> List<T> given(Collection<T> values) {
     return values.stream().filter(Objects::nonNull).toList();
   }
@@ -332,28 +305,27 @@ public record NodeConfig(
     return List.copyOf(all);
   }
 
-  /** Directory of the metadata log, also where it is not set. */
+  /** Returns the directory of the metadata log, or its default if it is not set. */
   @Override
   public Path metadataDir() {
     return Objects.requireNonNull(metadataDir);
   }
 
-  /** Whether this process has the role. */
   public boolean has(Role role) {
     return roles.contains(role);
   }
 
-  /** The address to bind for a listener name. */
+  /** Returns the bind address of the named listener. */
   public Listener listener(String name) {
     return find(listeners, name);
   }
 
-  /** The address others are told for a listener name. */
+  /** Returns the advertised address of the named listener. */
   public Listener advertised(String name) {
     return find(advertised, name);
   }
 
-  /** The addresses where clients are served, and how each of them talks. */
+  /** Returns the client listeners, each with its dialect. */
   public Map<Listener, Dialect> clientListeners() {
     Map<Listener, Dialect> clients = new LinkedHashMap<>();
     Dialect main = dialect == null ? Dialect.CONFLUENT : dialect;
@@ -363,19 +335,22 @@ public record NodeConfig(
   }
 
   /**
-   * Whether the dialect of a client listener was chosen explicitly, by the listener's name or by
+   * Returns whether the dialect of a client listener was chosen explicitly, by the listener's name or by
    * {@code http.api.dialect}.
    */
   public boolean namesDialect(Listener listener) {
     return dialect != null || !listener.name().equals(Listener.CLIENT);
   }
 
-  /** Origins of web pages that may call a listener. */
+  /** Returns the CORS origins that may call the listener. */
   public List<String> allowedOrigins(Listener listener) {
     return allowedOrigins.stream().filter(one -> one.holdsFor(listener)).map(AllowedOrigin::origin).toList();
   }
 
-  /** The address that {@code advertised.listeners} gives to a listener, null when that says nothing about it. */
+  /**
+   * Returns the listener's address from {@code advertised.listeners}, or null if that address is unset or equals the
+   * default.
+   */
   public @Nullable Listener published(Listener listener) {
     Listener advertised = advertised(listener.name());
     return advertised.equals(byDefault(listener, hostName)) ? null : advertised;
@@ -390,7 +365,7 @@ public record NodeConfig(
         () -> new ConfigException("listeners has no " + name + " address; add " + name + "://host:port"));
   }
 
-  /** INTERNAL addresses of controllers that this node asks first. */
+  /** Returns the INTERNAL addresses of the controllers that this node contacts first. */
   public List<Listener> bootstrapServers() {
     return bootstrap.isEmpty()
         ? initialVoters.stream().map(one -> new Listener(Listener.INTERNAL, one.host(), one.port())).toList()
@@ -398,16 +373,17 @@ public record NodeConfig(
   }
 
   /**
-   * Controllers with which this one forms a cluster; none when the initial voters do not name it: then it joins theirs.
+   * Returns the controllers with which this controller bootstraps a cluster. The list is empty if this controller is
+   * not an initial voter, in which case it joins the existing cluster.
    */
   public List<QuorumMember> formingVoters() {
     return initialVoters.stream().anyMatch(voter -> voter.nodeId() == nodeId) ? initialVoters : List.of();
   }
 
   /**
-   * Checks what belongs together; each value for itself is valid already.
+   * Validates the dependencies between settings. The individual values have already been validated.
    *
-   * @throws ConfigException naming the setting and the remedy
+   * @throws ConfigException if the settings are inconsistent; the message names the setting and the remedy
    */
   void check() {
     listener(Listener.INTERNAL);
@@ -433,11 +409,11 @@ public record NodeConfig(
         "a controller needs both controller.secret.file and broker.secret.file, or neither");
     require(!secrets.optional() || secrets.brokerFile() != null,
         "secret.optional=true without a secret; set broker.secret.file");
-    require(secrets.sslBundle() == null || secrets.brokerFile() != null, "ssl.bundle.internal does not tell controllers"
+    require(secrets.sslBundle() == null || secrets.brokerFile() != null, "ssl.bundle.internal does not distinguish controllers"
         + " from brokers; set broker.secret.file, and on controllers controller.secret.file, as well");
     require(secrets.sslBundle() == null || Stream.concat(bootstrapServers().stream(),
         Stream.of(advertised(Listener.INTERNAL))).noneMatch(one -> one.host().contains("_")),
-        "ssl.bundle.internal needs other names of hosts: no certificate holds for one with an underscore");
+        "ssl.bundle.internal needs host names without underscores, because no certificate is valid for such a name");
     require(!secrets.sslOptional() || secrets.sslBundle() != null,
         "ssl.internal.optional=true without TLS; set ssl.bundle.internal");
   }
@@ -460,7 +436,7 @@ public record NodeConfig(
     Set<Path> seen = new HashSet<>();
     for (Path dir : logDirs) {
       require(seen.add(dir.toAbsolutePath().normalize()),
-          "log.dirs names " + dir.normalize() + " twice; each directory belongs on a disk of its own");
+          "log.dirs names " + dir.normalize() + " twice; list each directory once, each on a separate disk");
     }
   }
 

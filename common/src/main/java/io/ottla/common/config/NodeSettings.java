@@ -17,27 +17,30 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Reads a node's settings from Spring's environment: {@code --name=value} arguments, {@code OTTLA_} variables,
- * {@code application.yml}, in this order. A name that is neither a setting nor Spring Boot's own is refused, wherever
- * it is given.
+ * Reads a node's settings from Spring's environment. In order of precedence, the sources are {@code --name=value}
+ * arguments, {@code OTTLA_} environment variables and {@code application.yml}. In every source, a name that is neither
+ * a node setting nor a Spring Boot property is rejected.
  */
 public final class NodeSettings {
   private static final String PREFIX = "OTTLA_";
   private static final List<String> FRAMEWORK = List.of("spring.", "logging.", "server.", "management.",
       "resilience4j.", "debug",
       "trace");
-  /** Variables of the launcher, of the command line and of images, not settings of a node. */
+  /** Environment variables that belong to the launcher, the CLI or the container images, and are not node settings. */
   private static final Set<String> IGNORED_VARIABLES = Set.of("OTTLA_HOME", "OTTLA_OPTS", "OTTLA_SERVER",
       "OTTLA_CONTROLLERS", "OTTLA_DATA_DIR", "OTTLA_TAG", "OTTLA_JVM_OPTS", "OTTLA_USER", "OTTLA_PASSWORD_FILE",
       "OTTLA_TOKEN_FILE", "OTTLA_CA_FILE", "OTTLA_CERT_FILE", "OTTLA_KEY_FILE", "OTTLA_JAVA_HOME", "OTTLA_NO_BUILD",
       "OTTLA_NO_AOT");
-  /** Kubernetes sets such variables, as {@code NAME=value}, for each Service whose name begins with {@code ottla}. */
+  /**
+   * Matches the variables ({@code NAME=value}) that Kubernetes sets for each Service whose name starts with
+   * {@code ottla}.
+   */
   private static final Pattern SERVICE_LINK = Pattern.compile(
       "\\w+_(SERVICE_HOST|SERVICE_PORT(_\\w+)?|PORT_\\d+_(TCP|UDP|SCTP)(_ADDR|_PORT|_PROTO)?)=.*"
           + "|\\w+_PORT=(tcp|udp|sctp)://.*");
   private static final Pattern SETTINGS_FILE = Pattern.compile("[^=]+\\.(properties|ya?ml)");
   private static final Pattern LIST_INDEX = Pattern.compile("(\\[\\d+]|\\.\\d+)$");
-  /** Variables with which a machine tells other programs to talk more. */
+  /** Environment variables that commonly enable verbose output in other programs. They are hidden from Spring Boot. */
   private static final Set<String> NEVER_BOUND = Set.of("DEBUG", "TRACE");
   private static final String PROFILES = "spring.profiles.active";
   private static final String TEST_PROFILE = "test";
@@ -46,9 +49,9 @@ public final class NodeSettings {
   }
 
   /**
-   * The node's configuration, checked.
+   * Returns the node's validated configuration.
    *
-   * @throws ConfigException naming the setting and the remedy
+   * @throws ConfigException if a setting is invalid; the message names the setting and the remedy
    */
   public static NodeConfig read(ConfigurableEnvironment environment) {
     for (PropertySource<?> source : environment.getPropertySources()) {
@@ -59,18 +62,20 @@ public final class NodeSettings {
     NodeConfig config = SettingsBinder.bind(ConfigurationPropertySources.get(environment),
         new PropertySourcesPlaceholdersResolver(environment));
     if (config.faults() && !isTest(environment)) {
-      throw new ConfigException("faults.enabled=true lets every caller of the internal listener make this node lose"
-          + " records; leave it out, or, for a test, add --spring.profiles.active=test");
+      throw new ConfigException("faults.enabled=true lets any caller of the internal listener make this node lose records; remove the setting, or, for a test, add --spring.profiles.active=test");
     }
     return config;
   }
 
-  /** A configuration of these settings alone, for nodes inside another process. */
+  /** Returns a configuration built only from the given settings, for nodes that are embedded in another process. */
   public static NodeConfig read(Map<String, ?> settings) {
     return SettingsBinder.bind(List.of(new MapConfigurationPropertySource(settings)), null);
   }
 
-  /** Said on the command line, where no node inherits it by mistake as from an environment. */
+  /**
+   * Returns whether the test profile is set on the command line. Other sources are ignored, because a node could
+   * inherit an environment variable by mistake.
+   */
   private static boolean isTest(ConfigurableEnvironment environment) {
     PropertySource<?> arguments = environment.getPropertySources()
         .get(CommandLinePropertySource.COMMAND_LINE_PROPERTY_SOURCE_NAME);
@@ -79,10 +84,11 @@ public final class NodeSettings {
   }
 
   /**
-   * The arguments as Spring Boot is to read them: of several for one setting only the last, since Spring would join
-   * them. Checked before anything is started, which takes no time.
+   * Validates the command-line arguments and returns those to pass to Spring Boot. If a setting is given several times,
+   * only the last value is kept, because Spring would join the values. This runs before anything is started, so that an
+   * error is reported immediately.
    *
-   * @throws ConfigException for an unknown name, with the nearest known one
+   * @throws ConfigException if a name is unknown; the message suggests the closest known name
    */
   public static String[] arguments(String... given) {
     Map<String, String> arguments = new LinkedHashMap<>();
@@ -105,10 +111,10 @@ public final class NodeSettings {
   }
 
   /**
-   * The machine's variables as Spring Boot is to read them: {@code OTTLA_} ones without the prefix, and of the others
-   * none that would then be taken for a setting.
+   * Returns the environment variables to pass to Spring Boot. The {@code OTTLA_} prefix is stripped, and variables
+   * without the prefix are removed if Spring would mistake them for a setting.
    *
-   * @throws ConfigException for an unknown {@code OTTLA_} name, with the nearest known one
+   * @throws ConfigException if an {@code OTTLA_} name is unknown; the message suggests the closest known name
    */
   public static Map<String, Object> variables(Map<String, String> machine) {
     Map<String, Object> variables = new HashMap<>(machine);
@@ -140,7 +146,10 @@ public final class NodeSettings {
     }
   }
 
-  /** Whether it is a setting; if not, it is one of Spring Boot's own. */
+  /**
+   * Returns true for a node setting and false for a Spring Boot property. Throws {@link ConfigException} for any other
+   * name.
+   */
   private static boolean requireKnown(String name, Function<Setting, String> spelling, String given,
       List<String> framework) {
     if (isSetting(name)) {

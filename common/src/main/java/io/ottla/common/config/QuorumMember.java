@@ -1,13 +1,11 @@
 package io.ottla.common.config;
 
 /**
- * An initial voter, {@code id@host:port} in {@code controller.quorum.initial.voters}; the address is its INTERNAL
- * listener.
- *
- * @param nodeId the controller's node id
+ * An initial voter, written as {@code id@host:port} in {@code controller.quorum.initial.voters}. The address is the
+ * controller's INTERNAL listener.
  */
 public record QuorumMember(int nodeId, String host, int port) {
-  /** Reads what a setting says. */
+  /** Parses {@code id@host:port}. */
   public static QuorumMember valueOf(String text) {
     int at = text.indexOf('@');
     if (at < 1 || !text.substring(0, at).chars().allMatch(Character::isDigit)) {

@@ -1,6 +1,6 @@
 package io.ottla.common.config;
 
-/** What a process does; {@code process.roles} lists one or both. */
+/** The role of a node. {@code process.roles} lists one or both roles. */
 public enum Role {
   CONTROLLER,
   BROKER

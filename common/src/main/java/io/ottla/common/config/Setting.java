@@ -10,26 +10,29 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
 /**
- * One of the settings that {@link NodeConfig} defines.
+ * Describes one of the settings that {@link NodeConfig} defines.
  *
- * @param name dotted name; as an environment variable {@code OTTLA_} and the name in upper snake case
- * @param defaultValue what holds when it is not given; empty for none
- * @param meaning one sentence with the unit
+ * @param name the dotted name; the environment variable is {@code OTTLA_} followed by this name in upper snake case
+ * @param defaultValue the default value, or an empty string if there is none
+ * @param meaning the description, including the unit
  */
 public record Setting(String name, String defaultValue, String meaning) {
   private static final List<Setting> ALL = definedBy(NodeConfig.class).toList();
 
-  /** All settings in the order of the documentation. */
+  /** Returns all settings in the order in which the documentation lists them. */
   public static List<Setting> all() {
     return ALL;
   }
 
-  /** The environment variable of this setting. */
+  /** Returns the name of the environment variable for this setting. */
   public String environmentName() {
     return "OTTLA_" + name.replace('.', '_').toUpperCase(Locale.ROOT);
   }
 
-  /** A component without documentation is a group of settings. */
+  /**
+   * Returns the settings that a record defines. A component of record type without {@link Doc} is a nested group of
+   * settings.
+   */
   private static Stream<Setting> definedBy(Class<?> properties) {
     Parameter[] components = properties.getDeclaredConstructors()[0].getParameters();
     return Arrays.stream(components).flatMap(component -> {

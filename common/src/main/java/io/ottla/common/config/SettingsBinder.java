@@ -28,9 +28,13 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.core.convert.ConversionFailedException;
 
-/** Binds and validates a {@link NodeConfig}, and says in an operator's words what is wrong. */
+/**
+ * Binds and validates a {@link NodeConfig}, and translates binding and validation errors into messages for operators.
+ */
 final class SettingsBinder implements BindHandler {
-  /** Elements of lists; Spring's own reading of a path would look for it among the classes first. */
+  /**
+   * The parsers for list elements. Paths need one because Spring's own conversion would search the class path first.
+   */
   private static final Map<Class<?>, Function<String, Object>> ELEMENTS = Map.of(Path.class, Path::of, Role.class,
       text -> Role.valueOf(text.toUpperCase(Locale.ROOT)), Mechanism.class,
       text -> Mechanism.valueOf(text.toUpperCase(Locale.ROOT)), Listener.class, Listener::valueOf, QuorumMember.class,
@@ -40,7 +44,7 @@ final class SettingsBinder implements BindHandler {
       "must be true or false", Durability.class,
       "must be sync, interval or os", Dialect.class, "must be confluent, strimzi or redpanda", Role.class,
       "is not a role; use controller, broker, or both", Mechanism.class,
-      "is not a way to log in; use basic, bearer or mtls, or several",
+      "is not an authentication mechanism; use basic, bearer or mtls, or several",
       ClientSecurity.Authorizer.class, "must be acl or none", URL.class, "is not a URL");
   private static final Pattern WHOLE_NUMBER = Pattern.compile("[+-]?\\d+");
   private static final Validator VALIDATOR = Validation.byDefaultProvider().configure()
@@ -50,7 +54,7 @@ final class SettingsBinder implements BindHandler {
   }
 
   /**
-   * @throws ConfigException naming the settings that are wrong, and the remedy
+   * @throws ConfigException if settings are invalid; the message names the settings and the remedy
    */
   static NodeConfig bind(Iterable<ConfigurationPropertySource> sources, @Nullable PlaceholdersResolver placeholders) {
     NodeConfig config;
@@ -78,7 +82,10 @@ final class SettingsBinder implements BindHandler {
     }));
   }
 
-  /** A blank value counts as not given. Spring would also take "yes" for true, and "0x10" or "1 6" for 16. */
+  /**
+   * Treats a blank value as unset, and rejects the lenient forms that Spring would accept, such as "yes" for true and
+   * "0x10" or "1 6" for 16.
+   */
   @Override
   public @Nullable Object onSuccess(ConfigurationPropertyName name, Bindable<?> target, BindContext context,
       Object result) {
@@ -105,7 +112,7 @@ final class SettingsBinder implements BindHandler {
     return text(context) instanceof String text && text.isBlank();
   }
 
-  /** As it is given; null when it refers to other properties. */
+  /** Returns the raw value, or null if it contains a placeholder that refers to another property. */
   private static @Nullable Object text(BindContext context) {
     Object value = context.getConfigurationProperty() == null ? null : context.getConfigurationProperty().getValue();
     return value instanceof String text && text.contains("${") ? null : value;
@@ -127,7 +134,10 @@ final class SettingsBinder implements BindHandler {
     return failure.getCause() == null ? String.valueOf(failure.getMessage()) : rootMessage(failure.getCause());
   }
 
-  /** A relation between settings names them itself. */
+  /**
+   * Describes a constraint violation. The message of a constraint on several settings already names them and is
+   * returned unchanged.
+   */
   private static String describe(ConstraintViolation<NodeConfig> violation) {
     String property = "";
     for (Node node : violation.getPropertyPath()) {

@@ -1,4 +1,4 @@
-/** A node's settings, read once at start and validated together. */
+/** A node's settings, which are read once at start-up and validated together. */
 @NullMarked
 package io.ottla.common.config;
 

@@ -10,23 +10,25 @@ import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a failed operation on a file says about the disk under it. A force is not to be judged: whatever the reason, a
- * failed one leaves it unknown what has reached the disk.
+ * Classifies the cause of a failed file operation. Do not classify a failed flush: whatever its cause, it is unknown
+ * which data has reached the disk.
  */
 public enum DiskTrouble {
-  /** The device or the quota is full. What is there is intact, and there may be room again. */
+  /**
+   * The device is full or the disk quota is exceeded. Existing data is intact, and space may become available again.
+   */
   NO_ROOM,
   /**
-   * The process or the machine is out of file descriptors or memory. Nothing is known against the disk, and the same
-   * may work in a moment.
+   * The process or the machine is out of file descriptors or memory. There is no evidence of a disk failure, and a
+   * retry may succeed.
    */
   NO_RESOURCES,
-  /** The disk did not do what it was told. */
+  /** The disk has failed. */
   BROKEN;
 
   /**
-   * As the C library says it, glibc's words and musl's. Nodes are started with English messages
-   * ({@code LC_ALL=C.UTF-8}).
+   * The error messages of the C library, in the wording of glibc and musl. Nodes are started with
+   * {@code LC_ALL=C.UTF-8}, so the messages are in English.
    */
   private static final List<String> NO_ROOM_WORDS = List.of("no space left", "quota exceeded");
   private static final List<String> NO_RESOURCES_WORDS = List.of("too many open files", "no file descriptors available",
@@ -35,16 +37,16 @@ public enum DiskTrouble {
   private static final long SCARCE_BYTES = 1024 * 1024;
 
   /**
-   * Judges a failure to open, create or write a file.
+   * Classifies a failure to open, create or write a file.
    *
-   * @param place a file or directory on the same device, which is asked for its room when the message is in another
-   *     language
+   * @param place a file or directory on the same device, whose free space is checked if the message is not recognized,
+   *     for example because it is in another language
    */
   public static DiskTrouble of(IOException failure, Path place) {
     return of(failure, () -> isFull(place), DiskTrouble::opensNothing);
   }
 
-  /** The same; asks only about what the message does not say. */
+  /** Classifies a failure. The suppliers are called only if the message is not recognized. */
   static DiskTrouble of(IOException failure, BooleanSupplier full, BooleanSupplier starved) {
     String words = words(failure);
     if (NO_ROOM_WORDS.stream().anyMatch(words::contains)) {
@@ -55,13 +57,13 @@ public enum DiskTrouble {
     }
     boolean anything = failure.getClass() == IOException.class || failure.getClass() == FileSystemException.class;
     if (!anything) {
-      return BROKEN; // a more special exception says itself what is wrong
+      return BROKEN; // A more specific exception type already identifies the cause.
     }
     return full.getAsBoolean() ? NO_ROOM : starved.getAsBoolean() ? NO_RESOURCES : BROKEN;
   }
 
   private static String words(IOException failure) {
-    // The message of the others begins with the file's name, which may say anything.
+    // The message of a FileSystemException starts with the file name, which could contain any of the phrases.
     String said = failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
     return String.valueOf(said).toLowerCase(Locale.ROOT);
   }

@@ -1,4 +1,7 @@
-/** What controllers and brokers both know about disks: what a failure means. */
+/**
+ * Disk utilities shared by controllers and brokers: the I/O threads of a log directory and the classification of disk
+ * errors.
+ */
 @NullMarked
 package io.ottla.common.disk;
 

@@ -1,25 +1,24 @@
 package io.ottla.common.fault;
 
 /**
- * What happens to this node's calls of one peer. A cut of everything from one node to another needs a rule at both: one
- * loses its requests, the other the answers to its own.
+ * The network faults injected into this node's requests to one peer. To block all traffic from one node to another,
+ * both nodes need a rule: the sender drops its requests, and the receiver drops the responses to its own requests.
  *
- * @param peer {@code host:port} of the peer's internal listener as this node calls it, or {@code *} for all that have
- *     no rule of their own
- * @param dropRequests whether requests are lost on the way
- * @param dropAnswers whether answers are lost on the way back: the peer has acted
- * @param delayRequestsMs how much later requests arrive, milliseconds
- * @param delayAnswersMs how much later answers arrive, milliseconds
+ * @param peer the {@code host:port} that this node uses for the peer's internal listener, or {@code *} for all peers
+ *     without a specific rule
+ * @param dropRequests whether requests are dropped
+ * @param dropAnswers whether responses are dropped after the peer has processed the request
+ * @param delayRequestsMs the delay added to requests, in milliseconds
+ * @param delayAnswersMs the delay added to responses, in milliseconds
  */
 public record CallFaults(String peer, boolean dropRequests, boolean dropAnswers, long delayRequestsMs,
     long delayAnswersMs) {
-  /** The peer of a rule for all others. */
+  /** The wildcard peer, which matches all peers without a specific rule. */
   public static final String EVERYONE = "*";
-  /** A network as it should be. */
+  /** No network faults. */
   public static final CallFaults NONE = new CallFaults(EVERYONE, false, false, 0, 0);
   private static final long MOST_DELAY_MS = 60_000;
 
-  /** Checks the delays. */
   public CallFaults {
     if (peer == null || peer.isEmpty()) {
       throw new IllegalArgumentException("peer must be host:port, or *");

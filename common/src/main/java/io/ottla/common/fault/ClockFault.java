@@ -1,11 +1,11 @@
 package io.ottla.common.fault;
 
 /**
- * What a node's wall clock does wrong.
+ * The skew injected into a node's wall clock.
  *
- * @param aheadMs how far it is ahead, negative if it is behind
+ * @param aheadMs how far the clock is ahead, in milliseconds; negative if it is behind
  */
 public record ClockFault(long aheadMs) {
-  /** A clock as it should be. */
+  /** No clock skew. */
   public static final ClockFault NONE = new ClockFault(0);
 }

@@ -10,11 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The faults in force in one node. The adapters of storage and of calls between nodes ask it before they act. Whether
- * it can ever say anything but "no fault" is decided when the node starts and never again. Any thread.
+ * The faults that are currently injected into one node. The storage and network adapters consult this object before
+ * each operation. Fault injection is enabled or disabled at start-up and cannot be changed later. This class is
+ * thread-safe.
  */
 public final class NodeFaults {
-  /** Of every node that was not started for a test: nothing can be switched on. */
+  /** The instance for nodes that were not started for a test. It does not allow any fault to be injected. */
   public static final NodeFaults OFF = new NodeFaults(false);
   private static final Logger LOG = LoggerFactory.getLogger(NodeFaults.class);
 
@@ -31,49 +32,48 @@ public final class NodeFaults {
   }
 
   /**
-   * The faults of a node, none of them in force yet.
+   * Returns an instance with no active faults.
    *
-   * @param enabled the setting {@code faults.enabled}
+   * @param enabled the value of the setting {@code faults.enabled}
    */
   public static NodeFaults of(boolean enabled) {
     if (!enabled) {
       return OFF;
     }
-    LOG.warn("event=faults_enabled remedy=\"this node loses records and calls when told to, by anyone who reaches its"
-        + " internal listener; for tests only: start it without faults.enabled\"");
+    LOG.warn("event=faults_enabled remedy=\"any client that can reach the internal listener can make this node drop records and requests; unless this is a test, restart the node without faults.enabled\"");
     return new NodeFaults(true);
   }
 
-  /** Whether faults can be switched on here. */
+  /** Returns whether faults can be injected into this node. */
   public boolean isEnabled() {
     return enabled;
   }
 
-  /** What the disk does wrong now. */
+  /** Returns the current storage faults. */
   public StorageFaults storage() {
     return storage;
   }
 
-  /** Rules for calls by peer, in no order. */
+  /** Returns the current network fault rules, in no particular order. */
   public List<CallFaults> calls() {
     return List.copyOf(calls.values());
   }
 
-  /** What happens now to calls of a peer. */
+  /** Returns the faults that currently apply to requests to the peer. */
   public CallFaults callsTo(String peer) {
     Map<String, CallFaults> rules = calls;
     CallFaults own = rules.get(peer);
     return own != null ? own : rules.getOrDefault(CallFaults.EVERYONE, CallFaults.NONE);
   }
 
-  /** From now on the disk does this. */
+  /** Replaces the storage faults. */
   public void storage(StorageFaults faults) {
     requireEnabled();
     storage = faults;
     LOG.warn("event=storage_faults {}", faults);
   }
 
-  /** From now on this happens to calls, and to no others. */
+  /** Replaces all network fault rules. */
   public void calls(List<CallFaults> rules) {
     requireEnabled();
     Map<String, CallFaults> byPeer = new HashMap<>();
@@ -82,19 +82,19 @@ public final class NodeFaults {
     LOG.warn("event=call_faults {}", rules);
   }
 
-  /** What the wall clock does wrong now. */
+  /** Returns the current clock skew. */
   public ClockFault clock() {
     return clock;
   }
 
-  /** From now on the wall clock is wrong by so much. */
+  /** Sets the clock skew. */
   public void clock(ClockFault fault) {
     requireEnabled();
     clock = fault;
     LOG.warn("event=clock_fault {}", fault);
   }
 
-  /** What the wall clock says, milliseconds since 1970. */
+  /** Returns the wall-clock time, including the injected skew, in milliseconds since the epoch. */
   public long wallMs() {
     return System.currentTimeMillis() + clock.aheadMs();
   }
@@ -105,14 +105,14 @@ public final class NodeFaults {
     }
   }
 
-  /** Delays or fails a force that is about to happen. */
+  /** Delays or fails the flush that is about to run, according to the current storage faults. */
   public void beforeForce() throws IOException {
     StorageFaults now = storage;
     if (now.forceDelayMs() > 0) {
       pause(now.forceDelayMs());
     }
     if (storage.failForces()) {
-      throw new IOException("the device does not answer (fault)");
+      throw new IOException("the device does not respond (injected fault)");
     }
   }
 
@@ -149,7 +149,7 @@ public final class NodeFaults {
     try {
       Thread.sleep(milliseconds);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // a disk would not care either; the caller sees to it later
+      Thread.currentThread().interrupt(); // Like real disk I/O, do not throw; the caller handles the interrupt later.
     }
   }
 }

@@ -4,31 +4,30 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node's disk does wrong.
+ * The faults injected into a node's storage.
  *
- * @param dropUnforced whether a SIGKILL loses what was written and not forced since this was switched on, as a power
- *     cut would
- * @param writeBackPercent with dropUnforced: how often a write brings a part of what is unforced to the disk after all,
- *     in any order, as an operating system may at any time
- * @param forceDelayMs how much longer each force takes, milliseconds
- * @param failForces whether forces fail
- * @param full whether there is no room for more
+ * @param dropUnforced whether a SIGKILL simulates a power failure by losing the unflushed data that was written since
+ *     this fault was enabled
+ * @param writeBackPercent with {@code dropUnforced}, the percentage of writes that also persist part of the unflushed
+ *     data, in any order, as the operating system's write-back may do at any time
+ * @param forceDelayMs the delay added to each flush, in milliseconds
+ * @param failForces whether flushes fail
+ * @param full whether the disk is full
  * @param hungDirectory the id of a broker's log directory in which writes block until this fault is cleared, as on a
  *     frozen file system
  */
 public record StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
     boolean full, @Nullable UUID hungDirectory) {
-  /** A disk as it should be. */
+  /** No storage faults. */
   public static final StorageFaults NONE = new StorageFaults(false, 0, 0, false, false);
   private static final long MOST_DELAY_MS = 60_000;
 
-  /** Faults without a hung directory. */
+  /** Creates faults without a hung directory. */
   public StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
       boolean full) {
     this(dropUnforced, writeBackPercent, forceDelayMs, failForces, full, null);
   }
 
-  /** Checks the numbers. */
   public StorageFaults {
     if (forceDelayMs < 0 || forceDelayMs > MOST_DELAY_MS) {
       throw new IllegalArgumentException("forceDelayMs must be between 0 and " + MOST_DELAY_MS);

@@ -1,4 +1,4 @@
-/** Faults a node commits when a test tells it to. Off unless the settings say otherwise. */
+/** Fault injection for tests. It is disabled unless {@code faults.enabled} is set. */
 @NullMarked
 package io.ottla.common.fault;
 

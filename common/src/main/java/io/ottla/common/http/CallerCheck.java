@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets calls of nodes of this cluster pass, and refuses others without telling them why. Any thread. */
+/**
+ * The authentication filter of the internal server. It admits requests from nodes of this cluster, and rejects all
+ * other requests without revealing the reason. This class is thread-safe.
+ */
 final class CallerCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CallerCheck.class);
   private static final String CALL = "io.ottla.call";
   private static final String CHECK = "io.ottla.check";
-  /** Between controllers; brokers and tools may only look there. */
+  /** The path prefix for requests between controllers. Brokers and tools may only send GET requests to these paths. */
   private static final String RAFT = "/raft/";
   /** Backups read it with either secret. Resetting or restoring users needs the controllers' secret. */
   private static final String CREDENTIALS = "/cluster/v1/credentials";
@@ -45,7 +48,10 @@ final class CallerCheck {
     return Objects.requireNonNull(refused.get(reason)).sum();
   }
 
-  /** The response through which the call is to be answered, or null when it was answered here. */
+  /**
+   * Authenticates a request. Returns the response object that the handler must use, or null if this method has already
+   * responded.
+   */
   @Nullable
   HttpServletResponse admit(HttpServletRequest request, HttpServletResponse response) throws RefusedCallerException {
     if (!credentials.present()) {
@@ -66,8 +72,7 @@ final class CallerCheck {
     }
     if (shown == null && !credentials.required()) {
       if (credentials.isNews("open " + request.getRemoteAddr())) {
-        LOG.warn("event=node_without_secret peer={} remedy=\"when this is said no more, all nodes have their secrets:"
-            + " start them again without secret.optional\"", request.getRemoteAddr());
+        LOG.warn("event=node_without_secret peer={} remedy=\"when this warning stops, all nodes have their secrets; then restart them without secret.optional\"", request.getRemoteAddr());
       }
       return response;
     }
@@ -90,21 +95,21 @@ final class CallerCheck {
     return request.getAttribute(CALL) != null;
   }
 
-  /** Refuses a body that is not the one the caller signed. */
+  /** Rejects a body that does not match the request's signature. */
   static void requireSigned(HttpServletRequest request, byte[] body) throws RefusedCallerException {
     if (request.getAttribute(CALL) instanceof ServedSessions.Call call) {
       call.requireBody(body);
     }
   }
 
-  /** Signs the answer, if the caller signed the request. */
+  /** Signs the response if the request was signed. */
   static void sign(HttpServletResponse response, byte[] body) {
     if (response instanceof SignedResponse signed) {
       signed.sign(body);
     }
   }
 
-  /** Who the caller is by its certificate. */
+  /** Returns the caller's identity according to its certificate. */
   static CertifiedNode certified(HttpServletRequest request) {
     return request.getAttribute(CHECK) instanceof CallerCheck check
         && request.getAttribute("jakarta.servlet.request.X509Certificate") instanceof X509Certificate[] chain
@@ -116,7 +121,7 @@ final class CallerCheck {
     return CertifiedNode.of(certificate, why -> {
       Objects.requireNonNull(refused.get(Refusal.CERTIFICATE)).increment();
       if (credentials.isNews("certificate " + peer)) {
-        LOG.warn("event=node_auth_refused peer={} reason={} remedy=\"give each node a certificate of its own: {}\"",
+        LOG.warn("event=node_auth_refused peer={} reason={} remedy=\"give each node its own certificate: {}\"",
             peer,
             Refusal.CERTIFICATE, why);
       }
@@ -143,7 +148,7 @@ final class CallerCheck {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** Carries the proof that this node gave the answer. */
+  /** A response that carries this node's signature. */
   private static final class SignedResponse extends HttpServletResponseWrapper {
     private final ServedSessions.Call call;
     private boolean signed;
@@ -158,7 +163,7 @@ final class CallerCheck {
       signed = true;
     }
 
-    /** What is written piece by piece is not kept for a signature: batches have checksums of their own. */
+    /** A streamed body is not buffered, so the signature does not cover it. Record batches have their own checksums. */
     @Override
     public ServletOutputStream getOutputStream() throws IOException {
       if (!signed) {

@@ -12,16 +12,17 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Who the caller is by its certificate, which can name the node as {@code ottla://CLUSTER/ROLE/ID}, once for each of
- * its roles.
+ * The identity of a calling node according to its certificate. A certificate can name the node as
+ * {@code ottla://CLUSTER/ROLE/ID}, once for each of the node's roles.
  *
- * @param names of that form; empty for a certificate, or a caller without one, that may speak for any node
- * @param refused told of each refusal
+ * @param names the names of that form; empty if the certificate has none or the caller has no certificate, in which
+ *     case the caller may act as any node
+ * @param refused called with the reason for each rejection
  */
 public record CertifiedNode(List<String> names, Consumer<String> refused) {
   static final CertifiedNode ANY = new CertifiedNode(List.of(), _ -> {});
   private static final String SCHEME = "ottla://";
-  /** Of a URI among a certificate's alternative names (RFC 5280, GeneralName). */
+  /** The type of a URI entry in a certificate's subject alternative names (RFC 5280, GeneralName). */
   private static final Integer URI = 6;
 
   static CertifiedNode of(X509Certificate certificate, Consumer<String> refused) {
@@ -35,9 +36,9 @@ public record CertifiedNode(List<String> names, Consumer<String> refused) {
   }
 
   /**
-   * Refuses a call in which the caller says that it is another node.
+   * Rejects a request whose caller claims to be a node that its certificate does not name.
    *
-   * @throws OttlaException NOT_AUTHORIZED, naming both
+   * @throws OttlaException NOT_AUTHORIZED, with the claimed and the certified names
    */
   public void require(String clusterId, Role role, int nodeId) {
     String said = start(clusterId, role) + nodeId;
@@ -45,7 +46,8 @@ public record CertifiedNode(List<String> names, Consumer<String> refused) {
   }
 
   /**
-   * Refuses a call that only nodes of this role may pass on for each other.
+   * Rejects the request unless the certificate permits the given role. Used for requests that nodes of this role may
+   * forward on behalf of each other.
    *
    * @throws OttlaException NOT_AUTHORIZED
    */
@@ -60,7 +62,7 @@ public record CertifiedNode(List<String> names, Consumer<String> refused) {
 
   private void require(boolean certified, String said) {
     if (!names.isEmpty() && !certified) {
-      String reason = "the caller says that it is " + said + ", its certificate is for " + String.join(", ", names);
+      String reason = "the caller claims to be " + said + ", but its certificate is for " + String.join(", ", names);
       refused.accept(reason);
       throw new OttlaException(ErrorCode.NOT_AUTHORIZED, reason);
     }

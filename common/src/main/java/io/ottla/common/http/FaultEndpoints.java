@@ -12,30 +12,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /faults/v1/...} on the internal server, for tests: what a node does wrong is read and set there. The routes
- * exist only on a node that was started with {@code faults.enabled}; elsewhere they are as unknown as any other path.
+ * The {@code /faults/v1/...} endpoints of the internal server, with which tests read and set a node's injected faults.
+ * The routes exist only on a node that was started with {@code faults.enabled}; other nodes treat them like any unknown
+ * path.
  */
 public final class FaultEndpoints {
-  /** GET: what is in force. */
+  /** GET returns the current faults. */
   public static final String STATUS = "/faults/v1/status";
-  /** POST of {@link StorageFaults}: what the disk does from now on. */
+  /** POST with a {@link StorageFaults} body replaces the storage faults. */
   public static final String STORAGE = "/faults/v1/storage";
-  /** POST of {@link Calls}: what happens to calls of peers from now on; rules that are not in it end. */
+  /** POST with a {@link Calls} body replaces all network fault rules. */
   public static final String CALLS = "/faults/v1/calls";
-  /** POST of {@link ClockFault}: how wrong the wall clock is from now on. */
+  /** POST with a {@link ClockFault} body sets the clock skew. */
   public static final String CLOCK = "/faults/v1/clock";
   private static final int MAX_BYTES = 64 * 1024;
 
   private FaultEndpoints() {
   }
 
-  /** What is in force. */
+  /** The response body of all fault endpoints: the node's current faults. */
   public record Status(StorageFaults storage, List<CallFaults> calls, ClockFault clock) {}
 
-  /** All rules for calls. */
+  /** The request body with the complete list of network fault rules. */
   public record Calls(List<CallFaults> rules) {}
 
-  /** Makes a node's faults, with their routes if the settings allow them. */
+  /** Creates the node's {@link NodeFaults} and, if fault injection is enabled, adds the routes. */
   public static NodeFaults install(boolean enabled, InternalServer server) {
     NodeFaults faults = NodeFaults.of(enabled);
     if (faults.isEnabled()) {
@@ -58,14 +59,17 @@ public final class FaultEndpoints {
     return new Status(faults.storage(), faults.calls(), faults.clock());
   }
 
-  /** What a record refuses is wrapped by the JSON reader, and refused here as malformed. */
+  /**
+   * Parses the body. The JSON reader wraps validation errors from a record's constructor, so they are rejected as a
+   * malformed body.
+   */
   private static <T> T body(HttpServletRequest request, Class<T> type) throws IOException {
     return InternalExchange.json(request, MAX_BYTES, type);
   }
 
   private static List<CallFaults> rules(@Nullable List<CallFaults> given) {
     if (given == null) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "rules are missing; send {\"rules\": []} to end all");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "rules are missing; send {\"rules\": []} to remove all rules");
     }
     return given;
   }

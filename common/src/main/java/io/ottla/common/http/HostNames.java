@@ -7,25 +7,28 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.transport.NameResolverProvider;
 
 /**
- * How names of other nodes become addresses. A restarted pod or container keeps its name and gets another address, so
- * an answer is believed for a second, whatever it says itself: Docker says ten minutes, and the JDK keeps it for thirty
- * seconds.
+ * Configures DNS resolution for the names of other nodes. A restarted pod or container keeps its name but gets a new
+ * address, so results are cached for at most one second, regardless of their TTL. By default, Docker's DNS returns a
+ * TTL of ten minutes and the JDK caches for 30 seconds.
  */
 public final class HostNames {
   private static final int BELIEVED_S = 1;
-  /** For all connections of {@link PeerClient}. */
+  /** The resolver for all connections of {@link PeerClient}. */
   static final AddressResolverGroup<?> RESOLVER = resolution().build()
       .newNameResolverGroup(LoopResources.create("names", 1, true), LoopResources.DEFAULT_NATIVE);
 
   private HostNames() {
   }
 
-  /** By the servers that the system names. */
+  /** Returns a resolver configuration that uses the system's name servers. */
   static NameResolverProvider.NameResolverSpec resolution() {
     return NameResolverProvider.builder().cacheMaxTimeToLive(Duration.ofSeconds(BELIEVED_S));
   }
 
-  /** For everything else in this process; to be called before the JDK resolves its first name. */
+  /**
+   * Limits the JDK's DNS cache, which the rest of this process uses. Must be called before the JDK resolves its first
+   * name.
+   */
   public static void expireSoon() {
     Security.setProperty("networkaddress.cache.ttl", Integer.toString(BELIEVED_S));
     Security.setProperty("networkaddress.cache.negative.ttl", Integer.toString(BELIEVED_S));

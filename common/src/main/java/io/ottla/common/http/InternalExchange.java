@@ -14,30 +14,32 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reading and writing the bodies of internal calls. */
+/** Helpers for reading request bodies and writing responses on the internal server. */
 public final class InternalExchange {
   private InternalExchange() {
   }
 
-  /** Whether the caller has proven that it knows a secret. */
+  /** Returns whether the caller has authenticated with a shared secret. */
   public static boolean isSigned(HttpServletRequest request) {
     return CallerCheck.isSigned(request);
   }
 
-  /** Who the caller is by its certificate. */
+  /** Returns the caller's identity according to its certificate. */
   public static CertifiedNode certified(HttpServletRequest request) {
     return CallerCheck.certified(request);
   }
 
-  /** The whole body, when it is small or others bound its memory. */
+  /**
+   * Reads the whole body without reserving memory. Use it for small bodies, or if their memory is limited elsewhere.
+   */
   public static byte[] body(HttpServletRequest request, int maxBytes) throws IOException {
     return body(request, maxBytes, HeldMemory.unlimited());
   }
 
   /**
-   * The whole body.
+   * Reserves memory for the body and reads all of it.
    *
-   * @throws OttlaException BUSY when there is no memory for it; nothing of it was read
+   * @throws OttlaException BUSY if the memory cannot be reserved, in which case nothing has been read
    */
   public static byte[] body(HttpServletRequest request, int maxBytes, HeldMemory memory) throws IOException {
     long length = request.getContentLengthLong();
@@ -62,12 +64,12 @@ public final class InternalExchange {
     return body;
   }
 
-  /** The body as a wire record; malformed JSON is refused as INVALID_REQUEST. */
+  /** Reads the body as a wire message. Malformed JSON is rejected with INVALID_REQUEST. */
   public static <T> T json(HttpServletRequest request, int maxBytes, Class<T> type) throws IOException {
     return json(body(request, maxBytes), type);
   }
 
-  /** As the other form, of a body that was read. */
+  /** Parses a body that has already been read. Malformed JSON is rejected with INVALID_REQUEST. */
   public static <T> T json(byte[] body, Class<T> type) {
     try {
       return WireJson.read(body, type);
@@ -77,17 +79,17 @@ public final class InternalExchange {
     }
   }
 
-  /** Answers 200 with a JSON body. */
+  /** Responds with status 200 and the value as JSON. */
   public static void reply(HttpServletResponse response, Object value) throws IOException {
     reply(response, WireJson.write(value));
   }
 
-  /** Answers 200 with JSON. */
+  /** Responds with status 200 and already encoded JSON. */
   public static void reply(HttpServletResponse response, byte[] json) throws IOException {
     write(response, 200, "application/json", json);
   }
 
-  /** Answers 200 and writes the head of a frame; the caller writes the payload, if any. */
+  /** Responds with status 200 and writes the header of a frame. The caller writes the payload, if any. */
   public static void startFrame(HttpServletResponse response, byte[] head, long payloadLength) throws IOException {
     response.setStatus(200);
     response.setContentType(BinaryFrame.MEDIA_TYPE);
@@ -95,11 +97,11 @@ public final class InternalExchange {
     response.getOutputStream().write(head);
   }
 
-  /** Refuses. */
+  /** Sends an error response. */
   public static void refuse(HttpServletResponse response, ErrorCode code, String message,
       @Nullable LeaderAddress leader)
       throws IOException {
-    // 401 and 403 are said of the calling node, not of the client for whom it calls.
+    // Statuses 401 and 403 refer to the calling node, not to the client on whose behalf the node sends the request.
     int status = code == ErrorCode.NOT_AUTHORIZED ? 409 : HttpError.of(code).status();
     write(response, status, "application/json", WireJson.write(new ErrorReply(code, message, leader)));
   }
@@ -112,7 +114,7 @@ public final class InternalExchange {
     response.getOutputStream().write(body);
   }
 
-  /** A query parameter as a long, or the default when it is absent. */
+  /** Returns a query parameter as a long, or {@code absent} if the parameter is missing. */
   public static long longParameter(HttpServletRequest request, String name, long absent) {
     String text = request.getParameter(name);
     if (text == null) {

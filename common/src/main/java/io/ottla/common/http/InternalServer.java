@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server on which nodes talk to each other: a Tomcat of its own, so that client load cannot starve elections and a
- * graceful stop of the client server does not close it. Routes are exact paths; each request runs on a virtual thread.
- * Routes may be added while it runs; until a role has added its routes, callers get 404 and try again.
+ * The HTTP server for requests between nodes. It is a separate Tomcat instance, so that client load cannot starve
+ * elections and a graceful shutdown of the client server does not close it. Routes match exact paths, and each request
+ * runs on a virtual thread. Routes may be added while the server runs; until a role has added its routes, callers
+ * receive 404 and retry.
  */
 public final class InternalServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InternalServer.class);
@@ -44,17 +45,17 @@ public final class InternalServer implements AutoCloseable {
     }
   }
 
-  /** Binds and starts for callers of any kind. */
+  /** Starts a server that does not authenticate its callers. */
   public static InternalServer start(String host, int port) {
     return start(host, port, NodeCredentials.NONE);
   }
 
   /**
-   * Binds and starts.
+   * Binds the port and starts the server.
    *
-   * @param port 0 for any free port
-   * @param credentials by which callers are known
-   * @throws IllegalStateException when the port is taken
+   * @param port the port, or 0 for any free port
+   * @param credentials the credentials with which callers are authenticated
+   * @throws IllegalStateException if the port is in use
    */
   public static InternalServer start(String host, int port, NodeCredentials credentials) {
     try {
@@ -63,9 +64,9 @@ public final class InternalServer implements AutoCloseable {
       LOG.info("event=internal_listener_started address={}:{}", host, server.port());
       if (!credentials.required() && !InetAddress.getByName(host).isLoopbackAddress()) {
         LOG.warn(
-            "event=internal_listener_open address={}:{} remedy=\"whoever reaches it can take over the cluster: {}\"",
+            "event=internal_listener_open address={}:{} remedy=\"any client that can reach this listener can take over the cluster: {}\"",
             host, server.port(), credentials.present()
-                ? "start this node again without secret.optional once all nodes have their secrets"
+                ? "restart this node without secret.optional once all nodes have their secrets"
                 : "give all nodes secrets, see docs/guides/security.md");
       }
       return server;
@@ -74,17 +75,17 @@ public final class InternalServer implements AutoCloseable {
     }
   }
 
-  /** The bound port. */
+  /** Returns the bound port. */
   public int port() {
     return tomcat.listener().port();
   }
 
-  /** By which this node's callers are known, and this node by those it calls. */
+  /** Returns the credentials with which this node authenticates its callers, and itself to other nodes. */
   public NodeCredentials credentials() {
     return credentials;
   }
 
-  /** How many calls were refused for a reason. */
+  /** Returns the number of requests that were rejected for the given reason. */
   public long refused(Refusal reason) {
     return callers.refused(reason);
   }
@@ -96,11 +97,11 @@ public final class InternalServer implements AutoCloseable {
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("ottla.build.info", () -> 1).tag("version", MetadataLevel.VERSION)
         .tag("level", Integer.toString(MetadataLevel.SUPPORTED.max()))
-        .description("1; the version of this node, and the newest metadata level that it knows").register(registry);
+        .description("Always 1; the tags give this node's version and the highest metadata level that it supports").register(registry);
     for (Refusal reason : Refusal.COUNTED) {
       FunctionCounter.builder("ottla.node.auth.refused", this, from -> from.refused(reason))
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
-          .description("Calls between nodes refused for want of a secret, or for another node's certificate")
+          .description("Requests between nodes that were rejected because of a missing or wrong secret, or another node's certificate")
           .register(registry);
     }
     Tls tls = credentials.tls();
@@ -109,7 +110,7 @@ public final class InternalServer implements AutoCloseable {
     }
   }
 
-  /** Adds a route; the same method and path twice is a bug. */
+  /** Adds a route. Each combination of method and path may be added only once. */
   public InternalServer route(String method, String path, InternalHandler handler) {
     if (routes.putIfAbsent(method + " " + path, handler) != null) {
       throw new IllegalStateException("route " + method + " " + path + " exists already");
@@ -117,7 +118,7 @@ public final class InternalServer implements AutoCloseable {
     return this;
   }
 
-  /** Method and path of each route. */
+  /** Returns the method and path of each route. */
   public Set<String> routes() {
     return Set.copyOf(routes.keySet());
   }

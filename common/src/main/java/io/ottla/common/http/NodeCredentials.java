@@ -37,19 +37,20 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /**
- * The secrets and the certificate of this node, by which nodes know each other. The files of the secrets are read again
- * every few seconds, and what cannot be read leaves them as they were. Any thread.
+ * The shared secrets and the certificate with which this node authenticates to other nodes and verifies them. The
+ * secret files are reloaded every few seconds; if a reload fails, the previous secrets stay in use. This class is
+ * thread-safe.
  */
 public final class NodeCredentials implements AutoCloseable {
-  /** Of a node that has no secret: it shows none and asks for none. */
+  /** The credentials of a node without secrets, which neither signs requests nor requires signatures. */
   public static final NodeCredentials NONE = new NodeCredentials(null, null, "", false, null, false);
-  /** Where sessions begin. */
+  /** The path of the handshake that starts a session. */
   public static final String SESSION_PATH = "/session";
-  /** What calls and answers carry. */
+  /** The header that carries the handshake and the signatures of requests and responses. */
   public static final String HEADER = "Ottla-Session";
   private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
   private static final long READ_AGAIN_MS = 5_000;
-  /** How long a peer without TLS is called without it before it is tried again. */
+  /** How long plaintext is used for a peer without TLS before TLS is tried again. */
   private static final long PLAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_LOGGED = 1_000;
@@ -60,7 +61,7 @@ public final class NodeCredentials implements AutoCloseable {
   private final boolean required;
   private final @Nullable Tls tls;
   private final boolean tlsRequired;
-  /** When each was last found to have no TLS. */
+  /** For each peer, the {@code nanoTime} at which it was last found not to support TLS. */
   private final Map<String, Long> plainPeers = new ConcurrentHashMap<>();
   private final RandomSource random = new SecureRandomSource();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -77,7 +78,9 @@ public final class NodeCredentials implements AutoCloseable {
     }
   };
 
-  /** @param asController whether it must know the controllers' secret */
+  /**
+   * @param asController whether the peer must authenticate with the controllers' secret
+   */
   private record Peer(String address, boolean asController) {}
 
   private NodeCredentials(@Nullable Path controllerFile, @Nullable Path brokerFile, String clusterId, boolean required,
@@ -91,15 +94,15 @@ public final class NodeCredentials implements AutoCloseable {
     this.secrets = read();
   }
 
-  /** As the other, where no bundles are. */
+  /** Loads the credentials without any SSL bundles. */
   public static NodeCredentials of(NodeConfig config) {
     return of(config, new DefaultSslBundleRegistry());
   }
 
   /**
-   * Reads the secrets and the certificate that the settings name.
+   * Loads the secrets and the certificate that the settings specify.
    *
-   * @throws ConfigException when they are no good
+   * @throws ConfigException if they cannot be read or are invalid
    */
   public static NodeCredentials of(NodeConfig config, SslBundles bundles) {
     NodeConfig.Secrets settings = config.secrets();
@@ -119,7 +122,7 @@ public final class NodeCredentials implements AutoCloseable {
     NodeSecrets read = new NodeSecrets(read(controllerFile), read(brokerFile));
     if (!Collections.disjoint(read.controllers(), read.brokers())) {
       throw new ConfigException(controllerFile + " and " + brokerFile
-          + " hold the same secret; brokers could vote with it, so give controllers one of their own");
+          + " hold the same secret; brokers could vote with it, so give the controllers a different secret");
     }
     return read;
   }
@@ -147,7 +150,7 @@ public final class NodeCredentials implements AutoCloseable {
         readAgain();
       }
     } catch (InterruptedException e) {
-      LOG.debug("event=secrets_thread_interrupted"); // it is not; if it were, it should end
+      LOG.debug("event=secrets_thread_interrupted"); // Not expected; if it happens, the thread exits.
     }
   }
 
@@ -161,7 +164,7 @@ public final class NodeCredentials implements AutoCloseable {
     }
   }
 
-  /** Takes what is in the files now. */
+  /** Reloads the secrets from their files. */
   void readAgain() {
     try {
       NodeSecrets now = read();
@@ -173,12 +176,12 @@ public final class NodeCredentials implements AutoCloseable {
     } catch (ConfigException e) {
       if (!complaint.equals(e.getMessage())) {
         complaint = String.valueOf(e.getMessage());
-        LOG.error("event=node_secrets_unreadable remedy=\"{}; the secrets read before stay in force\"", complaint);
+        LOG.error("event=node_secrets_unreadable remedy=\"{}; the previously loaded secrets remain in use\"", complaint);
       }
     }
   }
 
-  /** Else the first calls after a start would wait for the classes that sign them. */
+  /** Loads the signing classes in advance, so that the first requests after start-up do not wait for class loading. */
   private void warmUp() {
     CallerSession.Hello hello = hello();
     ServedSessions served = new ServedSessions(random);
@@ -189,11 +192,11 @@ public final class NodeCredentials implements AutoCloseable {
         served.check(secrets, "GET", "/", signature, 0).answer(200, new byte[0]);
       }
     } catch (RefusedCallerException e) {
-      LOG.debug("event=warm_up_failed", e); // the secrets were changed at this moment
+      LOG.debug("event=warm_up_failed", e); // The secrets changed during the warm-up.
     }
   }
 
-  /** Fingerprints tell an operator which nodes have a new secret already. */
+  /** Logs the fingerprints of the secrets, so that an operator can see which nodes already have a new secret. */
   private void report(String event) {
     LOG.info("event={} controllers={} brokers={}", event, fingerprints(secrets.controllers()),
         fingerprints(secrets.brokers()));
@@ -211,35 +214,35 @@ public final class NodeCredentials implements AutoCloseable {
     return secrets;
   }
 
-  /** Whether this node has secrets. */
+  /** Returns whether this node has secrets. */
   public boolean present() {
     return brokerFile != null;
   }
 
-  /** Whether this node answers, and calls, only nodes that know a secret. */
+  /** Returns whether this node exchanges requests only with nodes that have a secret. */
   boolean required() {
     return required;
   }
 
-  /** By which this node talks TLS, or null. */
+  /** Returns the TLS configuration for connections between nodes, or null if TLS is disabled. */
   public @Nullable Tls tls() {
     return tls;
   }
 
-  /** Whether this node, if it talks TLS, talks nothing else. */
+  /** Returns whether this node rejects plaintext connections when TLS is enabled. */
   boolean tlsRequired() {
     return tlsRequired;
   }
 
-  /** For a connection to a peer that begins now; null for one without TLS. */
+  /** Returns the SSL context for a new connection to the peer, or null if the connection should use plaintext. */
   public @Nullable SslContext tlsWith(String peer) {
     Long plain = plainPeers.get(peer);
     return tls == null || (plain != null && System.nanoTime() - plain < PLAIN_NANOS) ? null : tls.calls();
   }
 
   /**
-   * Whether a peer with which TLS failed is to be called without: only one that has none, while the cluster changes
-   * over.
+   * Handles a failed TLS handshake and returns whether to fall back to plaintext. The fallback applies only if the peer
+   * does not support TLS and the cluster is still migrating to TLS.
    */
   public boolean handshakeFailed(String peer, SSLException failure) {
     boolean plain = failure instanceof NotSslRecordException;
@@ -249,16 +252,14 @@ public final class NodeCredentials implements AutoCloseable {
       return true;
     }
     if ((plain || failure instanceof SSLHandshakeException) && isNews("handshake " + peer)) {
-      LOG.warn("event=node_tls_failed peer={} reason=\"{}\" remedy=\"compare the certificates and authorities of both"
-          + " nodes, and the names in them\"", peer, failure.getMessage());
+      LOG.warn("event=node_tls_failed peer={} reason=\"{}\" remedy=\"compare the certificates and CAs of both nodes, and the host names in the certificates\"", peer, failure.getMessage());
     }
     return false;
   }
 
   void warnOfPlain(String peer) {
     if (isNews("plain " + peer)) {
-      LOG.warn("event=node_without_tls peer={} remedy=\"when this is said no more, all nodes have TLS: start them again"
-          + " without ssl.internal.optional\"", peer);
+      LOG.warn("event=node_without_tls peer={} remedy=\"when this warning stops, all nodes use TLS; then restart them without ssl.internal.optional\"", peer);
     }
   }
 
@@ -266,17 +267,20 @@ public final class NodeCredentials implements AutoCloseable {
     return clusterId;
   }
 
-  /** From now on nodes of other clusters are refused although they have the same secret. */
+  /** Sets the cluster id. Afterwards, nodes of other clusters are rejected even if they have the same secret. */
   public void belongTo(String cluster) {
     clusterId = cluster;
   }
 
-  /** How a session with a peer begins. */
+  /** Returns the handshake message that starts a session with a peer. */
   public CallerSession.Hello hello() {
     return hello(secrets);
   }
 
-  /** As the other, for a peer that must know the controllers' secret if this node does. */
+  /**
+   * Returns the handshake message for a controller. If this node has the controllers' secret, the peer must have it
+   * too.
+   */
   CallerSession.Hello helloToController() {
     NodeSecrets known = secrets;
     return hello(known.controllers().isEmpty() ? known : new NodeSecrets(known.controllers(), List.of()));
@@ -287,10 +291,11 @@ public final class NodeCredentials implements AutoCloseable {
   }
 
   /**
-   * The session that a peer agreed to, or null when it has no secrets yet and need not have any.
+   * Completes the handshake and returns the session. Returns null if the peer has no secrets yet and secrets are
+   * optional.
    *
-   * @param answer what came with its answer
-   * @throws PeerException when it does not know this node, or this node does not know it
+   * @param answer the value of the session header in the peer's response
+   * @throws PeerException if either node cannot authenticate the other
    */
   public @Nullable CallerSession begun(CallerSession.Hello hello, String peer, int status, @Nullable String answer)
       throws PeerException {
@@ -300,9 +305,9 @@ public final class NodeCredentials implements AutoCloseable {
     CallerSession session = status == 200 && answer != null ? hello.answered(answer) : null;
     if (session == null) {
       String reason = peer + switch (status) {
-        case 400 -> " asks for TLS";
+        case 400 -> " requires TLS";
         case 404 -> " has no secret";
-        default -> " has another secret or cluster.id";
+        default -> " has a different secret or cluster.id";
       };
       if (isNews("called " + peer)) {
         LOG.warn("event=node_auth_failed reason=\"{}\" remedy=\"compare the fingerprints in event=node_secrets_read on"
@@ -313,7 +318,7 @@ public final class NodeCredentials implements AutoCloseable {
     return session;
   }
 
-  /** Whether this was not said for a minute: it happens many times a second. */
+  /** Rate-limits warnings that can occur many times per second. Returns true at most once a minute for each key. */
   synchronized boolean isNews(String what) {
     Long last = logged.get(what);
     if (last != null && System.nanoTime() - last < LOG_EVERY_NANOS) {

@@ -41,23 +41,25 @@ import reactor.netty.resources.LoopResources;
 import reactor.util.context.Context;
 
 /**
- * HTTP/1.1 to one peer for one class of traffic, so that bulk data never delays heartbeats. No call is ever repeated
- * underneath: a lost message stays lost, and the caller learns whether the peer may have seen it. Any thread.
+ * An HTTP/1.1 client for one peer and one class of traffic. Each class has its own connection pool, so that bulk data
+ * never delays heartbeats. The client does not retry a request that was lost; the exception tells the caller whether
+ * the peer may have received the request. This class is thread-safe.
  */
 public final class PeerClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
   /**
-   * Reactor's name for what is done with a failure that comes after the call was given up; by default it logs an error.
+   * The Reactor context key of the handler for failures that occur after a request was cancelled. Reactor's default
+   * handler logs an error.
    */
   private static final String LATE_FAILURE_HOOK = "reactor.onErrorDropped.local";
   private static final int CONNECT_TIMEOUT_MS = 1_000;
   /**
-   * For a connection, when all are in use. Shorter than the limits of calls, so that a caller that got none learns that
-   * nothing was sent.
+   * The maximum wait for a connection when all connections are in use. It is shorter than the request timeouts, so that
+   * a caller without a connection learns that nothing was sent.
    */
   private static final Duration ACQUIRE = Duration.ofSeconds(1);
   private static final Duration IDLE = Duration.ofSeconds(60);
-  /** How long a connection, or an answer, that comes too late for its call is waited for all the same. */
+  /** How long an exchange keeps waiting for its connection or response, even if the caller has already timed out. */
   private static final Duration LATE = Duration.ofSeconds(5);
 
   private final WebClient client;
@@ -69,19 +71,25 @@ public final class PeerClient implements AutoCloseable {
   private final PeerSession session;
 
   /**
-   * @param trafficClass names the pool in metrics and logs
-   * @param host re-resolved on each connect
-   * @param maxConnections connections kept at most; further calls wait for one within their time limit
-   * @param loops the event loops to run on, shared between clients of one class
-   * @param faults what is done to calls in tests
-   * @param credentials by which the peer knows this node, and this node the peer
+   * Creates a client for one peer.
+   *
+   * @param trafficClass the name of the connection pool in metrics and logs
+   * @param host the peer's host, which is resolved again for each new connection
+   * @param maxConnections the maximum number of connections; further requests wait for a connection within their
+   *     timeout
+   * @param loops the event loops, shared by the clients of one traffic class
+   * @param faults the faults that tests inject into requests
+   * @param credentials the credentials with which this node and the peer authenticate each other
    */
   public PeerClient(String trafficClass, String host, int port, int maxConnections, LoopResources loops,
       NodeFaults faults, NodeCredentials credentials) {
     this(trafficClass, host, port, maxConnections, loops, faults, credentials, false);
   }
 
-  /** As the other, from one controller to another: whoever knows only the brokers' secret cannot answer. */
+  /**
+   * Creates a client for requests from one controller to another. A peer that has only the brokers' secret is not
+   * accepted.
+   */
   public static PeerClient betweenControllers(String trafficClass, String host, int port, int maxConnections,
       LoopResources loops, NodeFaults faults, NodeCredentials credentials) {
     return new PeerClient(trafficClass, host, port, maxConnections, loops, faults, credentials, true);
@@ -104,43 +112,43 @@ public final class PeerClient implements AutoCloseable {
     this.session = new PeerSession(credentials, client, peer, betweenControllers);
   }
 
-  /** The peer's address, for logs. */
+  /** Returns the peer's address, for log messages. */
   public String address() {
     return baseUrl;
   }
 
-  /** Sends a wire record as JSON. Completes exceptionally with a {@link PeerException} only. */
+  /** Posts a wire message as JSON. The future fails only with a {@link PeerException}. */
   public CompletableFuture<PeerResponse> postJson(String path, Object value, Duration timeout) {
     return post(path, MediaType.APPLICATION_JSON, WireJson.write(value), timeout);
   }
 
-  /** Sends bytes. Completes exceptionally with a {@link PeerException} only. */
+  /** Posts a binary body. The future fails only with a {@link PeerException}. */
   public CompletableFuture<PeerResponse> post(String path, MediaType type, byte[] body, Duration timeout) {
     return post(path, type, body, timeout, HeldMemory.unlimited());
   }
 
   /**
-   * Sends bytes, and takes what the answer needs from the caller's memory while it comes in. Completes exceptionally
-   * with a {@link PeerException} only; its cause is an {@link io.ottla.common.error.OttlaException} when there was no
-   * room for the answer.
+   * Posts a binary body and charges the response to {@code memory} as it arrives. The future fails only with a
+   * {@link PeerException}, whose cause is an {@link io.ottla.common.error.OttlaException} if there was not enough
+   * memory for the response.
    */
   public CompletableFuture<PeerResponse> post(String path, MediaType type, byte[] body, Duration timeout,
       HeldMemory memory) {
     return exchange(new Call(HttpMethod.POST, path, type, body), timeout, memory);
   }
 
-  /** Gets a path with its query. Completes exceptionally with a {@link PeerException} only. */
+  /** Sends a GET request. The future fails only with a {@link PeerException}. */
   public CompletableFuture<PeerResponse> get(String pathAndQuery, Duration timeout) {
     return exchange(Call.get(pathAndQuery), timeout, HeldMemory.unlimited());
   }
 
   /**
-   * Gets something large, to be read while it comes in. Completes when status and headers are there, exceptionally with
-   * a {@link PeerException} only; the caller closes the stream.
+   * Sends a GET request and streams the response body. The future completes when the status and headers have arrived,
+   * and fails only with a {@link PeerException}. The caller must close the stream.
    *
-   * @param timeout limit until then
-   * @param stall how long the reader may have to wait for the next part of the body
-   * @param total how long it may have to wait in all, however steadily the body drips
+   * @param timeout the maximum wait for the status and headers
+   * @param stall the maximum wait for the next part of the body
+   * @param total the maximum total wait for the body, even if data keeps arriving
    */
   public CompletableFuture<PeerStream> getStream(String pathAndQuery, Duration timeout, Duration stall,
       Duration total) {
@@ -159,7 +167,10 @@ public final class PeerClient implements AutoCloseable {
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
   }
 
-  /** A body that nobody is going to read is read here: it would keep its connection from other calls. */
+  /**
+   * Drains the body of a rejected or unsigned response. No caller reads such a body, so it would otherwise keep its
+   * connection out of the pool.
+   */
   private static Mono<ResponseEntity<Flux<DataBuffer>>> readable(Optional<Signature> signature,
       ResponseEntity<Flux<DataBuffer>> answer) {
     int status = answer.getStatusCode().value();
@@ -199,9 +210,9 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * To give up a call ends its connection, and with TLS another one takes long on a busy machine. Where it takes longer
-   * than calls wait, none of them would ever get one: so the connection is waited for all the same, and kept for the
-   * next call.
+   * Lets the exchange continue after its caller has timed out, so that a new connection is completed and pooled for the
+   * next request. Cancelling would close the connection. On a busy machine, a TLS handshake can take longer than the
+   * request timeout, and then no request would ever get a connection.
    */
   private static <T> Mono<T> outliving(Mono<T> exchange, SendState sendState) {
     return Mono.defer(() -> {
@@ -217,7 +228,10 @@ public final class PeerClient implements AutoCloseable {
     return call.type() == null ? request : request.contentType(call.type()).bodyValue(call.body());
   }
 
-  /** Whether a node that knows the secret has answered. Only a refusal may come from another: it cannot sign it. */
+  /**
+   * Returns whether the response has a valid signature or needs none. A 401 or 403 response needs none, because a node
+   * that rejects the session cannot sign its response.
+   */
   private static boolean isSigned(Optional<Signature> signature, int status, HttpHeaders headers,
       byte @Nullable [] body) {
     String signed = Objects.requireNonNullElse(headers.getFirst(NodeCredentials.HEADER), "");
@@ -229,10 +243,13 @@ public final class PeerClient implements AutoCloseable {
   }
 
   private static IllegalStateException unsigned(int status) {
-    return new IllegalStateException("HTTP " + status + " does not come from a node that knows the secret");
+    return new IllegalStateException("HTTP " + status + " response is not signed with the cluster's secret");
   }
 
-  /** In tests a call, or its answer, can be late or never arrive; the caller's time limit goes on meanwhile. */
+  /**
+   * Applies injected faults, which delay or drop the request or its response. The caller's timeout keeps running during
+   * a delay.
+   */
   private <T> Mono<T> faulty(SendState sendState, Mono<T> call) {
     if (!faults.isEnabled()) {
       return call;
@@ -248,7 +265,8 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Whether a call has begun to be sent. One that was given up before never is, so its caller may say so. Any thread.
+   * Tracks whether sending a request has started. A request that is cancelled before that is never sent, so the caller
+   * can report it as not sent. This class is thread-safe.
    */
   private static final class SendState {
     private enum State {
@@ -261,16 +279,16 @@ public final class PeerClient implements AutoCloseable {
 
     void begin() {
       if (!state.compareAndSet(State.WAITING, State.BEGUN) && state.get() == State.GIVEN_UP) {
-        throw new CancellationException("the call was given up before it was sent");
+        throw new CancellationException("the request was cancelled before it was sent");
       }
     }
 
-    /** The peer has not served the call, which may be sent again. */
+    /** Resets the state after the peer has rejected the request without processing it, so that it may be retried. */
     void refused() {
       state.compareAndSet(State.BEGUN, State.WAITING);
     }
 
-    /** True if nothing was sent, nor will be. */
+    /** Cancels the request if sending has not started. Returns true if nothing was or will be sent. */
     boolean giveUp() {
       return state.compareAndSet(State.WAITING, State.GIVEN_UP) || state.get() == State.GIVEN_UP;
     }
@@ -307,14 +325,14 @@ public final class PeerClient implements AutoCloseable {
           ? "no connection to " + baseUrl + " was free in time"
           : baseUrl + " cannot be reached: " + error.getMessage(), error);
     }
-    String what = error instanceof TimeoutException ? "did not answer in time" : "broke off: " + error.getMessage();
+    String what = error instanceof TimeoutException ? "did not respond in time" : "aborted the request: " + error.getMessage();
     return PeerException.unanswered(baseUrl + " " + what, error);
   }
 
   /**
-   * Waits for an answer on the calling (virtual) thread.
+   * Waits for the response on the calling (virtual) thread.
    *
-   * @throws PeerException when there is none
+   * @throws PeerException if no response is received
    */
   public static <T> T await(CompletableFuture<T> call) throws PeerException, InterruptedException {
     try {
@@ -323,7 +341,7 @@ public final class PeerClient implements AutoCloseable {
       if (e.getCause() instanceof PeerException failure) {
         throw failure;
       }
-      throw PeerException.unanswered("call failed: " + e.getCause(), e);
+      throw PeerException.unanswered("request failed: " + e.getCause(), e);
     }
   }
 
@@ -332,14 +350,14 @@ public final class PeerClient implements AutoCloseable {
     connections.dispose();
   }
 
-  /** A provider of event loops for one class of traffic; the caller disposes it. */
+  /** Creates the event loops for one class of traffic. The caller must dispose of them. */
   public static LoopResources loops(String trafficClass, int threads) {
     return LoopResources.create("ottla-" + trafficClass, threads, true);
   }
 
   /**
-   * A body that is put together on the heap while it comes in, so that the network's own buffers are free again at
-   * once. One thread at a time.
+   * Copies a response body to the heap as it arrives, so that the network buffers are released immediately. Only one
+   * thread may use an instance at a time.
    */
   static final class ResponseBody {
     private static final int MIN_BYTES = 256;
@@ -348,7 +366,9 @@ public final class PeerClient implements AutoCloseable {
     private byte[] bytes;
     private int length;
 
-    /** @param announced the length, or 0 when it is unknown */
+    /**
+     * @param announced the content length, or 0 if it is unknown
+     */
     ResponseBody(long announced, HeldMemory memory) {
       this.memory = memory;
       memory.add(announced);

@@ -15,7 +15,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.http.client.HttpClient;
 
 /**
- * Connects to one peer, over TLS if this node has a certificate, while URLs say {@code http} all the same. Any thread.
+ * Connects to one peer, using TLS if this node has a certificate. Request URLs use the {@code http} scheme in both
+ * cases. This class is thread-safe.
  */
 final class PeerConnector implements ClientHttpConnector {
   private final HttpClient http;
@@ -24,7 +25,9 @@ final class PeerConnector implements ClientHttpConnector {
   private final ClientHttpConnector plain;
   private volatile @Nullable Encrypted encrypted;
 
-  /** @param certificate what is shown to the peer */
+  /**
+   * @param certificate the SSL context with the certificate that this node presents to the peer
+   */
   private record Encrypted(SslContext certificate, ClientHttpConnector connector) {}
 
   PeerConnector(HttpClient http, String peer, NodeCredentials credentials) {

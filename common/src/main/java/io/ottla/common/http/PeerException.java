@@ -3,7 +3,7 @@ package io.ottla.common.http;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A call to a peer that brought no answer. */
+/** Thrown when a request to a peer produced no response. */
 public final class PeerException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -16,22 +16,25 @@ public final class PeerException extends IOException {
     this.refused = refused;
   }
 
-  /** There was no connection to send the request on. */
+  /**
+   * Returns an exception for a request that the peer definitely did not process, for example because there was no
+   * connection.
+   */
   public static PeerException notSent(boolean refused, String message, @Nullable Throwable cause) {
     return new PeerException(false, refused, message, cause);
   }
 
-  /** The request was sent, or may have been. */
+  /** Returns an exception for a request that was or may have been sent. */
   public static PeerException unanswered(String message, @Nullable Throwable cause) {
     return new PeerException(true, false, message, cause);
   }
 
-  /** False when the peer certainly never saw the request (no connection); true when it may have acted on it. */
+  /** Returns true if the peer may have processed the request, and false if it definitely did not. */
   public boolean mayHaveBeenSent() {
     return sent;
   }
 
-  /** True when the connection was refused: no process listens there. */
+  /** Returns true if the connection was refused, which means that no process is listening at the address. */
   public boolean wasRefused() {
     return refused;
   }

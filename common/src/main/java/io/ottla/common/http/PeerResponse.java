@@ -6,23 +6,26 @@ import io.ottla.common.wire.WireJson;
 import java.io.IOException;
 
 /**
- * A peer's answer.
+ * An HTTP response from a peer.
  *
  * @param status the HTTP status
- * @param body the whole body; never changed by the receiver
+ * @param body the whole body, which the receiver must not modify
  */
 public record PeerResponse(int status, byte[] body) {
-  /** Whether the peer did what was asked. */
+  /** Returns whether the request succeeded. */
   public boolean ok() {
     return status == 200;
   }
 
-  /** The body as a wire record. */
+  /** Parses the body as a wire message. */
   public <T> T json(Class<T> type) throws IOException {
     return WireJson.read(body, type);
   }
 
-  /** The refusal in a body whose status is not 200; an answer that is not one of ours counts as an unknown outcome. */
+  /**
+   * Returns the error in a response whose status is not 200. An empty 404 means that the peer is still starting. Any
+   * other body that is not an {@link ErrorReply} counts as an unknown outcome.
+   */
   public ErrorReply error() {
     if (status == 404 && body.length == 0) {
       return new ErrorReply(ErrorCode.LEADER_NOT_AVAILABLE, "the peer is still starting", null);
@@ -30,7 +33,7 @@ public record PeerResponse(int status, byte[] body) {
     try {
       return json(ErrorReply.class);
     } catch (IOException e) {
-      return new ErrorReply(ErrorCode.INDETERMINATE, "the peer answered HTTP " + status, null);
+      return new ErrorReply(ErrorCode.INDETERMINATE, "the peer responded with HTTP " + status, null);
     }
   }
 }

@@ -13,13 +13,14 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
 /**
- * Sends the calls to one peer in a session that the first of them begins. A call that the peer refuses since it does
- * not know the session any more was not served, and is sent once more in a new one. Any thread.
+ * Sends requests to one peer within an authenticated session, which the first request establishes. If the peer rejects
+ * a request because it no longer knows the session, the request was not processed and is retried once in a new session.
+ * This class is thread-safe.
  */
 final class PeerSession {
-  /** How long a peer without a secret is called without one before it is asked again. */
+  /** How long requests to a peer without a secret stay unsigned before the handshake is tried again. */
   private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
-  /** After this another attempt is made beside the one that is under way: that may have been lost. */
+  /** After this time, another handshake starts in parallel with the one in progress, which may have been lost. */
   private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
@@ -30,8 +31,8 @@ final class PeerSession {
   private final State state;
 
   /**
-   * What all clients of a peer share, also when one of them is replaced. A peer that has just started may answer late;
-   * that counts all the same.
+   * The session state that all clients of a peer share, and that survives the replacement of a client. A peer that has
+   * just started may complete the handshake late, and that session is still used.
    */
   static final class State {
     private @Nullable Begun latest;
@@ -43,7 +44,9 @@ final class PeerSession {
     }
   }
 
-  /** @param session empty for a peer that has no secret */
+  /**
+   * @param session the session, or empty if the peer has no secret
+   */
   private record Begun(Optional<CallerSession> session, long atNanos) {
     boolean isOver() {
       return session.isEmpty() && System.nanoTime() - atNanos > OPEN_NANOS;
@@ -59,10 +62,11 @@ final class PeerSession {
   }
 
   /**
-   * Fails with a {@link PeerException} when the peer refuses this node; it has done nothing then.
+   * Sends a request in the current session. Fails with a {@link PeerException} if the peer rejects this node, in which
+   * case the peer has not processed the request.
    *
-   * @param call sends the call, signed if there is a session
-   * @param refused told that the peer refused the call, which may be sent again
+   * @param call sends the request, signed if there is a session
+   * @param refused called when the peer has rejected the request, so that it may be retried
    */
   <T> Mono<T> send(Function<Optional<CallerSession>, Mono<T>> call, ToIntFunction<T> status, Runnable refused) {
     if (!credentials.present()) {
@@ -81,13 +85,16 @@ final class PeerSession {
   private <T> Mono<T> admitted(T answer, ToIntFunction<T> status) {
     return switch (status.applyAsInt(answer)) {
       case 401 ->
-          Mono.error(PeerException.notSent(false, peer + " asks for a secret that this node does not have", null));
-      case 403 -> Mono.error(PeerException.notSent(false, peer + " allows this only to controllers", null));
+          Mono.error(PeerException.notSent(false, peer + " requires a secret that this node does not have", null));
+      case 403 -> Mono.error(PeerException.notSent(false, peer + " accepts this request only from controllers", null));
       default -> Mono.just(answer);
     };
   }
 
-  /** The session, or a new one in place of that in which the peer refused a call. */
+  /**
+   * Returns the current session. Starts a new one if there is none, or if the current one is the session in which the
+   * peer rejected a request.
+   */
   private Mono<Begun> begun(@Nullable Begun refused) {
     synchronized (state) {
       Begun latest = state.latest;

@@ -16,12 +16,13 @@ import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * A peer's answer whose body is read while it comes in. The reader's thread waits, the event loop does not: it stops
- * taking bytes from the connection while the reader is busy. Only the time that the reader waits counts against the
- * peer. To be closed, which ends the call if the body was not read to its end. One thread.
+ * A streamed response from a peer, exposed as a blocking {@link InputStream}. The reader's thread blocks, but the event
+ * loop does not: it applies backpressure by not reading from the connection while the reader is busy. Only the time
+ * that the reader spends waiting counts toward the timeouts. The stream must be closed, which cancels the request if
+ * the body has not been read completely. This class is not thread-safe.
  */
 public final class PeerStream implements AutoCloseable {
-  /** Buffers of some kilobytes that may wait for the reader. */
+  /** The maximum number of buffers, of a few kilobytes each, that are queued for the reader. */
   private static final int BUFFERS_AHEAD = 32;
 
   private final int status;
@@ -29,8 +30,8 @@ public final class PeerStream implements AutoCloseable {
   private final Body body;
 
   /**
-   * @param stall how long the reader waits for the next part
-   * @param total how long it waits in all, however steadily the body drips
+   * @param stall the maximum wait for the next part of the body
+   * @param total the maximum total wait for the body, even if data keeps arriving
    */
   PeerStream(int status, HttpHeaders headers, Flux<DataBuffer> body, Duration stall, Duration total) {
     this.status = status;
@@ -39,17 +40,16 @@ public final class PeerStream implements AutoCloseable {
     body.subscribe(this.body.arriving);
   }
 
-  /** The HTTP status. */
   public int status() {
     return status;
   }
 
-  /** The first value of a header, or null. */
+  /** Returns the first value of the header, or null if it is absent. */
   public @Nullable String header(String name) {
     return headers.getFirst(name);
   }
 
-  /** The body; a read fails with an {@link IOException} when the peer breaks off or stalls. */
+  /** Returns the body. A read throws an {@link IOException} if the peer aborts the response or stalls. */
   public InputStream body() {
     return body;
   }
@@ -59,7 +59,7 @@ public final class PeerStream implements AutoCloseable {
     body.close();
   }
 
-  /** What is put behind the last buffer: null for a body that is whole. */
+  /** The marker that is queued after the last buffer. Its failure is null if the body is complete. */
   private record End(@Nullable Throwable failure) {}
 
   private static final class Body extends InputStream {
@@ -93,7 +93,7 @@ public final class PeerStream implements AutoCloseable {
         next();
       }
       if (end != null && end.failure() != null) {
-        throw new IOException("the answer broke off: " + end.failure().getMessage(), end.failure());
+        throw new IOException("the response was aborted: " + end.failure().getMessage(), end.failure());
       }
       return length == 0 ? 0 : -1;
     }
@@ -107,7 +107,7 @@ public final class PeerStream implements AutoCloseable {
       switch (await()) {
         case DataBuffer buffer -> current = buffer;
         case End last -> end = last;
-        case null, default -> throw new IOException("the answer broke off: the peer sent nothing more in time");
+        case null, default -> throw new IOException("the response was aborted: timed out waiting for more data from the peer");
       }
     }
 
@@ -117,7 +117,7 @@ public final class PeerStream implements AutoCloseable {
         return arriving.pieces.poll(Math.min(stallNanos, leftNanos), TimeUnit.NANOSECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new IOException("interrupted while the answer came in", e);
+        throw new IOException("interrupted while reading the response", e);
       } finally {
         leftNanos -= System.nanoTime() - before;
       }
@@ -134,7 +134,7 @@ public final class PeerStream implements AutoCloseable {
     }
   }
 
-  /** Queues what the event loop brings. */
+  /** Queues the buffers that the event loop receives. */
   private static final class Arriving extends BaseSubscriber<DataBuffer> {
     private final BlockingQueue<Object> pieces = new LinkedBlockingQueue<>();
     private boolean givenUp;

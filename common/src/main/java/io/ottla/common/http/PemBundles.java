@@ -136,7 +136,7 @@ public final class PemBundles implements SslBundles {
             .append(Base64.getMimeEncoder().encodeToString(certificate.getEncoded()))
             .append("\n-----END CERTIFICATE-----\n");
       } catch (CertificateEncodingException e) {
-        throw new IllegalStateException("a parsed certificate can be encoded", e);
+        throw new IllegalStateException("cannot encode a parsed certificate", e);
       }
     }
     return text.toString();

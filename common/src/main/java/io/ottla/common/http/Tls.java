@@ -39,8 +39,9 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.web.server.Ssl.ClientAuth;
 
 /**
- * TLS with one of Spring Boot's bundles. A certificate that is renewed in its files holds for connections that begin
- * from then on; with files that cannot be used, the old one stays. Any thread.
+ * The TLS configuration from one Spring Boot SSL bundle, with hot reloading. When the certificate files are renewed,
+ * new connections use the new certificate. If the new files are invalid, the old certificate stays in use. This class
+ * is thread-safe.
  */
 public final class Tls implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
@@ -57,15 +58,17 @@ public final class Tls implements MeterBinder {
   /** Counts the changes of the files, so that a deferred renewal can tell whether it is still the latest. */
   private long updates;
 
-  /** @param chain leaf first */
+  /**
+   * @param chain the certificate chain, with the leaf first
+   */
   private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext calls) {}
 
   /**
    * Loads the bundle.
    *
-   * @param setting that names it
-   * @param callers whether those who connect show a certificate, too
-   * @throws ConfigException when it cannot be used
+   * @param setting the setting that names the bundle, for error messages
+   * @param callers whether clients must present a certificate
+   * @throws ConfigException if the bundle is missing or invalid
    */
   public Tls(String setting, String bundleName, SslBundles bundles, ClientAuth callers) {
     this(setting, bundleName, bundles, callers, InstantSource.system(),
@@ -99,8 +102,8 @@ public final class Tls implements MeterBinder {
   }
 
   /**
-   * For calls to others, who must have a certificate for the name by which they are called. Another one once the
-   * certificate is renewed.
+   * Returns the client-side SSL context, which verifies that the peer's certificate matches its host name. A new
+   * context is returned after a renewal.
    */
   SslContext calls() {
     return current.calls();
@@ -113,7 +116,7 @@ public final class Tls implements MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     TimeGauge.builder("ottla.certificate.expiry.timestamp", this::expiry, TimeUnit.SECONDS).tag("bundle", bundleName)
-        .description("When the certificate ends, in seconds since 1970").register(registry);
+        .description("When the certificate expires, in seconds since the Unix epoch").register(registry);
   }
 
   private synchronized void update(SslBundle bundle) {
@@ -133,8 +136,7 @@ public final class Tls implements MeterBinder {
       LOG.info("event=certificate_renewed bundle={} expires={}", bundleName, expiry());
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
       LOG.error(
-          "event=certificate_not_renewed bundle={} reason=\"{}\" remedy=\"correct the files; the certificate from "
-              + "before is used until then\"",
+          "event=certificate_not_renewed bundle={} reason=\"{}\" remedy=\"correct the files; the previous certificate is used until then\"",
           bundleName, e.getMessage());
     }
   }
@@ -168,10 +170,13 @@ public final class Tls implements MeterBinder {
         + certificate.getNotBefore().toInstant() + " to " + certificate.getNotAfter().toInstant();
   }
 
-  /** Others would notice only during the handshake that a key belongs to another certificate. */
+  /**
+   * Loads and validates a bundle. Without this check, a key that belongs to another certificate would be noticed only
+   * by peers, during the handshake.
+   */
   private Current checked(SslBundle bundle) throws GeneralSecurityException, IOException {
     if (callers != ClientAuth.NONE && bundle.getStores().getTrustStore() == null) {
-      throw new GeneralSecurityException("certificates of callers need its truststore.certificate");
+      throw new GeneralSecurityException("verifying client certificates requires the bundle's truststore.certificate");
     }
     KeyStore keys = Objects.requireNonNull(bundle.getStores().getKeyStore(), "it has no certificate");
     String alias = bundle.getKey().getAlias() == null
@@ -185,7 +190,7 @@ public final class Tls implements MeterBinder {
     List<String> uses = certificate.getExtendedKeyUsage();
     if (callers == ClientAuth.NEED && uses != null && !uses.contains(ANY_USE)
         && !uses.containsAll(List.of(FOR_SERVERS, FOR_CLIENTS))) {
-      throw new GeneralSecurityException("the certificate must be good for servers and for clients (extended key usage"
+      throw new GeneralSecurityException("the certificate must be valid for both server and client authentication (extended key usage"
           + " serverAuth, clientAuth)");
     }
     return new Current(bundle,
@@ -215,8 +220,8 @@ public final class Tls implements MeterBinder {
   }
 
   /**
-   * Computes handshakes on threads of their own. On the event loop, which is Netty's way, the first ones of a process
-   * would hold up calls to all other peers, heartbeats too.
+   * Runs the handshake computations on separate virtual threads. By default, Netty runs them on the event loop, where
+   * the first handshakes of a process would delay requests to all other peers, including heartbeats.
    */
   static final class OffLoopSslContext extends SslContext {
     private final SslContext context;
@@ -251,7 +256,7 @@ public final class Tls implements MeterBinder {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // there is no other
+    @SuppressWarnings("deprecation") // There is no replacement for this method.
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
       return context.applicationProtocolNegotiator();
     }

@@ -1,4 +1,4 @@
-/** The HTTP plumbing both services share: the internal server and the clients to peers. */
+/** The HTTP infrastructure shared by brokers and controllers: the internal server and the clients for other nodes. */
 @NullMarked
 package io.ottla.common.http;
 

@@ -4,16 +4,18 @@ import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
 /**
- * What one request holds of a {@link MemoryBudget}. Its owner adjusts it before it allocates more and after it has
- * freed something, and closes it in the end; work that goes on for an abandoned request then finds no room. Any thread.
+ * One request's reservation in a {@link MemoryBudget}. The owner increases it before allocating memory, decreases it
+ * after freeing memory, and closes it when the request completes. A closed reservation cannot grow, which stops work
+ * that continues for an abandoned request. This class is thread-safe.
  */
 public final class HeldMemory implements AutoCloseable {
   /**
-   * A page takes at most this part of the room there is, so that many readers get smaller pages before one gets none.
+   * A page uses at most 1/PAGE_SHARE of the available memory, so that many readers get smaller pages before any reader
+   * gets none.
    */
   private static final int PAGE_SHARE = 8;
   private static final int MIN_PAGE = 64 * 1024;
-  /** After work on so many bytes a request lets others go on. */
+  /** A request yields the CPU each time its reservation has changed by this many bytes in total. */
   private static final int TURN_BYTES = 256 * 1024;
 
   private final MemoryBudget budget;
@@ -28,22 +30,23 @@ public final class HeldMemory implements AutoCloseable {
     this.use = use;
   }
 
-  /** For callers whose memory is bounded otherwise, and for tests. */
+  /** Returns a reservation without a limit, for tests and for callers whose memory is limited elsewhere. */
   public static HeldMemory unlimited() {
     return MemoryBudget.unlimited().open(MemoryUse.READ);
   }
 
   /**
-   * Holds so much from now on, more or less than before; false, and nothing changed, when there is no room for more.
+   * Sets the held amount to {@code bytes}. Returns false, without changing anything, if the budget does not allow an
+   * increase.
    */
   public boolean tryHold(long bytes) {
     return change(bytes, false);
   }
 
   /**
-   * Holds so much from now on, more or less than before.
+   * Sets the held amount to {@code bytes}.
    *
-   * @throws OttlaException BUSY when there is no room for more
+   * @throws OttlaException BUSY if the budget does not allow an increase
    */
   public void hold(long bytes) {
     if (!change(bytes, false)) {
@@ -51,14 +54,17 @@ public final class HeldMemory implements AutoCloseable {
     }
   }
 
-  /** Holds so much more, as {@link #hold}. */
+  /** Increases the held amount by {@code bytes}. Fails like {@link #hold}. */
   public void add(long bytes) {
     if (!change(bytes, true)) {
       throw busy();
     }
   }
 
-  /** As {@link #add}, but no more than this could hold if it were alone with the connections that are open. */
+  /**
+   * Like {@link #add}, but caps the total at what this request could hold if only the open connections shared the
+   * budget with it.
+   */
   public void addUpToAll(long bytes) {
     add(Math.clamp(largest() - budget.connectionBytes() - bytes(), 0, bytes));
   }
@@ -75,7 +81,8 @@ public final class HeldMemory implements AutoCloseable {
       held = granted && !closed ? wanted : held;
     }
     if (endOfTurn) {
-      // Virtual threads leave the processor only where they wait, which large requests seldom do: small ones go first.
+      // A virtual thread releases its carrier only when it blocks, which large requests rarely do. Yield so that small
+      // requests can run.
       Thread.yield();
     }
     return granted;
@@ -86,9 +93,9 @@ public final class HeldMemory implements AutoCloseable {
   }
 
   /**
-   * Refuses a request that will need so much more when there is no room for it now; holds nothing.
+   * Checks that {@code more} additional bytes are available now, without reserving them.
    *
-   * @throws OttlaException BUSY when there is no room for it
+   * @throws OttlaException BUSY if they are not available
    */
   public synchronized void expect(long more) {
     if (!budget.fits(use, taken(held), taken(held) + more)) {
@@ -97,10 +104,10 @@ public final class HeldMemory implements AutoCloseable {
   }
 
   /**
-   * Keeps so much for this request, whether it holds that yet or not, until another reservation: a large request that
-   * has begun can then be finished.
+   * Reserves at least {@code bytes} for this request until the next call, whether or not it holds that much yet. This
+   * lets a large request finish once it has started.
    *
-   * @throws OttlaException BUSY when there is no room for it
+   * @throws OttlaException BUSY if the memory is not available
    */
   public synchronized void reserve(long bytes) {
     if (closed || !budget.change(use, taken(held), Math.max(held, bytes))) {
@@ -109,7 +116,7 @@ public final class HeldMemory implements AutoCloseable {
     reserved = bytes;
   }
 
-  /** Holds so much from now on, even if there is no room: for work that clients must not be able to stop. */
+  /** Sets the held amount even if that exceeds the budget. Used for work that clients must not be able to block. */
   public synchronized void holdAnyway(long bytes) {
     if (!closed) {
       budget.force(use, taken(held), taken(bytes));
@@ -117,22 +124,22 @@ public final class HeldMemory implements AutoCloseable {
     }
   }
 
-  /** How much this could hold at the moment; others may be quicker. */
+  /** Returns how many bytes this request could hold right now. Other requests may take the memory first. */
   public synchronized long room() {
     return closed ? 0 : budget.room(use, taken(held), true);
   }
 
-  /** How many of these bytes to read at once. */
+  /** Returns how many of the wanted bytes to read in one page, given the available memory. */
   public int page(int wanted) {
     return (int) Math.min(wanted, Math.max(MIN_PAGE, room() / PAGE_SHARE));
   }
 
-  /** The most this could hold if it were alone. */
+  /** Returns the most that this request could hold if the budget were otherwise unused. */
   public long largest() {
     return budget.largestHolding();
   }
 
-  /** Bytes held. */
+  /** Returns the number of bytes held. */
   public synchronized long bytes() {
     return held;
   }
@@ -147,10 +154,9 @@ public final class HeldMemory implements AutoCloseable {
     }
   }
 
-  /** The refusal when there is no room. */
+  /** Returns the error for a request that is rejected for lack of memory. */
   public static OttlaException busy() {
     return new OttlaException(ErrorCode.BUSY,
-        "The memory of this broker for requests is taken; nothing was done. Try again shortly, or ask for less at "
-            + "once.");
+        "This broker has no free memory for requests, so the request was not executed. Retry shortly, or send a smaller request.");
   }
 }

@@ -6,27 +6,31 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /**
- * One limit for all memory that clients can make a broker hold. Every use may take what the others leave, but for a
- * share that stays free for each of them: so reads never starve writes, nor work for other brokers that for clients.
- * The last part of what a use may take is for small holdings, so that large requests leave room for small ones. When a
- * write was refused, large holdings of other uses leave room for it until its client has come back: reads, which are
- * content with less, would otherwise always be quicker. Counts bytes, allocates nothing. Any thread.
+ * A single limit for all memory that clients can make a broker hold. The budget only counts bytes and allocates
+ * nothing. This class is thread-safe.
+ *
+ * <p>Each {@link MemoryUse} has a guaranteed share and may also take whatever the others leave free. Reads therefore
+ * cannot starve writes, and work for other brokers cannot starve work for clients. The last part of the available
+ * memory is restricted to small reservations, so that large requests cannot block small ones.
+ *
+ * <p>After a write is rejected, large reservations of other uses leave enough memory free for its retry. Otherwise
+ * reads, which can proceed with less memory, would always take the memory first.
  */
-@SuppressWarnings("EnumOrdinal") // a counter for each use
+@SuppressWarnings("EnumOrdinal") // The arrays have one counter for each use.
 public final class MemoryBudget {
   /**
-   * What a request takes while it is served, beside what it brings and asks for: its thread, the server's buffers and
-   * objects.
+   * The fixed overhead of a request in progress, in addition to its request and response data: its thread and the
+   * server's buffers and objects.
    */
   public static final int REQUEST_BYTES = 112 * 1024;
-  /** A share that others cannot take, as a part of the limit. */
+  /** Each use is guaranteed 1/SHARE of the limit. */
   private static final int SHARE = 16;
-  /** What large holdings leave to small ones, as a part of the limit. */
+  /** Large reservations leave 1/FOR_SMALL of the limit free for small ones. */
   private static final int FOR_SMALL = 32;
-  /** A holding up to this size is small. */
+  /** The maximum size of a small reservation. */
   static final long SMALL_BYTES = 256 * 1024;
 
-  /** For so long others leave room for what was refused. Clients come back after a second, as Retry-After says. */
+  /** How long memory is kept free for a rejected request. Clients retry after one second, as Retry-After specifies. */
   static final long OWED_NANOS = 3_000_000_000L;
 
   private final long limit;
@@ -34,11 +38,13 @@ public final class MemoryBudget {
   private final LongSupplier nanoTime;
   private final long[] used = new long[MemoryUse.values().length];
   private final long[] refused = new long[MemoryUse.values().length];
-  /** What each use was refused last, and until when others leave room for it. */
+  /** For each use, the size of its last rejected request, and the time until which that memory is kept free. */
   private final long[] owed = new long[MemoryUse.values().length];
   private final long[] owedUntil = new long[MemoryUse.values().length];
 
-  /** @param limit bytes for everything together */
+  /**
+   * @param limit the total size of the budget, in bytes
+   */
   public MemoryBudget(long limit) {
     this(limit, System::nanoTime);
   }
@@ -48,22 +54,22 @@ public final class MemoryBudget {
     this.nanoTime = nanoTime;
   }
 
-  /** For processes without clients, and for tests. */
+  /** Returns a budget without a limit, for tests and for processes without clients. */
   public static MemoryBudget unlimited() {
     return new MemoryBudget(Long.MAX_VALUE / 2);
   }
 
-  /** Begins to hold something, at first nothing. To be closed. */
+  /** Opens an empty reservation, which the caller must close. */
   public HeldMemory open(MemoryUse use) {
     return new HeldMemory(this, use);
   }
 
-  /** Bytes for everything together. */
+  /** Returns the total size of the budget, in bytes. */
   public long limit() {
     return limit;
   }
 
-  /** The most that one holding can ever reach. */
+  /** Returns the maximum size of a single reservation. */
   public long largestHolding() {
     return limit - (used.length - 1) * (limit / SHARE) - limit / FOR_SMALL;
   }
@@ -82,17 +88,17 @@ public final class MemoryBudget {
     return bytes;
   }
 
-  /** Bytes held at the moment. */
+  /** Returns the number of bytes that are currently held for the given use. */
   public synchronized long used(MemoryUse use) {
     return used[use.ordinal()];
   }
 
-  /** How often there was no room. */
+  /** Returns how many times memory was denied to the given use. */
   public synchronized long refused(MemoryUse use) {
     return refused[use.ordinal()];
   }
 
-  /** How far a holding can grow from here. */
+  /** Returns the size to which a reservation that currently holds {@code held} bytes can grow. */
   synchronized long room(MemoryUse use, long held, boolean large) {
     long taken = connectionBytes() + used[use.ordinal()];
     for (int other = 0; other < used.length; other++) {
@@ -107,7 +113,10 @@ public final class MemoryBudget {
     return owed[use] > 0 && nanoTime.getAsLong() - owedUntil[use] < 0 ? owed[use] : 0;
   }
 
-  /** Whether a holding can change so; if not, others leave room for it from now on. */
+  /**
+   * Returns whether a reservation can change from one size to another. If it cannot and the use is indivisible, the
+   * memory is kept free for a retry.
+   */
   synchronized boolean fits(MemoryUse use, long from, long to) {
     if (to <= from || to <= room(use, from, to > SMALL_BYTES)) {
       return true;
@@ -120,7 +129,9 @@ public final class MemoryBudget {
     return false;
   }
 
-  /** Changes how much is held; false, and nothing changed, when there is no room for more. */
+  /**
+   * Resizes a reservation. Returns false, leaving its size unchanged, if there is not enough memory for an increase.
+   */
   synchronized boolean change(MemoryUse use, long from, long to) {
     if (!fits(use, from, to)) {
       return false;
@@ -132,7 +143,7 @@ public final class MemoryBudget {
     return true;
   }
 
-  /** Takes it, room or not. */
+  /** Resizes a reservation even if that exceeds the limit. */
   synchronized void force(MemoryUse use, long from, long to) {
     used[use.ordinal()] += to - from;
   }

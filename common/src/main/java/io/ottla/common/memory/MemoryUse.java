@@ -1,21 +1,24 @@
 package io.ottla.common.memory;
 
-/** What memory is held for. Each use has a share that the others cannot take from it. */
+/** The purposes for which memory is reserved. Each has a guaranteed share of the budget. */
 public enum MemoryUse {
-  /** Requests that write or change something: bodies, their records, the batches made of them. */
+  /** Requests that write or change something: their bodies, their records and the batches built from them. */
   PRODUCE(true),
   /**
-   * Requests that read: stored batches, their records, the answer made of them, also for a client that takes it slowly.
+   * Read requests: the stored batches, their records and the response, including the time that a slow client takes to
+   * receive it.
    */
   READ(false),
-  /** Batches that other brokers bring, until they are acknowledged. */
+  /** Batches that other brokers forward, until they are acknowledged. */
   FORWARDED_PRODUCE(true),
-  /** Reads that other brokers ask for. */
+  /** Reads that other brokers forward. */
   FORWARDED_READ(false),
-  /** What followers fetch, and what this broker fetches as one: smaller pages, but never refused. */
+  /**
+   * Replica fetches, both as leader and as follower. When memory is low, they get smaller pages but are never rejected.
+   */
   REPLICATION(false);
 
-  /** Whether a request needs all that it asks for; reads are content with smaller pages. */
+  /** Whether a request needs all the memory that it requests. Reads can use smaller pages instead. */
   final boolean indivisible;
 
   MemoryUse(boolean indivisible) {

@@ -1,4 +1,7 @@
-/** How much memory clients, and other nodes for them, can make a process hold. Pure. */
+/**
+ * Limits the memory that clients can make a process hold, directly or through requests that other nodes forward. This
+ * package does no I/O.
+ */
 @NullMarked
 package io.ottla.common.memory;
 

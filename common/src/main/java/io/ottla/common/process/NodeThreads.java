@@ -11,29 +11,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How nodes start threads. One that ends by something it does not catch ends the process, be it a bug, want of direct
- * memory, or a thread that the system refuses to make: its work would stop, and a node that is half alive keeps others
- * from taking over. A restart may help.
+ * Creates a node's threads with a fail-fast policy: an uncaught exception halts the process. This applies to bugs,
+ * exhausted direct memory, and threads that the operating system cannot create. Otherwise the thread's work would stop,
+ * and a partly working node would prevent other nodes from taking over. A restart may fix the failure.
  */
 public final class NodeThreads {
   private static final Logger LOG = LoggerFactory.getLogger(NodeThreads.class);
-  /** Exit status after a failure that a restart may cure. */
+  /** The exit status after a failure that a restart may fix. */
   private static final int STATUS = 2;
   private static final long JOIN_MS = 10_000;
-  /** Does nothing in tests, where many nodes live in one process. */
+  /** Halts the process. It does nothing in tests, where many nodes share one process. */
   private static volatile Consumer<Throwable> end = _ -> {};
 
   private NodeThreads() {
   }
 
-  /** To be called first in the main method of a node's process. */
+  /** Enables the fail-fast policy. Must be called first in a node's main method. */
   public static void guardProcess() {
     guard(_ -> Runtime.getRuntime().halt(STATUS));
   }
 
   static void guard(Consumer<Throwable> processEnd) {
     end = processEnd;
-    // Threads of libraries, like those that accept connections: exceptions may be their way to end, errors are not.
+    // Library threads, such as connection acceptors, may exit normally with an exception, so only an Error is fatal for
+    // them.
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
       if (cause instanceof Error) {
         ended(thread, cause);
@@ -45,24 +46,29 @@ public final class NodeThreads {
 
   private static void ended(Thread thread, Throwable cause) {
     try {
-      LOG.error("event=thread_lost thread=\"{}\" remedy=\"see the cause; the process ends\"", thread.getName(), cause);
+      LOG.error("event=thread_lost thread=\"{}\" remedy=\"see the cause; the process will exit\"", thread.getName(), cause);
     } finally {
       end.accept(cause);
     }
   }
 
-  /** Whoever starts it, it works for the node and not for a client. */
+  /**
+   * Returns a builder for a node thread. The thread inherits no thread-locals, because it works for the node even if a
+   * client's request starts it.
+   */
   private static Thread.Builder.OfPlatform ofNode(String name) {
     return Thread.ofPlatform().name(name).inheritInheritableThreadLocals(false)
         .uncaughtExceptionHandler(NodeThreads::ended);
   }
 
-  /** A thread that works for as long as the node lives, not started yet. */
+  /** Returns an unstarted thread for work that runs as long as the node does. */
   public static Thread loop(String name, Runnable work) {
     return ofNode(name).unstarted(work);
   }
 
-  /** Waits for a thread that was told to end. It is not interrupted, since it may be in file I/O. */
+  /**
+   * Waits for a thread that has been asked to stop. The thread is not interrupted, because it may be doing file I/O.
+   */
   public static void join(Thread thread) {
     if (thread == Thread.currentThread()) {
       return;
@@ -74,10 +80,7 @@ public final class NodeThreads {
     }
   }
 
-  /**
-   * Starts a thread for something that has to be done and that the caller cannot wait for; does not keep the process
-   * alive.
-   */
+  /** Starts a daemon thread for required work that the caller cannot wait for. */
   public static Thread start(String name, Runnable work) {
     Thread thread = loop(name, work);
     thread.setDaemon(true);
@@ -90,19 +93,19 @@ public final class NodeThreads {
     return thread;
   }
 
-  /** Starts a virtual thread that others count on. */
+  /** Starts a virtual thread whose failure halts the process. */
   public static Thread startVirtual(String name, Runnable work) {
     return Thread.ofVirtual().name(name).uncaughtExceptionHandler(NodeThreads::ended).start(work);
   }
 
-  /** Threads for an executor whose tasks have no future. */
+  /** Returns a factory of daemon threads, for an executor whose tasks have no future. */
   public static ThreadFactory daemons(String name) {
     return ofNode(name).daemon().factory();
   }
 
   /**
-   * Runs short things at their time, on one thread. What a task does not catch is not kept in its future but ends the
-   * process.
+   * Returns a single-threaded scheduler for short tasks. An uncaught exception in a task halts the process instead of
+   * being stored in the task's future.
    */
   public static ScheduledThreadPoolExecutor timer(String name) {
     return new ScheduledThreadPoolExecutor(1, daemons(name)) {

@@ -11,24 +11,23 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Notices at once that the process behind an address is gone. One idle TCP connection is kept to each target. When the
- * operating system closes or resets it, connecting again tells why: where every address of the target <em>refuses</em>,
- * twice in a row, no process listens there any more. That, and only that, is reported. Whatever else happens says
- * nothing about the process and is answered by watching on: an idle connection closed by the server, a reset by
- * something in between, a process that is up again already, one that stands still and does not accept, an address that
- * cannot be reached or resolved.
+ * A failure detector that notices immediately when the process behind an address has exited. It keeps one idle TCP
+ * connection to each target. When the operating system closes or resets that connection, the detector reconnects. Only
+ * if every address of the target <em>refuses</em> the connection twice in a row is the process reported as gone. All
+ * other events are inconclusive, and watching continues: the server closing an idle connection, a reset by a middlebox,
+ * a process that has already restarted, a stalled process that does not accept connections, and an unreachable or
+ * unresolvable address.
  *
- * <p> A report is a hint. It can be wrong (a firewall refuses like a dead process does), late, or repeated; what rests
- * on it must stay safe then.
+ * <p>A report is only a suspicion. It can be wrong (a firewall can refuse connections like a dead process), late or
+ * repeated, and any action based on it must be safe in those cases.
  *
- * <p> All methods may be called from any thread. Each target has a platform thread, for most of the time asleep in a
- * read: a virtual one would hold on to its carrier while a name is resolved, and a name server that hangs must not stop
- * other virtual threads.
+ * <p>This class is thread-safe. Each target has a platform thread, which is usually blocked in a read. A virtual thread
+ * would pin its carrier during name resolution, so a hung name server could stall other virtual threads.
  *
- * @param <K> what the caller knows a process by
+ * @param <K> the type of the key that identifies a process
  */
 public final class ProcessWatch<K> implements ProcessWatcher<K> {
-  /** Between the two refusals of a report: a listener that is just being bound again has that long. */
+  /** The delay between the two refused connections that a report requires. It gives a listener time to bind again. */
   private static final long CONFIRM_MS = 5;
 
   private final long confirmMs;
@@ -39,9 +38,9 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
   private boolean closed;
 
   /**
-   * A watch of nothing yet.
+   * Creates a detector with no targets.
    *
-   * @param clock gives the times of reports
+   * @param clock supplies the timestamps of reports
    */
   public ProcessWatch(MonotonicClock clock, Listener<K> listener) {
     this(CONFIRM_MS, clock, listener);
@@ -53,7 +52,7 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
     this.listener = listener;
   }
 
-  /** As declared; targets that stay keep their connection, and keys are distinct. */
+  /** Replaces the set of targets, whose keys must be distinct. Unchanged targets keep their connection. */
   @Override
   public void watch(Collection<Target<K>> targets) {
     List<WatchedProcess<K>> begun = new ArrayList<>();
@@ -65,7 +64,7 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
       Set<K> wanted = new HashSet<>();
       for (Target<K> target : targets) {
         if (!wanted.add(target.key())) {
-          throw new IllegalArgumentException("two targets are called " + target.key());
+          throw new IllegalArgumentException("duplicate target key " + target.key());
         }
         WatchedProcess<K> old = watched.get(target.key());
         if (old == null || !old.target().equals(target)) {
@@ -83,12 +82,12 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
     begun.forEach(WatchedProcess::start);
   }
 
-  /** How often something happened so far; for tests. */
+  /** Returns the event counters, for tests. */
   Counts counts() {
     return counts;
   }
 
-  /** Ends all connections; a report under way may still come. */
+  /** Closes all connections. A report that is in progress may still be delivered. */
   @Override
   public void close() {
     List<WatchedProcess<K>> ended;
@@ -100,7 +99,7 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
     ended.forEach(WatchedProcess::stop);
   }
 
-  /** Connections made, and attempts that were refused or told nothing. */
+  /** The numbers of successful, refused and inconclusive connection attempts. */
   static final class Counts {
     final AtomicLong connected = new AtomicLong();
     final AtomicLong refused = new AtomicLong();

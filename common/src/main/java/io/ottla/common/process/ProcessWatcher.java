@@ -3,13 +3,13 @@ package io.ottla.common.process;
 import java.util.Collection;
 
 /**
- * Notices at once that processes are gone, as far as connections can tell. A report is a hint: it may be wrong, late or
- * repeated. Any thread.
+ * A failure detector that uses TCP connections to notice immediately when a process has exited. A report is only a
+ * suspicion: it may be wrong, late or repeated. Implementations are thread-safe.
  *
- * @param <K> what the caller knows a process by
+ * @param <K> the type of the key that identifies a process
  */
 public interface ProcessWatcher<K> extends AutoCloseable {
-  /** Watches exactly these from now on. Returns at once. */
+  /** Replaces the set of watched processes. Does not block. */
   void watch(Collection<Target<K>> targets);
 
   @Override
@@ -18,30 +18,30 @@ public interface ProcessWatcher<K> extends AutoCloseable {
   /**
    * A process to watch.
    *
-   * @param key what the caller knows it by
-   * @param host name or address, resolved anew for each series of attempts
-   * @param port where the process listens as long as it lives
-   * @param unprovenMs how long a target that was never connected must refuse before it is reported: there the refusal
-   *     is all there is, and a wrong address refuses too
+   * @param key the key that identifies the process in reports
+   * @param host the host name or address, which is resolved again for each series of attempts
+   * @param port a port on which the process listens as long as it runs
+   * @param unprovenMs how long a target that has never been connected must refuse connections before it is reported.
+   *     For such a target, the refusals are the only evidence, and a wrong address also causes them
    */
   record Target<K>(K key, String host, int port, long unprovenMs) {}
 
-  /** Is told of processes that have ended. */
+  /** Receives reports of processes that have exited. */
   @FunctionalInterface
   interface Listener<K> {
     /**
-     * The process has ended: its address refuses connections. Called on the target's own thread; must be quick and must
-     * not throw. Repeated at a falling rate for as long as the target is watched and refuses. May still come a moment
-     * after the target was removed.
+     * Reports that the process has exited, because its address refuses connections. Called on the target's thread; must
+     * return quickly and must not throw. The report is repeated at growing intervals while the target is watched and
+     * refuses connections, and may arrive shortly after the target was removed.
      *
-     * @param observedMs monotonic time at which the first of the refusals began that this report rests on: any sign of
-     *     life after it contradicts the report
+     * @param observedMs the monotonic time at which the first refused attempt behind this report started; any later
+     *     sign of life invalidates the report
      */
     void gone(K key, long observedMs);
   }
 
   interface Factory {
-    /** A watcher of nothing yet. */
+    /** Creates a watcher with no targets. */
     <K> ProcessWatcher<K> create(Listener<K> listener);
   }
 }

@@ -1,14 +1,15 @@
 package io.ottla.common.process;
 
 /**
- * Decides from attempts to connect whether a process has ended, and when to make the next attempt; see
- * {@link ProcessWatch}. Pure: times are arguments, monotonic milliseconds. Used by one thread.
+ * The state machine behind {@link ProcessWatch}. From the results of connection attempts, it decides whether a process
+ * has exited and when to try again. It reads no clock: all times are arguments, in monotonic milliseconds. This class
+ * is not thread-safe.
  */
 public final class RefusalTracker {
   private static final long UNPROVEN_PAUSE_MS = 50;
   private static final long FIRST_PAUSE_MS = 100;
   private static final long MAX_PAUSE_MS = 2_000;
-  /** A connection that is lost sooner than this, several times in a row, is not made again in the same moment. */
+  /** If several connections in a row are lost within this time, reconnecting is delayed. */
   private static final long SHORT_LIFE_MS = 1_000;
   private static final int SHORT_LIVES_FREE = 3;
   private static final long MAX_SHORT_LIFE_PAUSE_MS = 500;
@@ -23,30 +24,30 @@ public final class RefusalTracker {
   private int shortLives;
 
   /**
-   * @param confirmMs how long a process that was connected must refuse before it counts as gone
-   * @param unprovenMs the same for one that never was
+   * @param confirmMs how long a previously connected process must refuse connections before it counts as gone
+   * @param unprovenMs the same duration for a process that has never been connected
    */
   public RefusalTracker(long confirmMs, long unprovenMs) {
     this.confirmMs = confirmMs;
     this.unprovenMs = Math.max(confirmMs, unprovenMs);
   }
 
-  /** What to do after an attempt. */
+  /** The conclusion drawn from a connection attempt. */
   public sealed interface Verdict {
-    /** How long to wait before the next attempt, milliseconds. */
+    /** Returns the delay before the next attempt, in milliseconds. */
     long pauseMs();
 
-    /** The process has ended, as was first seen at that time. */
+    /** The process has exited, which was first observed at {@code observedMs}. */
     record Gone(long observedMs, long pauseMs) implements Verdict {}
 
-    /** Refused, but not for long enough to be sure. */
+    /** The connection was refused, but not for long enough to conclude that the process has exited. */
     record Ask(long pauseMs) implements Verdict {}
 
-    /** Nothing can be said; whatever was seen before no longer counts. */
+    /** The attempt was inconclusive, and earlier refusals no longer count. */
     record Unclear(long pauseMs) implements Verdict {}
   }
 
-  /** A process listens there. */
+  /** Records a successful connection. */
   public void connected() {
     proven = true;
     refusingSinceMs = NONE;
@@ -54,10 +55,10 @@ public final class RefusalTracker {
   }
 
   /**
-   * A connection was lost.
+   * Records the loss of a connection.
    *
-   * @param livedMs how long it was there
-   * @return the pause before the attempt that tells why: none, unless connections are lost again and again
+   * @param livedMs how long the connection was open
+   * @return the delay before reconnecting, which is zero unless connections are lost repeatedly
    */
   public long lost(long livedMs) {
     shortLives = livedMs < SHORT_LIFE_MS ? Math.min(shortLives + 1, MAX_SHORT_LIVES) : 0;
@@ -66,9 +67,9 @@ public final class RefusalTracker {
   }
 
   /**
-   * Every address refused.
+   * Records an attempt in which every address refused the connection.
    *
-   * @param startMs when the attempt began
+   * @param startMs the time at which the attempt started
    */
   public Verdict refused(long startMs) {
     if (refusingSinceMs == NONE) {
@@ -83,7 +84,7 @@ public final class RefusalTracker {
     return gone;
   }
 
-  /** The attempt did not tell whether a process listens. */
+  /** Records an attempt that did not show whether a process is listening. */
   public Verdict unclear() {
     refusingSinceMs = NONE;
     return new Verdict.Unclear(nextPause());

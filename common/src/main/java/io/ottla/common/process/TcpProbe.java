@@ -13,43 +13,52 @@ import java.util.List;
 import java.util.Map;
 import jdk.net.ExtendedSocketOptions;
 
-/** Attempts to connect, and what they say about the process at the other end. Blocks; any thread. */
+/**
+ * Probes an address with a TCP connection to find out whether a process is listening. The methods block and are
+ * thread-safe.
+ */
 final class TcpProbe {
   /**
-   * Far below the operating system's own limit (at least 3 s). A {@link ConnectException} stands for a refusal or for
-   * that limit, and its message is in the language of the system; with a shorter limit of ours, which raises another
-   * exception, it is a refusal.
+   * The connect timeout, which is far below the operating system's own (at least 3 s). A {@link ConnectException} means
+   * either a refused connection or the operating system's timeout, and its message is localized. This shorter timeout
+   * throws a different exception, so a ConnectException always means a refused connection.
    */
   static final int TIMEOUT_MS = 500;
-  /** Ends connections of machines that vanished without a word after about ten seconds of silence. */
+  /**
+   * TCP keep-alive options that close the connection to a machine that has disappeared, after about ten seconds of
+   * silence.
+   */
   private static final Map<SocketOption<Integer>, Integer> KEEP_ALIVE = Map.of(ExtendedSocketOptions.TCP_KEEPIDLE, 4,
       ExtendedSocketOptions.TCP_KEEPINTERVAL, 2, ExtendedSocketOptions.TCP_KEEPCOUNT, 3);
 
   private TcpProbe() {
   }
 
-  /** What became of an attempt. */
+  /** The result of a connection attempt. */
   sealed interface Outcome {
     /** The operating system accepted the connection. */
     record Connected(Socket socket) implements Outcome {}
 
-    /** Every address refused: no process listens there. */
+    /** Every address refused the connection, so no process is listening. */
     record Refused() implements Outcome {}
 
-    /** It cannot be told whether a process listens. */
+    /** The attempt did not show whether a process is listening. */
     record Unclear(String reason) implements Outcome {}
   }
 
   /**
-   * All addresses of a host.
+   * Returns all addresses of the host.
    *
-   * @throws IOException when the name cannot be resolved
+   * @throws IOException if the name cannot be resolved
    */
   static List<InetSocketAddress> resolve(String host, int port) throws IOException {
     return Arrays.stream(InetAddress.getAllByName(host)).map(address -> new InetSocketAddress(address, port)).toList();
   }
 
-  /** Tries the addresses in order until one accepts. A refusal counts only when all refuse. */
+  /**
+   * Tries the addresses in order until one accepts the connection. The result is {@code Refused} only if all of them
+   * refuse.
+   */
   static Outcome connect(List<InetSocketAddress> addresses) {
     List<String> unclear = new ArrayList<>();
     for (InetSocketAddress address : addresses) {
@@ -95,20 +104,20 @@ final class TcpProbe {
   }
 
   /**
-   * On one machine the port that an attempt starts from can by chance be the one it goes to, and TCP then connects the
-   * socket with itself. That proves that no process listens there, and the port must be free again before the process
-   * comes back.
+   * Detects a TCP self-connection, which occurs on the local machine if the ephemeral source port happens to equal the
+   * destination port. It proves that no process is listening. The caller must release the port before the process
+   * restarts.
    */
   private static boolean isConnectedToItself(Socket socket) {
     return socket.getLocalSocketAddress().equals(socket.getRemoteSocketAddress());
   }
 
-  /** Ends a connection of which nothing more is wanted. */
+  /** Closes the socket and ignores any error. */
   static void closeQuietly(Socket socket) {
     try {
       socket.close();
     } catch (IOException e) {
-      // There is no data that could be lost, and the descriptor is released in any case.
+      // No data can be lost, and the descriptor is released in any case.
     }
   }
 }

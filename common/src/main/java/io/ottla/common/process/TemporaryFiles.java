@@ -7,17 +7,18 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * What web servers and libraries unpack, in a directory of the node's own: the start script sets {@code java.io.tmpdir}
- * to one called {@value #NAME}. After a SIGKILL files are left there, which the next start removes.
+ * Manages the node's private temporary directory, into which web servers and libraries unpack files. The start script
+ * sets {@code java.io.tmpdir} to a directory named {@value #NAME}. Files that are left behind after a SIGKILL are
+ * deleted at the next start.
  */
 public final class TemporaryFiles {
-  /** Only a directory of this name is ever emptied. */
+  /** Only a directory with this name is ever emptied. */
   public static final String NAME = "ottla-tmp";
 
   private TemporaryFiles() {
   }
 
-  /** Makes the directory, empty. Leaves any other temporary directory alone. */
+  /** Creates or empties the temporary directory. Does nothing if the directory has a different name. */
   public static void begin() {
     begin(Path.of(System.getProperty("java.io.tmpdir")));
   }
@@ -29,7 +30,7 @@ public final class TemporaryFiles {
     try {
       Files.createDirectories(directory);
       try (Stream<Path> tree = Files.walk(directory)) {
-        for (Path path : tree.skip(1).toList().reversed()) { // children before their directory
+        for (Path path : tree.skip(1).toList().reversed()) { // Delete children before their directory.
           Files.delete(path);
         }
       }

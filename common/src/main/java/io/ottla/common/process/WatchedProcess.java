@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One target of a {@link ProcessWatch} with its connection and its thread, which runs all but {@link #start} and
- * {@link #stop}.
+ * One target of a {@link ProcessWatch}, with its connection and its thread. All methods except {@link #start} and
+ * {@link #stop} run on that thread.
  */
 final class WatchedProcess<K> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedProcess.class);
@@ -49,7 +49,7 @@ final class WatchedProcess<K> {
     thread.start();
   }
 
-  /** Returns at once; the thread ends by itself. */
+  /** Signals the thread to exit, without waiting for it. */
   void stop() {
     stopped.countDown();
     Socket open = connection;
@@ -68,7 +68,7 @@ final class WatchedProcess<K> {
         attempt();
       }
     } catch (InterruptedException e) {
-      // This thread is not interrupted; if it were, it should end.
+      // This thread is never interrupted. If it is, it exits.
       LOG.debug("event=process_watch_interrupted target={}", target.key());
     }
   }
@@ -100,15 +100,15 @@ final class WatchedProcess<K> {
       }
       case RefusalTracker.Verdict.Unclear _ -> addresses = List.of();
       case RefusalTracker.Verdict.Ask _ -> {
-        // Asks again at the same addresses.
+        // Retry with the same addresses.
       }
     }
     pause(verdict.pauseMs());
   }
 
   /**
-   * Right after a loss no name is resolved: what counts is whether the process that was connected still listens where
-   * it did.
+   * Probes the target. Directly after a lost connection, the name is not resolved again, because the question is
+   * whether the previously connected process still listens at its old address.
    */
   private TcpProbe.Outcome connect() {
     if (addresses.isEmpty()) {
@@ -131,14 +131,14 @@ final class WatchedProcess<K> {
     pause(judge.lost(clock.millis() - sinceMs));
   }
 
-  /** Nothing is sent, and what the other side may send means nothing. */
+  /** Blocks until the connection is lost. Sends nothing and discards all input. */
   private void holdUntilLost(Socket socket) {
     connection = socket;
     try (socket) {
       InputStream in = socket.getInputStream();
       byte[] ignored = new byte[256];
       boolean open = true;
-      while (open && !isStopped()) { // a stop before the connection was to be seen closed nothing
+      while (open && !isStopped()) { // A stop() that ran before the field was set has not closed the socket.
         open = in.read(ignored) >= 0;
       }
       LOG.debug("event=process_watch_lost target={} reason=closed", target.key());

@@ -1,4 +1,7 @@
-/** What every node's process needs: threads that it cannot lose unnoticed, a place for temporary files. */
+/**
+ * Process infrastructure for every node: fail-fast threads, the event loop, detection of exited processes, and the
+ * temporary directory.
+ */
 @NullMarked
 package io.ottla.common.process;
 

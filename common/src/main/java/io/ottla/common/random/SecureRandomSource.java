@@ -2,7 +2,7 @@ package io.ottla.common.random;
 
 import java.security.SecureRandom;
 
-/** The production source. Safe for any thread. */
+/** The production {@link RandomSource}, backed by {@link SecureRandom}. This class is thread-safe. */
 public final class SecureRandomSource implements RandomSource {
   private final SecureRandom random = new SecureRandom();
 

@@ -1,4 +1,4 @@
-/** The port for randomness, so that a seed decides everything in a simulation. */
+/** An abstraction over random numbers, so that a seed fully determines a simulation. */
 @NullMarked
 package io.ottla.common.random;
 

@@ -1,25 +1,25 @@
 package io.ottla.common.record;
 
 /**
- * What a leader accepts.
+ * The limits that a leader enforces when it appends a batch.
  *
- * @param maxBatchBytes largest batch ({@code max.message.bytes})
- * @param times what becomes of the records' timestamps
+ * @param maxBatchBytes the maximum batch size ({@code max.message.bytes})
+ * @param times the rules for record timestamps
  * @param keysRequired whether every record needs a key, as in a compacted topic
  */
 public record AppendLimits(int maxBatchBytes, TimestampRules times, boolean keysRequired) {
-  /** A mebibyte and an hour. */
+  /** Allows batches of 1 MiB and timestamps up to one hour in the future. */
   public static final AppendLimits DEFAULT = new AppendLimits(1024 * 1024 + BatchFormat.LENGTH_PREFIX, 3_600_000);
 
-  /** Records may lack a key, and lie as far in the past as they like. */
+  /** Creates limits that allow records without a key and timestamps arbitrarily far in the past. */
   public AppendLimits(int maxBatchBytes, long maxTimestampAheadMs) {
     this(maxBatchBytes, new TimestampRules(false, Long.MAX_VALUE, maxTimestampAheadMs), false);
   }
 
-  /** Rejects limits nothing could satisfy. */
+  /** Rejects a size limit that no batch could satisfy. */
   public AppendLimits {
     if (maxBatchBytes < BatchFormat.RECORDS) {
-      throw new IllegalArgumentException("limits accept no batch: " + maxBatchBytes + " bytes");
+      throw new IllegalArgumentException("the maximum batch size is smaller than a batch header: " + maxBatchBytes + " bytes");
     }
   }
 }

@@ -8,8 +8,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records into one batch, ready for a leader to stamp. Reusable after {@link #reset}; not thread-safe. Adding a
- * record makes no garbage but the header keys' bytes.
+ * Builds one record batch, to which a leader later assigns the offsets and the leader epoch. Adding a record allocates
+ * no temporary objects except the encoded header keys. A builder can be reused after {@link #reset}. This class is not
+ * thread-safe.
  */
 public final class BatchBuilder {
   private static final long NO_TIMESTAMP = TimestampRules.NONE;
@@ -24,12 +25,12 @@ public final class BatchBuilder {
   private short producerEpoch = -1;
   private int baseSequence = -1;
 
-  /** Starts with room for this many bytes; it grows as needed. */
+  /** Creates a builder whose buffer starts with the given capacity and grows as needed. */
   public BatchBuilder(int initialCapacity) {
     buffer = new byte[Math.max(initialCapacity, 2 * BatchFormat.RECORDS)];
   }
 
-  /** Forgets the records added so far. Buffers returned by {@link #build} are copies and stay as they are. */
+  /** Discards the records added so far. Buffers returned by {@link #build} are copies and are not affected. */
   public void reset() {
     position = BatchFormat.RECORDS;
     count = 0;
@@ -41,7 +42,7 @@ public final class BatchBuilder {
     baseSequence = -1;
   }
 
-  /** Makes the batch one of an idempotent producer. */
+  /** Sets the id, epoch and base sequence of an idempotent producer. */
   public void producer(long id, short epoch, int sequence) {
     producerId = id;
     producerEpoch = epoch;
@@ -49,28 +50,32 @@ public final class BatchBuilder {
   }
 
   /**
-   * Some records have no timestamp, and get the leader's time ({@link LeaderTime}). To be called before any is added.
+   * Allows records without a timestamp, which the leader later sets to its own time ({@link LeaderTime}). Must be
+   * called before any record is added.
    */
   public void leaderGivesTimes() {
     leaderGivesTimes = true;
   }
 
-  /** Number of records added. */
+  /** Returns the number of records added. */
   public int count() {
     return count;
   }
 
-  /** Bytes the batch takes as it stands. */
+  /** Returns the current size of the batch. */
   public int sizeInBytes() {
     return position;
   }
 
-  /** The most a record can add to a batch, for deciding beforehand whether it still fits. */
+  /**
+   * Returns an upper bound for the bytes that a record adds to a batch, so that the caller can check in advance whether
+   * it fits.
+   */
   public static long maxRecordSize(byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
     return maxRecordSize((long) length(key) + length(value), headers);
   }
 
-  /** The same for a record with so many bytes in key and value. */
+  /** Returns the same upper bound for a record whose key and value total {@code payloadBytes}. */
   public static long maxRecordSize(long payloadBytes, List<Header> headers) {
     long size = 5L * Varint.MAX_INT_BYTES + Varint.MAX_LONG_BYTES + 1 + payloadBytes;
     for (int i = 0; i < headers.size(); i++) {
@@ -83,7 +88,7 @@ public final class BatchBuilder {
   /**
    * Appends a record.
    *
-   * @param timestamp milliseconds since 1970, not negative; {@link TimestampRules#NONE} only after
+   * @param timestamp non-negative milliseconds since the epoch; {@link TimestampRules#NONE} is allowed only after
    *     {@link #leaderGivesTimes}
    */
   public void add(long timestamp, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
@@ -91,7 +96,7 @@ public final class BatchBuilder {
         value == null ? -1 : value.length, headers);
   }
 
-  /** The same for a key and a value that are parts of arrays; a size of -1 is null. */
+  /** Appends a record whose key and value are ranges of arrays. A size of -1 means null. */
   public void add(long timestamp, byte[] key, int keyAt, int keySize, byte[] value, int valueAt, int valueSize,
       List<Header> headers) {
     if (timestamp < 0 && !(leaderGivesTimes && timestamp == NO_TIMESTAMP)) {
@@ -121,10 +126,10 @@ public final class BatchBuilder {
   }
 
   /**
-   * The batch as {@link #build()} makes it, but in this builder's own buffer, so that no record is copied again. The
-   * builder begins anew.
+   * Returns the batch like {@link #build()}, but hands over the builder's own buffer to avoid a copy, and resets the
+   * builder.
    *
-   * @param compression of the records; they stay uncompressed if that would be larger
+   * @param compression the codec for the records; they stay uncompressed if compression would make the batch larger
    */
   public ByteBuffer finish(Compression compression) {
     ByteBuffer plain = batch(buffer);
@@ -133,14 +138,15 @@ public final class BatchBuilder {
     return compression == Compression.NONE ? plain : BatchCompression.recompress(plain, compression);
   }
 
-  /** Like {@link #build()}, with the records compressed; uncompressed if that would be larger. */
+  /** Like {@link #build()}, but compresses the records unless that would make the batch larger. */
   public ByteBuffer build(Compression compression) {
     ByteBuffer plain = build();
     return compression == Compression.NONE ? plain : BatchCompression.recompress(plain, compression);
   }
 
   /**
-   * The batch with base offset 0 and no leader epoch, in a buffer of its own. At least one record must have been added.
+   * Returns the batch in a new buffer, with base offset 0 and no leader epoch. At least one record must have been
+   * added.
    */
   public ByteBuffer build() {
     return batch(Arrays.copyOf(buffer, position));
@@ -148,7 +154,7 @@ public final class BatchBuilder {
 
   private ByteBuffer batch(byte[] bytes) {
     if (count == 0) {
-      throw new IllegalStateException("a batch holds at least one record");
+      throw new IllegalStateException("a batch must contain at least one record");
     }
     ByteBuffer batch = ByteBuffer.wrap(bytes, 0, position);
     batch.putLong(BatchFormat.BASE_OFFSET, 0);

@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * What a cleaner makes of batches. Offsets never change: a batch that lost records still covers the range it covered,
- * and where whole batches went an empty one says so, so that batches follow one another without a hole. Results have a
- * checksum of their own. Stateless.
+ * The batch transformations for log compaction. Offsets never change: a batch that has lost records still covers its
+ * original offset range, and whole batches that were removed are replaced by an empty placeholder batch (a vacancy).
+ * The batches of a log therefore stay contiguous. Every result has a newly computed checksum.
  */
 public final class BatchCleaning {
   private BatchCleaning() {
   }
 
-  /** An empty batch, of no producer, that stands for offsets without records. */
+  /** Returns a vacancy: an empty batch without a producer that covers a range of offsets without records. */
   public static ByteBuffer vacancy(long baseOffset, long lastOffset, int leaderEpoch) {
     ByteBuffer batch = ByteBuffer.allocate(BatchFormat.RECORDS);
     batch.putLong(BatchFormat.BASE_OFFSET, baseOffset);
@@ -29,19 +29,20 @@ public final class BatchCleaning {
     return sealed(batch);
   }
 
-  /** Whether the sound batch at {@code at} only stands for offsets without records. */
+  /** Returns whether the valid batch at {@code at} is a vacancy. */
   public static boolean isVacancy(ByteBuffer buffer, int at) {
     return isVacancy(new RecordBatch(buffer, at));
   }
 
-  /** Whether a batch only stands for offsets without records. */
+  /** Returns whether the batch is a vacancy, which only covers offsets without records. */
   public static boolean isVacancy(RecordBatch batch) {
     return batch.count() == 0 && batch.producerId() < 0 && !batch.isControl();
   }
 
   /**
-   * Lets a vacancy begin later, in place: a log that ends inside it takes the rest. The end of any log is the end of a
-   * batch as it was once produced, so no batch with records is ever cut like this.
+   * Advances the base offset of a vacancy in place, so that a log that ends inside the vacancy can append the
+   * remainder. A batch with records never needs this, because a log always ends at the boundary of an originally
+   * produced batch.
    */
   public static void beginAt(ByteBuffer buffer, int at, long baseOffset) {
     long last = BatchFormat.lastOffset(buffer, at);
@@ -50,7 +51,7 @@ public final class BatchCleaning {
     buffer.putInt(at + BatchFormat.CRC, BatchFormat.computeCrc(buffer, at));
   }
 
-  /** The batch without its records: its producer, sequence, epoch and range stay known. */
+  /** Returns a copy of the batch without its records. The producer, sequence, epoch and offset range are preserved. */
   public static ByteBuffer emptied(RecordBatch batch) {
     ByteBuffer empty = ByteBuffer.allocate(BatchFormat.RECORDS);
     empty.put(0, batch.bytes(), 0, BatchFormat.RECORDS);
@@ -63,10 +64,10 @@ public final class BatchCleaning {
   }
 
   /**
-   * The batch with some of its records, their offsets, times and compression as they were.
+   * Returns a copy of the batch with a subset of its records. Their offsets, timestamps and compression are preserved.
    *
-   * @param kept by index in the batch; at least one
-   * @param deleteHorizonMs the horizon the result gets, -1 for none
+   * @param kept the indexes of the records to keep; must not be empty
+   * @param deleteHorizonMs the delete horizon of the result, or -1 for none
    */
   public static ByteBuffer retained(RecordBatch batch, BitSet kept, long deleteHorizonMs) {
     long base = deleteHorizonMs >= 0 ? deleteHorizonMs : batch.baseTimestamp();

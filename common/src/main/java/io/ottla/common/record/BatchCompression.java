@@ -3,23 +3,23 @@ package io.ottla.common.record;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes how batches are compressed, and nothing else about them. Stateless; never moves a buffer's position. */
+/** Changes the compression of batches and nothing else. It never moves a buffer's position. */
 public final class BatchCompression {
   private BatchCompression() {
   }
 
   /**
-   * The batches between the buffer's position and limit, all of them compressed as asked: a new buffer, or the same if
-   * there is nothing to do. A batch that would become larger, or that is not sound, is left as it is: the append checks
-   * it anyway.
+   * Recompresses the batches between the buffer's position and limit. Returns a new buffer, or the same buffer if
+   * nothing changes. A batch that would become larger is left unchanged, and so is an invalid batch, which the append
+   * rejects later.
    *
-   * @param type not {@link Compression#UNKNOWN}
+   * @param type the target codec; must not be {@link Compression#UNKNOWN}
    */
   public static ByteBuffer recompress(ByteBuffer batches, Compression type) {
     return BatchRewrite.each(batches, batch -> recompressOne(batch, type));
   }
 
-  /** The batch compressed as asked, or null if it is left as it is. */
+  /** Returns the recompressed batch, or null to leave the batch unchanged. */
   private static @Nullable ByteBuffer recompressOne(ByteBuffer batch, Compression type) {
     Compression before = Compression.ofAttributes(BatchFormat.attributes(batch, 0));
     if (before == type || before == Compression.UNKNOWN) {
@@ -34,7 +34,10 @@ public final class BatchCompression {
     }
   }
 
-  /** The batch with the same header but for what depends on the records' form; null if it would grow. */
+  /**
+   * Returns a batch with the given records in the given codec, and with the header's length, codec and checksum
+   * updated. Returns null if compression would not shrink an uncompressed batch.
+   */
   private static @Nullable ByteBuffer withRecords(ByteBuffer batch, Compression type, ByteBuffer records) {
     byte[] body = new byte[records.remaining()];
     records.get(records.position(), body);

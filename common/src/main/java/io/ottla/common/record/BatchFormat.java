@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Where each field of a record batch lies, and how to read and stamp it in place without making an object. Positions
- * are absolute; the buffer's own position and limit are never moved. All fields are big-endian, so buffers must keep
- * their default order.
+ * The layout of a record batch, with methods that read and write its fields in place without allocating objects.
+ * Positions are absolute, and the buffer's position and limit are never changed. All fields are big-endian, so buffers
+ * must keep their default byte order.
  *
- * <p>{@code baseOffset} and {@code partitionLeaderEpoch} lie before the checksummed part: the leader stamps them and
- * the checksum the producer computed stays valid. The checksum therefore says nothing about them;
- * {@link BatchValidator} and the log check them by other means.
+ * <p>{@code baseOffset} and {@code partitionLeaderEpoch} precede the checksummed part, so the leader can set them
+ * without invalidating the producer's checksum. Because the checksum does not cover them, {@link BatchValidator} and
+ * the log check them in other ways.
  */
 public final class BatchFormat {
   /** Offset of the first record; i64. */
@@ -27,7 +27,7 @@ public final class BatchFormat {
   public static final int ATTRIBUTES = 21;
   /** Last offset minus base offset; i32. */
   public static final int LAST_OFFSET_DELTA = 23;
-  /** Timestamp the records' deltas count from; i64. */
+  /** Timestamp to which the records' deltas are relative; i64. */
   public static final int BASE_TIMESTAMP = 27;
   /** Largest timestamp in the batch; i64. */
   public static final int MAX_TIMESTAMP = 35;
@@ -39,115 +39,118 @@ public final class BatchFormat {
   public static final int BASE_SEQUENCE = 53;
   /** Number of records; i32. */
   public static final int COUNT = 57;
-  /** Where records begin: the size of the header. */
+  /** The position of the first record, which equals the size of the header. */
   public static final int RECORDS = 61;
 
-  /** Bytes of the part that says how long the batch is. */
+  /** The size of the base offset and length fields, which the length does not include. */
   public static final int LENGTH_PREFIX = 12;
   /** The only version this system writes or reads. */
   public static final byte MAGIC_V2 = 2;
   /** The mask of the compression code in the attributes. */
   public static final int COMPRESSION_MASK = 0x07;
-  /** Set when the broker, not the producer, gave the timestamps. */
+  /** Set if the broker assigned the timestamps instead of the producer. */
   public static final int LOG_APPEND_TIME_BIT = 0x08;
   /** Set on batches of a transaction. */
   public static final int TRANSACTIONAL_BIT = 0x10;
   /** Set on transaction markers. */
   public static final int CONTROL_BIT = 0x20;
 
-  /** Set by a cleaner: the base timestamp says from when on the batch's tombstones may go. */
+  /** Set by the log cleaner. The base timestamp is then the time after which the batch's tombstones may be removed. */
   public static final int DELETE_HORIZON_BIT = 0x40;
-  /** Bits that producers must not set: the cleaner's mark, and undefined ones. */
+  /** The bits that producers must not set: the delete horizon bit and all undefined bits. */
   public static final int UNUSED_BITS = 0xFFC0;
 
   private BatchFormat() {
   }
 
-  /** Offset of the batch's first record. */
   public static long baseOffset(ByteBuffer buffer, int at) {
     return buffer.getLong(at + BASE_OFFSET);
   }
 
-  /** Bytes of the whole batch, prefix included. May be nonsense in damaged bytes; see {@link #hasPlausibleSize}. */
+  /**
+   * Returns the size of the whole batch, including the length prefix. The value is meaningless if the bytes are
+   * corrupt; see {@link #hasPlausibleSize}.
+   */
   public static int sizeInBytes(ByteBuffer buffer, int at) {
     return LENGTH_PREFIX + buffer.getInt(at + LENGTH);
   }
 
-  /** Whether the length field is at least a header's and does not overflow. */
+  /** Returns whether the length field covers at least a header and does not overflow. */
   public static boolean hasPlausibleSize(ByteBuffer buffer, int at) {
     int length = buffer.getInt(at + LENGTH);
     return length >= RECORDS - LENGTH_PREFIX && length <= Integer.MAX_VALUE - LENGTH_PREFIX;
   }
 
-  /** Epoch of the leader that appended the batch. */
   public static int partitionLeaderEpoch(ByteBuffer buffer, int at) {
     return buffer.getInt(at + PARTITION_LEADER_EPOCH);
   }
 
-  /** Format version. */
+  /** Returns the format version. */
   public static byte magic(ByteBuffer buffer, int at) {
     return buffer.get(at + MAGIC);
   }
 
-  /** Last offset minus base offset. */
   public static int lastOffsetDelta(ByteBuffer buffer, int at) {
     return buffer.getInt(at + LAST_OFFSET_DELTA);
   }
 
-  /** Offset of the batch's last record. */
+  /** Returns the offset of the batch's last record. */
   public static long lastOffset(ByteBuffer buffer, int at) {
     return baseOffset(buffer, at) + lastOffsetDelta(buffer, at);
   }
 
-  /** Number of records. */
+  /** Returns the number of records. */
   public static int count(ByteBuffer buffer, int at) {
     return buffer.getInt(at + COUNT);
   }
 
-  /** Largest timestamp in the batch. */
   public static long maxTimestamp(ByteBuffer buffer, int at) {
     return buffer.getLong(at + MAX_TIMESTAMP);
   }
 
-  /** Id of an idempotent producer, or -1. */
+  /** Returns the id of the idempotent producer, or -1. */
   public static long producerId(ByteBuffer buffer, int at) {
     return buffer.getLong(at + PRODUCER_ID);
   }
 
-  /** Epoch of an idempotent producer, or -1. */
+  /** Returns the epoch of the idempotent producer, or -1. */
   public static short producerEpoch(ByteBuffer buffer, int at) {
     return buffer.getShort(at + PRODUCER_EPOCH);
   }
 
-  /** Sequence of the first record, or -1. */
+  /** Returns the sequence number of the first record, or -1. */
   public static int baseSequence(ByteBuffer buffer, int at) {
     return buffer.getInt(at + BASE_SEQUENCE);
   }
 
-  /** Whether the bytes up to the limit begin with a whole header, and it names an idempotent producer. */
+  /** Returns whether a complete header starts at {@code at}, before {@code limit}, and names an idempotent producer. */
   public static boolean isIdempotent(ByteBuffer buffer, int at, int limit) {
     return limit - at >= RECORDS && producerId(buffer, at) >= 0;
   }
 
-  /** Attribute bits, unsigned. */
+  /** Returns the attribute bits as an unsigned value. */
   public static int attributes(ByteBuffer buffer, int at) {
     return buffer.getShort(at + ATTRIBUTES) & 0xFFFF;
   }
 
-  /** Whether all records have the time at which a leader appended them. */
+  /**
+   * Returns whether the batch uses LogAppendTime, so that all records have the time at which the leader appended them.
+   */
   public static boolean hasAppendTime(ByteBuffer buffer, int at) {
     return (attributes(buffer, at) & LOG_APPEND_TIME_BIT) != 0;
   }
 
-  /** What the leader does at append time: both fields lie outside the checksum. */
+  /**
+   * Sets the base offset and the leader epoch, as the leader does on append. The checksum does not cover these fields.
+   */
   public static void stamp(ByteBuffer buffer, int at, long baseOffset, int leaderEpoch) {
     buffer.putLong(at + BASE_OFFSET, baseOffset);
     buffer.putInt(at + PARTITION_LEADER_EPOCH, leaderEpoch);
   }
 
   /**
-   * What an idempotent producer does before it sends a batch. The fields are part of the checksum, which is computed
-   * anew.
+   * Sets the producer id, epoch and sequence, as an idempotent producer does before sending a batch. The checksum
+   * covers these fields and is recomputed.
    */
   public static void stampProducer(ByteBuffer buffer, int at, long producerId, short producerEpoch, int baseSequence) {
     buffer.putLong(at + PRODUCER_ID, producerId);
@@ -156,7 +159,7 @@ public final class BatchFormat {
     buffer.putInt(at + CRC, computeCrc(buffer, at));
   }
 
-  /** Checksum of the batch's bytes as they are. The whole batch must lie within the buffer. */
+  /** Computes the checksum of the batch's current bytes. The whole batch must be within the buffer. */
   public static int computeCrc(ByteBuffer buffer, int at) {
     CRC32C crc = new CRC32C();
     int length = sizeInBytes(buffer, at) - ATTRIBUTES;
@@ -168,7 +171,7 @@ public final class BatchFormat {
     return (int) crc.getValue();
   }
 
-  /** Whether the checksum stored in the batch is that of its bytes. */
+  /** Returns whether the stored checksum matches the batch's bytes. */
   public static boolean isCrcValid(ByteBuffer buffer, int at) {
     return buffer.getInt(at + CRC) == computeCrc(buffer, at);
   }

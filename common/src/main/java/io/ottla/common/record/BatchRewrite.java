@@ -5,22 +5,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Replaces single batches among several. Stateless; never moves a buffer's position. */
+/** Applies a transformation to each batch in a buffer. It never moves a buffer's position. */
 final class BatchRewrite {
   private BatchRewrite() {
   }
 
-  /** What becomes of a batch, which begins at 0 in its buffer. */
+  /** A transformation of one batch, which starts at position 0 of its buffer. */
   @FunctionalInterface
   interface Change {
-    /** Another batch, or null to leave it as it is. */
+    /** Returns the replacement batch, or null to leave the batch unchanged. */
     @Nullable
     ByteBuffer of(ByteBuffer batch);
   }
 
   /**
-   * The batches between the buffer's position and limit, changed: a new buffer, or the same if none was, or if they are
-   * not sound: the append checks them anyway.
+   * Transforms the batches between the buffer's position and limit, and returns them in a new buffer. Returns the same
+   * buffer if no batch changed, or if a batch is invalid, which the append rejects later.
    */
   static ByteBuffer each(ByteBuffer batches, Change change) {
     int count = count(batches);
@@ -48,7 +48,7 @@ final class BatchRewrite {
     return all.flip();
   }
 
-  /** Number of batches if they are whole and sound, otherwise 0. */
+  /** Returns the number of batches, or 0 if any batch is incomplete or invalid. */
   private static int count(ByteBuffer batches) {
     int count = 0;
     int at = batches.position();

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks a batch passes before it enters a log, or after it was read from one. Stateless; never moves the buffer's
+ * Validates a batch before it is appended to a log or after it is read from a log. It never moves the buffer's
  * position.
  */
 public final class BatchValidator {
@@ -16,9 +16,9 @@ public final class BatchValidator {
   }
 
   /**
-   * Why the bytes at {@code at} are no sound batch, or null if they are one: complete, version 2, checksum right,
-   * counts possible. It does not look into the records: a follower takes what the leader sent, and recovery what was
-   * once appended.
+   * Returns why the bytes at {@code at} are not a valid batch, or null if they are valid. A valid batch is complete and
+   * has version 2, a correct checksum and plausible counts. The individual records are not checked, because a follower
+   * accepts what the leader sent, and recovery accepts what was appended earlier.
    */
   public static @Nullable String problem(ByteBuffer buffer, int at, int limit) {
     String problem = headerProblem(buffer, at, limit);
@@ -26,15 +26,15 @@ public final class BatchValidator {
       return problem;
     }
     if (BatchFormat.sizeInBytes(buffer, at) > limit - at) {
-      return "batch of " + BatchFormat.sizeInBytes(buffer, at) + " bytes is cut at " + (limit - at);
+      return "batch of " + BatchFormat.sizeInBytes(buffer, at) + " bytes is truncated at byte " + (limit - at);
     }
     return BatchFormat.isCrcValid(buffer, at) ? null : "checksum of the batch is wrong";
   }
 
-  /** Like {@link #problem}, but looks at the header alone, so the records need not be in the buffer. */
+  /** Like {@link #problem}, but checks only the header, so the records need not be in the buffer. */
   public static @Nullable String headerProblem(ByteBuffer buffer, int at, int limit) {
     if (limit - at < BatchFormat.RECORDS) {
-      return "batch header is cut at " + (limit - at) + " bytes";
+      return "batch header is truncated at " + (limit - at) + " bytes";
     }
     if (!BatchFormat.hasPlausibleSize(buffer, at)) {
       return "batch length " + buffer.getInt(at + BatchFormat.LENGTH) + " is impossible";
@@ -52,10 +52,10 @@ public final class BatchValidator {
   }
 
   /**
-   * Checks a batch a producer made, down to each record, and returns its size in bytes.
+   * Validates a batch from a producer, including every record, and returns its size in bytes.
    *
-   * @param nowMs wall clock of the leader, to compare timestamps with
-   * @throws RecordsRefusedException INVALID_TIMESTAMP or INVALID_REQUEST if only some records are at fault
+   * @param nowMs the leader's wall-clock time, with which timestamps are compared
+   * @throws RecordsRefusedException INVALID_TIMESTAMP or INVALID_REQUEST if only individual records are invalid
    * @throws OttlaException CORRUPT_BATCH, RECORD_TOO_LARGE, UNSUPPORTED_COMPRESSION, INVALID_TIMESTAMP or
    *     INVALID_REQUEST
    */
@@ -82,7 +82,7 @@ public final class BatchValidator {
     Compression compression = Compression.ofAttributes(attributes);
     if (compression == Compression.UNKNOWN) {
       throw new OttlaException(ErrorCode.UNSUPPORTED_COMPRESSION,
-          "nobody has defined the batch's compression, code " + (attributes & BatchFormat.COMPRESSION_MASK));
+          "the batch has the unknown compression code " + (attributes & BatchFormat.COMPRESSION_MASK));
     }
     if ((attributes & BatchFormat.UNUSED_BITS) != 0) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "a producer may not set attributes 0x"

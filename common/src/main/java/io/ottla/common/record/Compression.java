@@ -2,25 +2,25 @@ package io.ottla.common.record;
 
 import java.util.Optional;
 
-/** How the records of a batch are compressed, as its attributes say. The bytes of each are those of the field. */
+/** The compression codec of a batch, as stored in its attributes. The compressed formats are the same as Kafka's. */
 public enum Compression {
-  /** Records lie in the batch as they are. */
+  /** The records are not compressed. */
   NONE(0),
-  /** In members of RFC 1952. */
+  /** The gzip format (RFC 1952). */
   GZIP(1),
-  /** In the frames of the Java library. */
+  /** The stream format of the snappy-java library. */
   SNAPPY(2),
-  /** In LZ4 frames. */
+  /** The LZ4 frame format. */
   LZ4(3),
-  /** In Zstandard frames. */
+  /** The Zstandard frame format. */
   ZSTD(4),
   /** An undefined code. */
   UNKNOWN(-1);
 
   /**
-   * The most bytes the records of a compressed batch may take. A few bytes can claim to be gigabytes; readers and
-   * checks stop at this limit, so that a small heap survives several such batches at once. Producers fill batches by
-   * what they take uncompressed, a mebibyte or so.
+   * The maximum uncompressed size of a compressed batch's records, which protects against decompression bombs. Readers
+   * and validators stop at this limit, so that a small heap survives several such batches concurrently. Producers limit
+   * their batches by uncompressed size, typically to about 1 MiB.
    */
   public static final int MAX_UNCOMPRESSED_BYTES = 16 * 1024 * 1024;
 
@@ -33,8 +33,8 @@ public enum Compression {
   }
 
   /**
-   * What a topic's {@code compression.type} asks of the broker; empty when batches are stored as their producer
-   * compressed them.
+   * Returns the codec that a topic's {@code compression.type} requires, or an empty value if batches keep the
+   * producer's codec.
    *
    * @param value {@code producer}, {@code uncompressed}, {@code none}, {@code gzip}, {@code snappy}, {@code lz4} or
    *     {@code zstd}
@@ -47,19 +47,19 @@ public enum Compression {
       case "snappy" -> Optional.of(SNAPPY);
       case "lz4" -> Optional.of(LZ4);
       case "zstd" -> Optional.of(ZSTD);
-      default -> throw new IllegalArgumentException("no compression is called " + value);
+      default -> throw new IllegalArgumentException("unknown compression type " + value);
     };
   }
 
-  /** The compression of a batch with these attributes. */
+  /** Returns the codec of a batch with the given attributes. */
   static Compression ofAttributes(int attributes) {
     return BY_CODE[attributes & BatchFormat.COMPRESSION_MASK];
   }
 
-  /** The code in a batch's attributes. */
+  /** Returns the code of this codec in a batch's attributes. */
   int code() {
     if (this == UNKNOWN) {
-      throw new IllegalArgumentException("nobody can write an unknown compression");
+      throw new IllegalArgumentException("cannot write a batch with an unknown compression codec");
     }
     return code;
   }

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named value that travels with a record. Keys may repeat within a record; order is kept.
+ * A record header. A record may have several headers with the same key, and their order is preserved.
  *
- * @param value null and empty are different values
+ * @param value the value; null and empty are distinct
  */
 public record Header(String key, byte @Nullable [] value) {
   @Override

@@ -4,21 +4,22 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a partition's leader gives to records. Producers inside the cluster send a record without a time with
- * {@link TimestampRules#NONE}, in a batch whose base timestamp is the same. Stateless; never moves a buffer's position.
+ * Assigns the partition leader's time to records. A producer inside the cluster marks a record without a timestamp with
+ * {@link TimestampRules#NONE}, and uses the same value as the batch's base timestamp. This class never moves a buffer's
+ * position.
  */
 public final class LeaderTime {
   private LeaderTime() {
   }
 
-  /** Whether a batch has records without a time. */
+  /** Returns whether the batch has records without a timestamp. */
   public static boolean isMissing(ByteBuffer buffer, int at) {
     return buffer.getLong(at + BatchFormat.BASE_TIMESTAMP) == TimestampRules.NONE;
   }
 
   /**
-   * The batches between the buffer's position and limit with this time on every record that has none: a new buffer, or
-   * the same if there is nothing to do.
+   * Sets {@code nowMs} on every record without a timestamp in the batches between the buffer's position and limit.
+   * Returns a new buffer, or the same buffer if nothing changes.
    */
   public static ByteBuffer fill(ByteBuffer batches, long nowMs) {
     int at = batches.position();
@@ -30,7 +31,7 @@ public final class LeaderTime {
 
   private static @Nullable ByteBuffer filled(ByteBuffer batch, long nowMs) {
     if (BatchFormat.maxTimestamp(batch, 0) == TimestampRules.NONE) {
-      // None has one, so the records' bytes can stay: they count from the base.
+      // No record has a timestamp. The deltas are relative to the base timestamp, so only the header changes.
       ByteBuffer timed = ByteBuffer.allocate(batch.remaining()).put(0, batch, 0, batch.remaining());
       timed.putLong(BatchFormat.BASE_TIMESTAMP, nowMs);
       timed.putLong(BatchFormat.MAX_TIMESTAMP, nowMs);
@@ -52,14 +53,16 @@ public final class LeaderTime {
             cursor.value(), cursor.headers());
       }
     } catch (MalformedBatchException e) {
-      return null; // the append checks it anyway
+      return null; // The append rejects the malformed batch later.
     }
     return builder.count() == 0
         ? null
         : builder.build(Compression.ofAttributes(BatchFormat.attributes(batch, 0)));
   }
 
-  /** Gives all records of the batch at {@code at} this time, in place, as {@code LogAppendTime} asks. */
+  /**
+   * Applies {@code LogAppendTime} in place, so that all records of the batch at {@code at} have the time {@code nowMs}.
+   */
   public static void stampAll(ByteBuffer buffer, int at, long nowMs) {
     buffer.putShort(at + BatchFormat.ATTRIBUTES,
         (short) (BatchFormat.attributes(buffer, at) | BatchFormat.LOG_APPEND_TIME_BIT));

@@ -1,10 +1,14 @@
 package io.ottla.common.record;
 
-/** Bytes that are no well-formed record batch, or whose checksum is wrong: the reader must not use any of them. */
+/**
+ * Thrown when bytes are not a well-formed record batch or fail the checksum. The reader must not use any of the bytes.
+ */
 public sealed class MalformedBatchException extends RuntimeException permits RecordsTooLargeException {
   private static final long serialVersionUID = 1L;
 
-  /** Says what is wrong, and at which offset if known. */
+  /**
+   * @param message describes the problem and, if known, its offset
+   */
   public MalformedBatchException(String message) {
     super(message);
   }

@@ -1,8 +1,8 @@
 package io.ottla.common.record;
 
 /**
- * The key hash of the default partitioner: the same key goes to the same partition as with any client of the field.
- * Stateless.
+ * The murmur2 key hash of Kafka's default partitioner, so that a key maps to the same partition as with Kafka's
+ * clients.
  */
 public final class Murmur2 {
   private static final int SEED = 0x9747b28c;
@@ -11,7 +11,7 @@ public final class Murmur2 {
   private Murmur2() {
   }
 
-  /** The 32-bit hash of the bytes. */
+  /** Returns the 32-bit hash of the bytes. */
   public static int hash(byte[] data) {
     return hash(data, 0, data.length);
   }
@@ -44,12 +44,12 @@ public final class Murmur2 {
     return h ^ (h >>> 15);
   }
 
-  /** The partition of a key: {@code toPositive(hash) % partitions}. */
+  /** Returns the partition for a key: {@code toPositive(hash) % partitions}. */
   public static int partition(byte[] key, int partitions) {
     return partition(key, 0, key.length, partitions);
   }
 
-  /** The same for a key that is a part of an array. */
+  /** Returns the partition for a key that is a range of an array. */
   public static int partition(byte[] bytes, int from, int length, int partitions) {
     return (hash(bytes, from, length) & 0x7fffffff) % partitions;
   }

@@ -2,7 +2,7 @@ package io.ottla.common.record;
 
 import java.util.List;
 
-/** What a record takes in memory as an object, about; never less. */
+/** Estimates the heap size of a record object. The estimate is an upper bound. */
 public final class ObjectSize {
   private static final int RECORD = 160;
   private static final int HEADER = 112;
@@ -10,7 +10,7 @@ public final class ObjectSize {
   private ObjectSize() {
   }
 
-  /** Bytes of a record with so many in key and value. */
+  /** Returns the estimated size in bytes of a record whose key and value total {@code payloadBytes}. */
   public static long of(long payloadBytes, List<Header> headers) {
     long size = RECORD + payloadBytes;
     for (int i = 0; i < headers.size(); i++) {

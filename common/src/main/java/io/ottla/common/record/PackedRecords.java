@@ -10,22 +10,22 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that were read, without an object for each: keys and values lie one behind the other in a few arrays. An
- * answer is written from there; {@link #get} makes a copy. Immutable.
+ * An immutable list of fetched records that avoids one object per record. Keys and values are stored consecutively in a
+ * few arrays, from which responses are written directly. {@link #get} returns a copy.
  */
 public final class PackedRecords extends AbstractList<Record> implements RandomAccess {
   private static final int OFFSET = 0;
   private static final int TIMESTAMP = 1;
-  /** The array, and the key's place in it. */
+  /** The chunk index in the high 32 bits, and the key's position in that chunk in the low 32 bits. */
   private static final int PLACE = 2;
-  /** Of key and value. */
+  /** The key size in the high 32 bits, and the value size in the low 32 bits. */
   private static final int SIZES = 3;
   private static final int FIELDS = 4;
   private static final int MAX_CHUNK_BYTES = 64 * 1024;
 
   private final long[] fields;
   private final byte[][] chunks;
-  /** Up to the last record that has any. */
+  /** The headers of each record, up to the last record that has headers. */
   private final List<List<Header>> headers;
   private final int first;
   private final int count;
@@ -38,7 +38,7 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     this.count = count;
   }
 
-  /** The list itself if it is packed, else a copy. */
+  /** Returns the list itself if it is already packed, and otherwise a packed copy. */
   public static PackedRecords of(List<Record> records) {
     if (records instanceof PackedRecords packed) {
       return packed;
@@ -57,47 +57,47 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return fields[(first + Objects.checkIndex(index, count)) * FIELDS + field];
   }
 
-  /** Offset in the partition. */
+  /** Returns the record's offset in the partition. */
   public long offset(int index) {
     return field(index, OFFSET);
   }
 
-  /** Milliseconds since 1970, -1 for none. */
+  /** Returns the record's timestamp in milliseconds since the epoch, or -1 if it has none. */
   public long timestamp(int index) {
     return field(index, TIMESTAMP);
   }
 
-  /** The array that holds key and value; not to be changed. */
+  /** Returns the array that contains the record's key and value. The caller must not modify it. */
   public byte[] bytes(int index) {
     return chunks[(int) (field(index, PLACE) >> 32)];
   }
 
-  /** Where the key begins in {@link #bytes}. */
+  /** Returns the position of the key in {@link #bytes}. */
   public int keyAt(int index) {
     return (int) field(index, PLACE);
   }
 
-  /** Bytes of the key, -1 for null. */
+  /** Returns the size of the key, or -1 for a null key. */
   public int keySize(int index) {
     return (int) (field(index, SIZES) >> 32);
   }
 
-  /** Where the value begins in {@link #bytes}. */
+  /** Returns the position of the value in {@link #bytes}. */
   public int valueAt(int index) {
     return keyAt(index) + Math.max(0, keySize(index));
   }
 
-  /** Bytes of the value, -1 for null. */
+  /** Returns the size of the value, or -1 for a null value. */
   public int valueSize(int index) {
     return (int) field(index, SIZES);
   }
 
-  /** The headers, in order. */
+  /** Returns the record's headers in order. */
   public List<Header> headers(int index) {
     return first + index < headers.size() ? headers.get(first + index) : List.of();
   }
 
-  /** Bytes of all keys and values. */
+  /** Returns the total size of all keys and values. */
   public long payloadBytes() {
     long bytes = 0;
     for (int i = 0; i < count; i++) {
@@ -122,18 +122,18 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     return new PackedRecords(fields, chunks, headers, first + from, to - from);
   }
 
-  /** Collects records. One thread. */
+  /** Builds a {@link PackedRecords}. This class is not thread-safe. */
   public static final class Builder {
     private final List<byte[]> chunks = new ArrayList<>();
     private final List<List<Header>> headers = new ArrayList<>();
     private long[] fields = new long[4 * FIELDS];
     private int count;
-    /** The array that small records share, and how much of it they have used. */
+    /** The chunk that small records currently share, with its index and the number of bytes used. */
     private byte[] shared = {};
     private int sharedIndex = -1;
     private int used;
 
-    /** Adds the record at which the cursor stands, with the headers that the cursor gave. */
+    /** Adds the cursor's current record, with the headers that the caller has read from the cursor. */
     public void add(RecordCursor cursor, List<Header> itsHeaders) {
       long place = note(cursor.offset(), cursor.timestamp(), cursor.keySize(), cursor.valueSize(), itsHeaders);
       cursor.copyPayload(chunks.get((int) (place >> 32)), (int) place);
@@ -153,7 +153,7 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
       }
     }
 
-    /** Notes all but key and value, and returns the place for these. */
+    /** Stores all fields except the key and value, and returns the location allocated for the key and value. */
     private long note(long offset, long timestamp, int keySize, int valueSize, List<Header> itsHeaders) {
       int at = count * FIELDS;
       if (at == fields.length) {
@@ -173,7 +173,10 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
       return fields[at + PLACE];
     }
 
-    /** A large record gets an array of its own, so that little is left unused at the end of a shared one. */
+    /**
+     * Allocates space for a key and value. A large record gets its own array, so that little space is wasted at the end
+     * of a shared chunk.
+     */
     private long place(int size) {
       if (size > MAX_CHUNK_BYTES / 64) {
         chunks.add(new byte[size]);
@@ -193,17 +196,17 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
       return (long) high << 32 | (low & 0xffffffffL);
     }
 
-    /** Bytes that are allocated for records still to come. */
+    /** Returns the number of bytes that are allocated but not yet used. */
     public int spareBytes() {
       return shared.length - used;
     }
 
-    /** Number of records so far. */
+    /** Returns the number of records added. */
     public int count() {
       return count;
     }
 
-    /** The records so far. */
+    /** Returns the records added so far. */
     public PackedRecords build() {
       return new PackedRecords(fields, chunks.toArray(byte[][]::new), List.copyOf(headers), 0, count);
     }

@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record as it was read from a log. The arrays are copies and belong to the holder.
+ * A record that was read from a log. The arrays are copies, which the holder of the record owns.
  *
- * @param offset position in the partition, given by the leader
- * @param timestamp milliseconds since 1970 as the producer gave them, -1 for none
- * @param key null and empty are different keys
- * @param value null marks a tombstone in compacted topics
+ * @param offset the offset in the partition, assigned by the leader
+ * @param timestamp the timestamp in milliseconds since the epoch, or -1 if there is none
+ * @param key the key; null and empty are distinct
+ * @param value the value; null marks a tombstone in a compacted topic
  */
-@SuppressWarnings("AvoidCommonTypeNames") // the field's own word, and java.lang.Record is never meant here
+@SuppressWarnings("AvoidCommonTypeNames") // Record is Kafka's term, and this code never refers to java.lang.Record.
 public record Record(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value,
     List<Header> headers) {
   /**
-   * Copies the list of headers. Written out because a compact constructor loses the nullness of its arrays in the class
-   * file.
+   * Copies the list of headers. This is not a compact constructor, because that would lose the arrays' nullness
+   * annotations in the class file.
    */
   public Record(long offset, long timestamp, byte @Nullable [] key, byte @Nullable [] value, List<Header> headers) {
     this.offset = offset;

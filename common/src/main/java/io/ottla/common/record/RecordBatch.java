@@ -6,98 +6,98 @@ import java.util.NoSuchElementException;
 import java.util.OptionalLong;
 
 /**
- * A view of one whole batch inside a buffer. Cheap to make, copies nothing, and is valid only as long as the buffer's
- * bytes stay as they are. Iterating decodes the records; {@link #cursor} does so without garbage.
+ * A zero-copy view of one whole batch in a buffer. It is valid only as long as the buffer's bytes do not change. The
+ * iterator decodes the records into objects; {@link #cursor} decodes them without allocating.
  */
 public final class RecordBatch implements Iterable<Record> {
   private final ByteBuffer buffer;
   private final int at;
 
-  /** The caller has checked that a whole batch lies at {@code at}, e.g. with {@link BatchValidator#problem}. */
+  /**
+   * The caller must have checked that a whole batch starts at {@code at}, for example with
+   * {@link BatchValidator#problem}.
+   */
   RecordBatch(ByteBuffer buffer, int at) {
     this.buffer = buffer;
     this.at = at;
   }
 
-  /** Offset of the first record. */
   public long baseOffset() {
     return BatchFormat.baseOffset(buffer, at);
   }
 
-  /** Offset of the last record. */
   public long lastOffset() {
     return BatchFormat.lastOffset(buffer, at);
   }
 
-  /** Offset of the record after this batch. */
+  /** Returns the first offset after this batch. */
   public long nextOffset() {
     return lastOffset() + 1;
   }
 
-  /** Number of records. */
+  /** Returns the number of records. */
   public int count() {
     return BatchFormat.count(buffer, at);
   }
 
-  /** Bytes of the whole batch. */
+  /** Returns the size of the whole batch, including its header. */
   public int sizeInBytes() {
     return BatchFormat.sizeInBytes(buffer, at);
   }
 
-  /** Epoch of the leader that appended the batch. */
+  /** Returns the epoch of the leader that appended the batch. */
   public int partitionLeaderEpoch() {
     return BatchFormat.partitionLeaderEpoch(buffer, at);
   }
 
-  /** Largest timestamp in the batch, milliseconds since 1970. */
+  /** Returns the largest timestamp in the batch, in milliseconds since the epoch. */
   public long maxTimestamp() {
     return BatchFormat.maxTimestamp(buffer, at);
   }
 
-  /** The time from which on the batch's tombstones may go, if a cleaner has set one. */
+  /** Returns the time after which the batch's tombstones may be removed, if the log cleaner has set it. */
   public OptionalLong deleteHorizonMs() {
     return (BatchFormat.attributes(buffer, at) & BatchFormat.DELETE_HORIZON_BIT) == 0
         ? OptionalLong.empty()
         : OptionalLong.of(baseTimestamp());
   }
 
-  /** The timestamp the records' own count from. */
+  /** Returns the timestamp to which the records' timestamp deltas are relative. */
   long baseTimestamp() {
     return buffer.getLong(at + BatchFormat.BASE_TIMESTAMP);
   }
 
-  /** Id of an idempotent producer, or -1. */
+  /** Returns the id of the idempotent producer, or -1. */
   public long producerId() {
     return BatchFormat.producerId(buffer, at);
   }
 
-  /** Epoch of an idempotent producer, or -1. */
+  /** Returns the epoch of the idempotent producer, or -1. */
   public short producerEpoch() {
     return buffer.getShort(at + BatchFormat.PRODUCER_EPOCH);
   }
 
-  /** Sequence number of the first record, or -1. */
+  /** Returns the sequence number of the first record, or -1. */
   public int baseSequence() {
     return buffer.getInt(at + BatchFormat.BASE_SEQUENCE);
   }
 
-  /** How the records are compressed. */
   public Compression compression() {
     return Compression.ofAttributes(BatchFormat.attributes(buffer, at));
   }
 
-  /** Whether the batch holds a transaction marker instead of data. */
+  /** Returns whether the batch contains a transaction marker instead of data. */
   public boolean isControl() {
     return (BatchFormat.attributes(buffer, at) & BatchFormat.CONTROL_BIT) != 0;
   }
 
-  /** The batch's bytes as a read-only view. */
+  /** Returns a read-only view of the batch's bytes. */
   public ByteBuffer bytes() {
     return buffer.slice(at, sizeInBytes()).asReadOnlyBuffer();
   }
 
   /**
-   * Walks the records without making objects.
+   * Returns a cursor that iterates over the records without allocating an object for each.
    *
    * @throws MalformedBatchException if the batch is compressed and cannot be decompressed
    */

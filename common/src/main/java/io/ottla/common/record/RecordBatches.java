@@ -5,15 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Whole batches one after another, as they lie in a segment, a fetch answer or a produce request. Stateless. */
+/** Utilities for a sequence of whole batches in a buffer, as in a segment, a fetch response or a produce request. */
 public final class RecordBatches {
   private RecordBatches() {
   }
 
   /**
-   * Views of the batches between the buffer's position and limit, every checksum verified. The buffer's position stays.
+   * Verifies the batches between the buffer's position and limit, including their checksums, and returns views of them.
+   * The buffer's position is unchanged.
    *
-   * @throws MalformedBatchException if the bytes are anything but whole, sound batches
+   * @throws MalformedBatchException if a batch is incomplete or invalid
    */
   public static List<RecordBatch> verified(ByteBuffer buffer) {
     List<RecordBatch> batches = new ArrayList<>();
@@ -30,10 +31,10 @@ public final class RecordBatches {
   }
 
   /**
-   * Checks that whole, sound batches lie between the buffer's position and limit, every checksum included. The buffer's
-   * position stays.
+   * Verifies the batches between the buffer's position and limit, including their checksums. The buffer's position is
+   * unchanged.
    *
-   * @throws MalformedBatchException if there is anything else
+   * @throws MalformedBatchException if a batch is incomplete or invalid
    */
   public static void verify(ByteBuffer buffer) {
     int at = buffer.position();
@@ -47,11 +48,11 @@ public final class RecordBatches {
   }
 
   /**
-   * The records with offsets in {@code [fromOffset, toOffset)} of the batches between the buffer's position and limit,
-   * checksums verified: a read begins at a batch's start and may end beyond what a reader may see, so both ends are
-   * trimmed here.
+   * Verifies the batches between the buffer's position and limit, and returns their records with offsets in
+   * {@code [fromOffset, toOffset)}. Both ends are trimmed, because a log read starts at a batch boundary and may extend
+   * beyond what the consumer is allowed to see.
    *
-   * @throws MalformedBatchException if the bytes are anything but whole, sound batches
+   * @throws MalformedBatchException if a batch is incomplete or invalid
    */
   public static List<Record> records(ByteBuffer buffer, long fromOffset, long toOffset) {
     List<Record> records = new ArrayList<>();
@@ -59,7 +60,7 @@ public final class RecordBatches {
     return records;
   }
 
-  /** Shows the same records one after another, for as long as the visitor wants more. */
+  /** Passes the records with offsets in {@code [fromOffset, toOffset)} to the visitor, until it returns false. */
   public static void visit(ByteBuffer buffer, long fromOffset, long toOffset, Predicate<RecordCursor> visitor) {
     for (RecordBatch batch : verified(buffer)) {
       if (batch.isControl()) {

@@ -16,9 +16,8 @@ import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.xerial.snappy.SnappyOutputStream;
 
 /**
- * Compresses and decompresses the records of a batch with the libraries the field uses. What comes in is not trusted:
- * anything that is not well-formed is a {@link MalformedBatchException}, and no more than the limit is ever made of it.
- * Stateless.
+ * Compresses and decompresses the records of a batch with the same libraries as Kafka. The input is untrusted:
+ * malformed data causes a {@link MalformedBatchException}, and the decompressed size never exceeds the given limit.
  */
 final class RecordCodec {
   private static final int MIN_BUFFER_BYTES = 4096;
@@ -27,13 +26,12 @@ final class RecordCodec {
   private RecordCodec() {
   }
 
-  /** The compressed form of bytes. */
   static byte[] compress(Compression type, byte[] bytes, int from, int length) {
     ByteArrayOutputStream target = new ByteArrayOutputStream(length / 2 + 64);
     try (OutputStream compressing = compressing(type, target)) {
       compressing.write(bytes, from, length);
     } catch (IOException e) {
-      throw new IllegalStateException("memory cannot be written to", e);
+      throw new IllegalStateException("cannot compress into an in-memory buffer", e);
     }
     return target.toByteArray();
   }
@@ -45,14 +43,14 @@ final class RecordCodec {
       case LZ4 -> new LZ4FrameOutputStream(target, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB,
           LZ4FrameOutputStream.FLG.Bits.BLOCK_INDEPENDENCE);
       case ZSTD -> new ZstdOutputStreamNoFinalizer(target);
-      case NONE, UNKNOWN -> throw new IllegalArgumentException(type + " compresses nothing");
+      case NONE, UNKNOWN -> throw new IllegalArgumentException(type + " is not a compression codec");
     };
   }
 
   /**
-   * The bytes behind the compressed ones between the buffer's position and limit, which stay.
+   * Decompresses the bytes between the buffer's position and limit, without moving either.
    *
-   * @throws RecordsTooLargeException if they are more than {@code limit}
+   * @throws RecordsTooLargeException if the result would be larger than {@code limit}
    */
   static ByteBuffer decompress(Compression type, ByteBuffer compressed, int limit) {
     byte[] source = new byte[compressed.remaining()];
@@ -64,13 +62,13 @@ final class RecordCodec {
         case LZ4 -> readAll(new LZ4FrameInputStream(new ByteArrayInputStream(source)), source.length, limit);
         case ZSTD -> readAll(new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(source)), source.length, limit);
         case NONE -> ByteBuffer.wrap(source);
-        case UNKNOWN -> throw new MalformedBatchException("nobody knows how this batch is compressed");
+        case UNKNOWN -> throw new MalformedBatchException("the batch has an unknown compression code");
       };
     } catch (MalformedBatchException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
-      // The libraries do not agree on what to throw at bytes that are not theirs.
-      throw new MalformedBatchException("records are no " + type + ": " + e.getMessage());
+      // The libraries throw different exception types for invalid input.
+      throw new MalformedBatchException("records are not valid " + type + ": " + e.getMessage());
     }
   }
 

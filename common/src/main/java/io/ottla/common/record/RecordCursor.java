@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the records of one batch without making an object per record; those of a compressed batch are all decompressed
- * first. Checks that every field stays within its record and every record within its batch; anything else is a
- * {@link MalformedBatchException}. One thread; the batch's bytes must not change meanwhile.
+ * A flyweight iterator over the records of one batch, which allocates no object per record. A compressed batch is
+ * decompressed completely first. The cursor throws {@link MalformedBatchException} if a field extends beyond its record
+ * or a record beyond its batch. It is not thread-safe, and the batch's bytes must not change while it is in use.
  */
 public final class RecordCursor {
   private static final int NULL_SIZE = -1;
@@ -17,7 +17,7 @@ public final class RecordCursor {
   private final Varint.Reader records;
   private final long baseOffset;
   private final long baseTimestamp;
-  /** Set when the broker gave all records the batch's largest timestamp. */
+  /** Whether the batch uses LogAppendTime, in which case every record has the batch's maximum timestamp. */
   private final boolean appendTime;
   private final long maxTimestamp;
   private final int count;
@@ -46,7 +46,7 @@ public final class RecordCursor {
     count = BatchFormat.count(buffer, at);
   }
 
-  /** Moves to the next record; false after the last. The last call also checks that no bytes are left over. */
+  /** Advances to the next record. After the last record, checks that no bytes remain and returns false. */
   public boolean next() {
     if (index + 1 >= count) {
       require(records.remaining() == 0, "bytes follow the last record");
@@ -74,52 +74,52 @@ public final class RecordCursor {
       skip(headerKeySize);
       skip(readSize());
     }
-    require(records.position == end, "record does not end where its size says");
+    require(records.position == end, "record length does not match its size field");
     return true;
   }
 
-  /** Offset within the batch. */
+  /** Returns the record's offset relative to the batch's base offset. */
   public int offsetDelta() {
     return offsetDelta;
   }
 
-  /** Offset in the partition. */
+  /** Returns the record's offset in the partition. */
   public long offset() {
     return baseOffset + offsetDelta;
   }
 
-  /** Milliseconds since 1970, -1 for none. */
+  /** Returns the timestamp in milliseconds since the epoch, or -1 if the record has none. */
   public long timestamp() {
     return appendTime ? maxTimestamp : baseTimestamp + timestampDelta;
   }
 
-  /** Bytes of the key, -1 for null. */
+  /** Returns the size of the key, or -1 for a null key. */
   public int keySize() {
     return keySize;
   }
 
-  /** Bytes of the value, -1 for null. */
+  /** Returns the size of the value, or -1 for a null value. */
   public int valueSize() {
     return valueSize;
   }
 
-  /** A copy of the key. */
+  /** Returns a copy of the key. */
   public byte @Nullable [] key() {
     return copy(keyAt, keySize);
   }
 
-  /** A copy of the value. */
+  /** Returns a copy of the value. */
   public byte @Nullable [] value() {
     return copy(valueAt, valueSize);
   }
 
-  /** Copies of the headers, in order. */
+  /** Returns copies of the headers, in order. */
   public List<Header> headers() {
     if (headerCount == 0) {
       return List.of();
     }
     List<Header> headers = new ArrayList<>(headerCount);
-    records.position = headersAt; // the last header ends where the record does
+    records.position = headersAt; // Reading all headers restores the position to the end of the record.
     for (int i = 0; i < headerCount; i++) {
       int nameSize = readSize();
       String name = new String(records.bytes, skip(nameSize), nameSize, StandardCharsets.UTF_8);
@@ -129,24 +129,27 @@ public final class RecordCursor {
     return headers;
   }
 
-  /** The record as an object of its own. */
+  /** Returns a copy of the current record as an object. */
   public Record record() {
     return new Record(offset(), timestamp(), key(), value(), headers());
   }
 
-  /** Copies key and value, one behind the other. */
+  /** Copies the key and then the value into {@code target}. */
   void copyPayload(byte[] target, int at) {
     int keyBytes = Math.max(0, keySize);
     System.arraycopy(records.bytes, keyAt, target, at, keyBytes);
     System.arraycopy(records.bytes, valueAt, target, at + keyBytes, Math.max(0, valueSize));
   }
 
-  /** Bytes of key, value and headers with their sizes: what does not depend on the record's place and time. */
+  /**
+   * Returns the encoded size of the key, value and headers, which is the part of the record that does not depend on its
+   * offset and timestamp.
+   */
   int restSize() {
     return end - restAt;
   }
 
-  /** Copies those bytes. */
+  /** Copies the encoded key, value and headers into {@code target}. */
   void copyRest(byte[] target, int at) {
     System.arraycopy(records.bytes, restAt, target, at, restSize());
   }

@@ -3,9 +3,9 @@ package io.ottla.common.record;
 import io.ottla.common.error.ErrorCode;
 
 /**
- * A record for which a leader refused its batch.
+ * A record that caused the leader to reject its batch.
  *
- * @param index of the record in the batch
- * @param message for people
+ * @param index the index of the record in the batch
+ * @param message a human-readable reason
  */
 public record RefusedRecord(int index, ErrorCode code, String message) {}

@@ -1,18 +1,18 @@
 package io.ottla.common.record;
 
-/** Arithmetic of sequence numbers: 0 to 2^31 - 1, and then 0 again. Stateless. */
+/** Arithmetic on producer sequence numbers, which wrap around to 0 after 2^31 - 1. */
 public final class Sequence {
   private static final int HALF = 1 << 30;
 
   private Sequence() {
   }
 
-  /** The sequence so many records later. */
+  /** Returns the sequence number that is {@code records} records later. */
   public static int plus(int sequence, int records) {
     return (sequence + records) & Integer.MAX_VALUE;
   }
 
-  /** Whether {@code sequence} lies behind {@code other}, by less than half of all there are. */
+  /** Returns whether {@code sequence} comes after {@code other}, by less than half of the sequence range. */
   public static boolean isAfter(int sequence, int other) {
     int distance = (sequence - other) & Integer.MAX_VALUE;
     return distance > 0 && distance < HALF;

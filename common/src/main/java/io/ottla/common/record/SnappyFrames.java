@@ -6,9 +6,9 @@ import java.util.Arrays;
 import org.xerial.snappy.Snappy;
 
 /**
- * Reads what the Java library's stream writes: a header of 16 bytes, then blocks, each with its length before it.
- * Streams may follow one another. Other writers leave the header out and send one block. The library's own stream
- * allocates whatever a block claims to become; here the claim is checked first. Stateless.
+ * Decodes the stream format of snappy-java: a 16-byte header followed by length-prefixed blocks. Several streams may be
+ * concatenated, and some producers send a single block without a header. The library's own input stream allocates
+ * whatever size a block declares, whereas this class checks the size against a limit first.
  */
 final class SnappyFrames {
   private static final byte[] MAGIC = {(byte) 0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
@@ -30,12 +30,12 @@ final class SnappyFrames {
         continue;
       }
       if (source.length - at < Integer.BYTES) {
-        throw new IOException("block length is cut");
+        throw new IOException("block length is truncated");
       }
       int size = ByteBuffer.wrap(source).getInt(at);
       at += Integer.BYTES;
       if (size < 0 || size > source.length - at) {
-        throw new IOException("block of " + size + " bytes in the last " + (source.length - at));
+        throw new IOException("block of " + size + " bytes does not fit the remaining " + (source.length - at));
       }
       int before = length;
       target = block(source, at, size, target, before, limit);
@@ -49,7 +49,10 @@ final class SnappyFrames {
     return source.length - at >= HEADER_BYTES && Arrays.equals(source, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  /** The target with the block's bytes from {@code length} on. */
+  /**
+   * Decompresses one block into {@code target} at position {@code length}, and returns the array, which is grown if
+   * necessary.
+   */
   private static byte[] block(byte[] source, int at, int size, byte[] target, int length, int limit)
       throws IOException {
     int more = Snappy.uncompressedLength(source, at, size);
@@ -62,7 +65,7 @@ final class SnappyFrames {
     }
     int made = Snappy.uncompress(source, at, size, grown, length);
     if (made != more) {
-      throw new IOException("block made " + made + " bytes instead of " + more);
+      throw new IOException("block decompressed to " + made + " bytes instead of " + more);
     }
     return grown;
   }

@@ -5,24 +5,25 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader makes of the timestamps that producers send.
+ * The rules that a leader applies to the timestamps that producers send.
  *
- * @param appendTime whether all records get the leader's time instead ({@code message.timestamp.type=LogAppendTime})
- * @param beforeMaxMs how far a timestamp may lie before the leader's clock ({@code message.timestamp.before.max.ms})
- * @param afterMaxMs how far it may lie after it ({@code message.timestamp.after.max.ms})
+ * @param appendTime whether the leader replaces all timestamps with its own time
+ *     ({@code message.timestamp.type=LogAppendTime})
+ * @param beforeMaxMs how far a timestamp may be before the leader's time ({@code message.timestamp.before.max.ms})
+ * @param afterMaxMs how far a timestamp may be after the leader's time ({@code message.timestamp.after.max.ms})
  */
 public record TimestampRules(boolean appendTime, long beforeMaxMs, long afterMaxMs) {
-  /** Stands for a record's missing timestamp. */
+  /** The value for a record without a timestamp. */
   public static final long NONE = -1;
 
-  /** Rejects limits nothing could satisfy. */
+  /** Rejects negative limits. */
   public TimestampRules {
     if (beforeMaxMs < 0 || afterMaxMs < 0) {
-      throw new IllegalArgumentException("limits accept no timestamp: " + beforeMaxMs + " ms, " + afterMaxMs + " ms");
+      throw new IllegalArgumentException("timestamp limits must not be negative: " + beforeMaxMs + " ms, " + afterMaxMs + " ms");
     }
   }
 
-  /** Why a record is refused for its timestamp; null if it is not. */
+  /** Returns the rejection for a record with an invalid timestamp, or null if the timestamp is valid. */
   @Nullable
   RefusedRecord refusal(int index, long timestamp, long nowMs) {
     if (appendTime || timestamp == NONE) {
@@ -40,7 +41,7 @@ public record TimestampRules(boolean appendTime, long beforeMaxMs, long afterMax
 
   private static RefusedRecord refusal(int index, long timestamp, String side, long limitMs, long nowMs) {
     return new RefusedRecord(index, ErrorCode.INVALID_TIMESTAMP, "The record's timestamp " + timestamp + " ("
-        + Instant.ofEpochMilli(timestamp) + ") lies " + Math.abs(timestamp - nowMs) + " ms " + side
+        + Instant.ofEpochMilli(timestamp) + ") is " + Math.abs(timestamp - nowMs) + " ms " + side
         + " the clock of the partition's leader (" + Instant.ofEpochMilli(nowMs) + "); message.timestamp." + side
         + ".max.ms allows " + limitMs + ".");
   }

@@ -2,11 +2,11 @@ package io.ottla.common.record;
 
 import java.nio.ByteBuffer;
 
-/** Zigzag variable-length integers, as records inside a batch use them. Stateless. */
+/** The zigzag-encoded variable-length integers that the records in a batch use. */
 final class Varint {
-  /** The most bytes an int takes. */
+  /** The maximum encoded size of an int. */
   static final int MAX_INT_BYTES = 5;
-  /** The most bytes a long takes. */
+  /** The maximum encoded size of a long. */
   static final int MAX_LONG_BYTES = 10;
 
   private Varint() {
@@ -46,13 +46,16 @@ final class Varint {
     return position;
   }
 
-  /** Reads from an array: a buffer's checks for each byte would be most of the work on a record. One thread. */
+  /**
+   * Reads varints directly from an array, because a ByteBuffer's per-byte checks would dominate the cost of decoding a
+   * record. This class is not thread-safe.
+   */
   static final class Reader {
     final byte[] bytes;
     private final int limit;
     int position;
 
-    /** Of the bytes between the buffer's position and limit, which stay. */
+    /** Creates a reader for the bytes between the buffer's position and limit, without moving either. */
     Reader(ByteBuffer source) {
       boolean shared = source.hasArray();
       bytes = shared ? source.array() : new byte[source.remaining()];
@@ -67,13 +70,13 @@ final class Varint {
       return limit - position;
     }
 
-    /** Throws {@link MalformedBatchException} on more bytes than an int has. */
+    /** Reads an int. Throws {@link MalformedBatchException} if the encoding is too long for an int. */
     int readInt() {
       int zigzag = (int) read(MAX_INT_BYTES);
       return (zigzag >>> 1) ^ -(zigzag & 1);
     }
 
-    /** Throws {@link MalformedBatchException} on more bytes than a long has. */
+    /** Reads a long. Throws {@link MalformedBatchException} if the encoding is too long for a long. */
     long readLong() {
       long zigzag = read(MAX_LONG_BYTES);
       return (zigzag >>> 1) ^ -(zigzag & 1);

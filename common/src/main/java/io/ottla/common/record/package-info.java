@@ -1,6 +1,6 @@
 /**
- * Records and record batches (format version 2): layout, building, reading, validation, and the key hash that picks
- * partitions.
+ * Records and record batches in Kafka's format v2: their layout, building, reading and validation, and the key hash
+ * that selects a partition.
  */
 @NullMarked
 package io.ottla.common.record;

@@ -3,21 +3,21 @@ package io.ottla.common.security;
 import java.util.Comparator;
 
 /**
- * One access control entry. It has no identity but its fields.
+ * An access control entry, like Kafka's ACL binding. It is identified only by the values of its fields.
  *
- * @param type kind of resource
- * @param name name of the resource, its beginning, or {@link #ANY}
- * @param pattern how the name is meant
- * @param principal {@code User:name}, {@code Group:name}, or {@code User:*} for everybody
- * @param host address a request comes from, or {@link #ANY}
- * @param operation what is done
- * @param permission whether it may be done
+ * @param type the resource type
+ * @param name the resource name, a name prefix, or {@link #ANY}
+ * @param pattern how {@code name} is matched
+ * @param principal {@code User:name}, {@code Group:name}, or {@code User:*} for all principals
+ * @param host the client's IP address, or {@link #ANY}
+ * @param operation the operation to which the entry applies
+ * @param permission whether the operation is allowed or denied
  */
 public record Acl(ResourceType type, String name, PatternType pattern, String principal, String host,
     AclOperation operation, Permission permission) implements Comparable<Acl> {
-  /** Stands for every name, or every host. */
+  /** The wildcard that matches every resource name or every host. */
   public static final String ANY = "*";
-  /** The one name that a resource of type {@link ResourceType#CLUSTER} has. */
+  /** The name of the only resource of type {@link ResourceType#CLUSTER}. */
   public static final String CLUSTER_NAME = "kafka-cluster";
 
   private static final Comparator<Acl> ORDER = Comparator.comparing(Acl::type).thenComparing(Acl::name)

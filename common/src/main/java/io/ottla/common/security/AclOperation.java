@@ -1,6 +1,6 @@
 package io.ottla.common.security;
 
-/** What can be done to a resource, in Kafka's words. */
+/** The operations on a resource that an ACL can allow or deny. They are the same as in Kafka. */
 public enum AclOperation {
   ALL,
   /** Read records, or be a member of a group. */
@@ -8,17 +8,17 @@ public enum AclOperation {
   /** Write records. */
   WRITE,
   CREATE,
-  /** Delete it, or records of it. */
+  /** Delete the resource or its records. */
   DELETE,
   ALTER,
-  /** See that it exists, and what it is like. */
+  /** List and describe the resource. */
   DESCRIBE,
-  /** Calls between nodes. */
+  /** Send requests between nodes. */
   CLUSTER_ACTION,
-  /** See its settings. */
+  /** Read the resource's settings. */
   DESCRIBE_CONFIGS,
-  /** Change its settings. */
+  /** Change the resource's settings. */
   ALTER_CONFIGS,
-  /** Write without duplicates, in Kafka's old protocol. */
+  /** Produce idempotently, in older versions of Kafka's protocol. */
   IDEMPOTENT_WRITE
 }

@@ -6,20 +6,20 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /**
- * A key that a program logs in with in place of a user's password.
+ * An API key, with which an application authenticates as a user without the user's password.
  *
- * @param id unique; names the key and is no secret
- * @param user the user it stands for; it ends with the user
- * @param hash {@link #hashOf} the secret, which has 256 random bits
- * @param description what it is for, or empty
- * @param createdMs when it was made
- * @param expiresMs when it ends, or {@link #NEVER}
+ * @param id the unique id of the key, which is not secret
+ * @param user the user that the key authenticates; the key is deleted with the user
+ * @param hash the {@link #hashOf} value of the secret, which has 256 random bits
+ * @param description the purpose of the key, or an empty string
+ * @param createdMs the creation time
+ * @param expiresMs the expiry time, or {@link #NEVER}
  */
 public record ApiKey(String id, String user, String hash, String description, long createdMs, long expiresMs) {
-  /** Stands for no end. */
+  /** The expiry time of a key that never expires. */
   public static final long NEVER = -1;
 
-  /** The hash of a secret as clients send it. */
+  /** Returns the hash of a secret in the form in which clients send it. */
   public static String hashOf(String secret) {
     try {
       byte[] hash = MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8));
@@ -29,13 +29,13 @@ public record ApiKey(String id, String user, String hash, String description, lo
     }
   }
 
-  /** Whether a secret is this key's. */
+  /** Returns whether the secret belongs to this key. */
   public boolean matches(String secret) {
     return MessageDigest.isEqual(hash.getBytes(StandardCharsets.US_ASCII),
         hashOf(secret).getBytes(StandardCharsets.US_ASCII));
   }
 
-  /** Without the hash: this text ends up in logs. */
+  /** Omits the hash, because this text is written to logs. */
   @Override
   public String toString() {
     return "ApiKey[id=" + id + ", user=" + user + ", expiresMs=" + expiresMs + "]";

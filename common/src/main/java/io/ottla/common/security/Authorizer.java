@@ -13,8 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides as Kafka does: an entry that denies wins over all that allow, and what nothing allows is denied. Super users
- * may do everything. Immutable; made anew when the lists change.
+ * Evaluates ACLs with Kafka's rules: a DENY entry overrides all ALLOW entries, and an operation that no entry allows is
+ * denied. Super users may perform every operation. Instances are immutable, and a new one is built when the ACLs
+ * change.
  */
 public final class Authorizer {
   private static final Set<AclOperation> DESCRIBERS = EnumSet.of(AclOperation.DESCRIBE, AclOperation.READ,
@@ -26,7 +27,7 @@ public final class Authorizer {
   private final boolean allowedWithoutAcls;
   private final Map<ResourceType, Entries> entries = new EnumMap<>(ResourceType.class);
 
-  /** The entries of one type, found by the names that they stand for. */
+  /** The entries for one resource type, indexed by literal name and by prefix. */
   private static final class Entries {
     private final Map<String, List<Acl>> literal = new HashMap<>();
     private final Map<String, List<Acl>> prefixed = new HashMap<>();
@@ -56,8 +57,8 @@ public final class Authorizer {
   }
 
   /**
-   * @param superUsers principals that may do everything
-   * @param allowedWithoutAcls whether everybody may use what no entry is about
+   * @param superUsers the principals that may perform every operation
+   * @param allowedWithoutAcls whether every principal may access a resource that no entry covers
    */
   public Authorizer(Collection<Acl> acls, Set<String> superUsers, boolean allowedWithoutAcls) {
     this.superUsers = Set.copyOf(superUsers);
@@ -66,13 +67,13 @@ public final class Authorizer {
   }
 
   /**
-   * What was decided.
+   * The result of an authorization.
    *
-   * @param by the entry that decided; null when there was none
+   * @param by the entry that determined the result, or null if there was none
    */
   public record Decision(boolean allowed, @Nullable Acl by) {}
 
-  /** Whether the caller may do this to a resource. */
+  /** Decides whether the caller may perform the operation on the resource. */
   public Decision decide(Caller caller, AclOperation operation, ResourceType type, String name) {
     if (isSuperUser(caller)) {
       return new Decision(true, null);
@@ -100,7 +101,7 @@ public final class Authorizer {
     return new Decision(allowed != null, allowed);
   }
 
-  /** Whether the caller may do everything, whatever the entries say. */
+  /** Returns whether the caller may perform every operation regardless of the ACLs. */
   public boolean isSuperUser(Caller caller) {
     return superUsers.stream().anyMatch(caller::is);
   }
@@ -110,7 +111,7 @@ public final class Authorizer {
         && (acl.host().equals(Acl.ANY) || Addresses.same(acl.host(), caller.host()));
   }
 
-  /** The operations that are allowed only together with this one. */
+  /** Returns the operations whose ALLOW entries imply the given operation. For example, READ implies DESCRIBE. */
   private static Set<AclOperation> allowing(AclOperation operation) {
     return switch (operation) {
       case DESCRIBE -> DESCRIBERS;

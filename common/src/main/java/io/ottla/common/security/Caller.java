@@ -3,31 +3,31 @@ package io.ottla.common.security;
 import java.util.Set;
 
 /**
- * Who sends a request, and from where.
+ * The principal and address of the client that sends a request.
  *
- * @param principal {@code User:name}
- * @param groups {@code Group:name} of each group that the user belongs to
- * @param host address at the other end of the connection
+ * @param principal the principal, as {@code User:name}
+ * @param groups the groups that the user belongs to, each as {@code Group:name}
+ * @param host the client's address
  */
 public record Caller(String principal, Set<String> groups, String host) {
-  /** Who has not logged in. */
+  /** The principal of an unauthenticated client. */
   public static final String ANONYMOUS = "User:ANONYMOUS";
 
   public Caller {
     groups = Set.copyOf(groups);
   }
 
-  /** A user without groups. */
+  /** Returns a caller for a user without groups. */
   public static Caller user(String name, String host) {
     return new Caller("User:" + name, Set.of(), host);
   }
 
-  /** Somebody who has not logged in. */
+  /** Returns a caller for an unauthenticated client. */
   public static Caller anonymous(String host) {
     return new Caller(ANONYMOUS, Set.of(), host);
   }
 
-  /** Whether something that names a principal means this one. */
+  /** Returns whether the given principal is this caller's user or one of its groups. */
   boolean is(String named) {
     return named.equals(principal) || groups.contains(named);
   }

@@ -1,9 +1,9 @@
 package io.ottla.common.security;
 
-/** How the name in an access control entry stands for names of resources. */
+/** How the name in an ACL is matched against resource names. */
 public enum PatternType {
-  /** For itself; {@code *} for all. */
+  /** Matches the exact name; {@code *} matches all names. */
   LITERAL,
-  /** For all that begin with it. */
+  /** Matches all names that start with the given prefix. */
   PREFIXED
 }

@@ -1,9 +1,9 @@
 package io.ottla.common.security;
 
-/** What an access control entry says. */
+/** Whether an ACL allows or denies an operation. */
 public enum Permission {
-  /** It may be done, unless another entry denies it. */
+  /** The operation is allowed, unless another entry denies it. */
   ALLOW,
-  /** It may not be done, whatever other entries say. */
+  /** The operation is denied, regardless of other entries. */
   DENY
 }

@@ -1,10 +1,10 @@
 package io.ottla.common.security;
 
 /**
- * How much of something one broker lets somebody use.
+ * A client quota, which each broker enforces separately.
  *
- * @param entity whom it is for
- * @param key what is limited, such as {@code producer_byte_rate}
- * @param value the most of it
+ * @param entity the clients to which the quota applies
+ * @param key the quantity that is limited, such as {@code producer_byte_rate}
+ * @param value the limit
  */
 public record Quota(QuotaEntity entity, String key, double value) {}

@@ -5,16 +5,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom a quota is for: a user, a client id, both together, or an address. {@link #DEFAULT} in place of a name means all
- * that have no quota of their own.
+ * The clients to which a quota applies: a user, a client id, a combination of both, or an IP address. {@link #DEFAULT}
+ * instead of a name matches all names that have no specific quota.
  *
- * @param user name of a user, or null for whichever
- * @param clientId what clients call themselves, or null for whichever
- * @param ip address, or null for whichever
+ * @param user the user name, or null for any user
+ * @param clientId the id that clients send, or null for any client id
+ * @param ip the IP address, or null for any address
  */
 public record QuotaEntity(@Nullable String user, @Nullable String clientId,
     @Nullable String ip) implements Comparable<QuotaEntity> {
-  /** Stands for all names that have no quota of their own. */
+  /** Matches all names that have no specific quota. */
   public static final String DEFAULT = "<default>";
 
   private static final Comparator<@Nullable String> ABSENT_FIRST = Comparator.nullsFirst(Comparator.naturalOrder());
@@ -22,7 +22,8 @@ public record QuotaEntity(@Nullable String user, @Nullable String clientId,
       .thenComparing(QuotaEntity::clientId, ABSENT_FIRST).thenComparing(QuotaEntity::ip, ABSENT_FIRST);
 
   /**
-   * Returns a sentence that says why this entity matches no user and how to correct it, or empty if it can match one.
+   * Returns a sentence that explains why this entity matches no user and how to correct it, or empty if it can match a
+   * user.
    */
   public Optional<String> mistake() {
     if (user == null) {

@@ -1,12 +1,12 @@
 package io.ottla.common.security;
 
-/** Kinds of things that access can be granted to. */
+/** The types of resources to which ACLs apply. */
 public enum ResourceType {
   TOPIC,
   GROUP,
   /** The cluster as a whole; its name is {@link Acl#CLUSTER_NAME}. */
   CLUSTER,
-  /** A transactional id of producers. */
+  /** A producer's transactional id. */
   TRANSACTIONAL_ID,
   USER
 }

@@ -5,18 +5,17 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * All that the metadata say about security after one entry. Immutable.
+ * The immutable part of the metadata image that holds users, API keys, ACLs and quotas.
  *
- * @param changedAt index of the entry that last changed it, or of the snapshot that it was loaded from; 0 for none.
- *     What was derived from an image holds as long as this stays the same
- * @param users by name
- * @param keys API keys by id
- * @param acls access control entries
- * @param quotas values by key, by whom they are for
+ * @param changedAt the index of the log entry that last changed this image or of the snapshot that it was loaded from,
+ *     or 0 if there is none; state derived from the image stays valid while this index is unchanged
+ * @param users the users by name
+ * @param keys the API keys by id
+ * @param acls the access control entries
+ * @param quotas for each entity, the quota values by key
  */
 public record SecurityImage(long changedAt, TreePMap<String, User> users, TreePMap<String, ApiKey> keys,
     TreePSet<Acl> acls, TreePMap<QuotaEntity, TreePMap<String, Double>> quotas) {
-  /** Nothing yet. */
   public static final SecurityImage EMPTY = new SecurityImage(0, TreePMap.empty(), TreePMap.empty(), TreePSet.empty(),
       TreePMap.empty());
 

@@ -1,14 +1,15 @@
 package io.ottla.common.security;
 
 /**
- * A user who logs in with a password.
+ * A user who authenticates with a password.
  *
- * @param name unique
- * @param verifier what a password is checked with; says itself how: {@code pbkdf2-sha256$ROUNDS$SALT$HASH}, in Base64
- * @param enabled whether the user may log in
+ * @param name the unique user name
+ * @param verifier the password hash, in the self-describing format {@code pbkdf2-sha256$ROUNDS$SALT$HASH} with Base64
+ *     values
+ * @param enabled whether the user may authenticate
  */
 public record User(String name, String verifier, boolean enabled) {
-  /** Without the verifier: this text ends up in logs. */
+  /** Omits the password hash, because this text is written to logs. */
   @Override
   public String toString() {
     return "User[name=" + name + ", enabled=" + enabled + "]";

@@ -1,6 +1,5 @@
 /**
- * Who may do what, and how much of it: users, API keys, access control lists and quotas, as the metadata keep them.
- * Pure.
+ * Users, API keys, ACLs and quotas as they are stored in the metadata, and the authorizer. This package does no I/O.
  */
 @NullMarked
 package io.ottla.common.security;

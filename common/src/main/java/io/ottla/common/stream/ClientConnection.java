@@ -26,21 +26,24 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a peer, from its HTTP upgrade to its end. Read by the loop's thread, written by any. */
+/**
+ * The client side of one stream connection to a peer, from the HTTP upgrade until it is closed. The event loop's thread
+ * reads from the connection, and any thread may write to it.
+ */
 final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
-  /** What may wait for a peer that does not read. */
+  /** The maximum number of bytes queued for a peer that is not reading. */
   private static final long MAX_WAITING_BYTES = 64L * 1024 * 1024;
   private static final int CONNECT_TIMEOUT_MS = 1_000;
-  /** All of it, be it the name that is not found. */
+  /** The timeout for opening the connection, including name resolution. */
   private static final int OPEN_TIMEOUT_MS = 10_000;
-  /** The first of a process take long. */
+  /** The TLS handshake timeout, which allows for the slow first handshakes of a process. */
   private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
   /**
-   * Then the next call opens another one, for which this node must still know a secret. The peer gives it twice the
-   * time.
+   * The lifetime of an authenticated connection. Afterwards, the next request opens a new connection, so this node must
+   * prove again that it has a valid secret. The peer allows twice this time.
    */
   static final long SIGNED_LIFE_MS = 300_000;
-  /** So many buffers, then others have their turn. */
+  /** The maximum number of consecutive reads before other connections are served. */
   private static final int MAX_READS = 8;
   private static final int MAX_RESPONSE_HEAD = 4_096;
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3}) ");
@@ -75,13 +78,13 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
     CompletableFuture<PeerResponse> answer = calls.call(kind, loop.nowMs(), timeout.toMillis(), memory, body);
     if (answer != null && key != null) {
-      // before it is open nothing leaves the queue, so that it is certain that nothing was sent
+      // Nothing leaves the queue before the connection is open, so a failure until then means "not sent".
       writer.queued(loop.eventLoop());
     }
     return answer;
   }
 
-  /** Whether the peer has agreed to the upgrade. */
+  /** Returns whether the peer has accepted the upgrade. */
   boolean isOpen() {
     return key != null;
   }
@@ -90,12 +93,12 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     return calls.takesCalls();
   }
 
-  /** Whether the peer has said that it reads binary headers. */
+  /** Returns whether the peer has announced that it accepts binary headers. */
   boolean takesBinary() {
     return takesBinary;
   }
 
-  /** Connects and asks for the upgrade; blocks. */
+  /** Connects to the peer and performs the HTTP upgrade. This method blocks. */
   void open() {
     try {
       SocketChannel opened = connect();
@@ -115,7 +118,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
       try {
         upgrade(Objects.requireNonNull(channel));
       } catch (SSLException e) {
-        credentials.handshakeFailed(peer, e); // a peer says only now that it does not believe the certificate
+        credentials.handshakeFailed(peer, e); // A peer that does not trust the certificate reports that only now.
         throw e;
       }
       openedByMs = Long.MAX_VALUE;
@@ -123,7 +126,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
       key = loop.register(opened, this);
       writer.flush();
       if (calls.isOver()) {
-        close(null); // it was closed before there was anything to close
+        close(null); // close() was called before the channel existed.
       }
     } catch (IOException e) {
       close(e);
@@ -134,7 +137,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     SocketChannel opened = SocketChannel.open();
     channel = opened;
     opened.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    // What the system has taken can no longer be overtaken.
+    // Keep the socket buffer small, because an urgent message cannot overtake data that is already in it.
     opened.setOption(StandardSocketOptions.SO_SNDBUF, StreamServer.SEND_BUFFER_BYTES);
     opened.socket().connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
     return opened;
@@ -147,7 +150,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     String answer = exchange(opened, "GET " + StreamServer.PATH,
         signature + "Connection: Upgrade\r\nUpgrade: " + StreamServer.PROTOCOL + "\r\n");
     if (answer.startsWith("HTTP/1.1 401 ")) {
-      throw new IOException("the peer asks for a secret that this node does not have");
+      throw new IOException("the peer requires a secret that this node does not have");
     }
     if (!answer.startsWith("HTTP/1.1 101 ")) {
       throw new NoStreamException(answer.substring(0, answer.indexOf("\r\n")));
@@ -155,7 +158,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     takesBinary = answer.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
   }
 
-  /** Null when the peer has no secret. */
+  /** Performs the session handshake. Returns null if the peer has no secret. */
   private @Nullable CallerSession beginSession(ByteChannel opened) throws IOException {
     CallerSession.Hello hello = credentials.hello();
     String answer = exchange(opened, "POST " + NodeCredentials.SESSION_PATH, header(hello.text()));
@@ -167,7 +170,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   private static int status(String answer) throws IOException {
     Matcher line = STATUS.matcher(answer);
     if (!line.lookingAt()) {
-      throw new IOException("what answers there is no node");
+      throw new IOException("the response is not HTTP, so the peer is not an Ottla node");
     }
     return Integer.parseInt(line.group(1));
   }
@@ -176,7 +179,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     return NodeCredentials.HEADER + ": " + credential + "\r\n";
   }
 
-  /** The head of the answer; it has no body. */
+  /** Sends an HTTP request and returns the status line and headers of the response, which has no body. */
   private String exchange(ByteChannel opened, String request, String headers) throws IOException {
     openedByMs = loop.nowMs() + CONNECT_TIMEOUT_MS;
     ByteBuffer bytes = ByteBuffer.wrap((request + " HTTP/1.1\r\nHost: " + peer + "\r\nContent-Length: 0\r\n" + headers
@@ -188,7 +191,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     ByteBuffer next = ByteBuffer.allocate(1);
     while (head.indexOf("\r\n\r\n") < 0) {
       if (opened.read(next.clear()) < 0 || head.length() > MAX_RESPONSE_HEAD) {
-        throw new EOFException("the peer did not answer the upgrade");
+        throw new EOFException("the peer did not respond to the upgrade request");
       }
       head.append((char) (next.get(0) & 0xff));
     }
@@ -234,7 +237,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
       try {
         registered.interestOpsOr(SelectionKey.OP_WRITE);
       } catch (CancelledKeyException e) {
-        throw new IOException("closed meanwhile", e);
+        throw new IOException("the connection was closed concurrently", e);
       }
       registered.selector().wakeup();
     }
@@ -248,11 +251,11 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   @Override
   public boolean expire(long nowMs, long idleSinceMs) {
     if (nowMs > openedByMs) {
-      close(new SocketTimeoutException("the peer did not answer the upgrade in time"));
+      close(new SocketTimeoutException("the peer did not respond to the upgrade request in time"));
       return true;
     }
     if (key == null) {
-      calls.heard(nowMs); // it is being opened, for which there is a time of its own
+      calls.heard(nowMs); // The connection is still being opened, which has a separate timeout.
     }
     calls.expire(nowMs);
     calls.closeIfIdleSince(idleSinceMs);
@@ -275,16 +278,19 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
         open.close();
       }
     } catch (IOException e) {
-      // It is gone, which is what was wanted.
+      // The connection is closed in any case.
     }
   }
 
-  /** The peer answers HTTP requests, but not with a stream: it is from before streams, or still starting. */
+  /**
+   * Thrown when the peer responds to HTTP requests but declines the upgrade, because its version has no streams or it
+   * is still starting.
+   */
   static final class NoStreamException extends IOException {
     private static final long serialVersionUID = 1L;
 
     NoStreamException(String answer) {
-      super("the peer has no stream: " + answer);
+      super("the peer did not upgrade to a stream: " + answer);
     }
 
     static boolean isCauseOf(Throwable failure) {

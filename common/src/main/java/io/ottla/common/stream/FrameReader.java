@@ -7,13 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts messages together from the bytes of one connection, however they are cut. A frame is a header (int32 length of
- * this part, int32 length of the message, int64 id, int8 kind, all big-endian) and a part of a message; between the
- * parts of one message come frames of others. One thread at a time.
+ * An incremental decoder that reassembles messages from the bytes of one connection, which may arrive in arbitrary
+ * pieces. A frame consists of a header and one part of a message. The header is big-endian: int32 part length, int32
+ * message length, int64 id and int8 kind. Frames of different messages may be interleaved. Only one thread may use a
+ * reader at a time.
  */
 public final class FrameReader {
   static final int HEADER_BYTES = 17;
-  /** A message up to this size travels in one frame. */
+  /** A message up to this size is sent in one frame. */
   static final int MAX_PART_BYTES = 16 * 1024;
 
   private final Receiver receiver;
@@ -24,14 +25,14 @@ public final class FrameReader {
 
   public interface Receiver {
     /**
-     * A message begins.
+     * Called when the first frame of a message arrives.
      *
-     * @return where to put it, exactly so long; null to let it pass
-     * @throws IOException when it makes no sense: the connection is to be ended
+     * @return an array of exactly {@code length} bytes for the message, or null to discard the message
+     * @throws IOException if the message violates the protocol, in which case the connection must be closed
      */
     byte @Nullable [] begin(int kind, long id, int length) throws IOException;
 
-    /** A message that was not let pass is whole. */
+    /** Called when a message that was not discarded is complete. */
     void whole(int kind, long id, byte[] body);
   }
 
@@ -50,15 +51,17 @@ public final class FrameReader {
     }
   }
 
-  /** @param receiver called by the reading thread */
+  /**
+   * @param receiver the callback, which runs on the reading thread
+   */
   public FrameReader(Receiver receiver) {
     this.receiver = receiver;
   }
 
   /**
-   * Takes all bytes.
+   * Consumes all remaining bytes of the buffer.
    *
-   * @throws IOException when they are no frames; the connection is to be ended
+   * @throws IOException if the bytes are not valid frames, in which case the connection must be closed
    */
   public void read(ByteBuffer bytes) throws IOException {
     while (true) {
@@ -102,7 +105,7 @@ public final class FrameReader {
     boolean fits = part >= 0 && part <= MAX_PART_BYTES && length >= 0 && part <= length - filled
         && (part > 0 || length == 0) && (message == null || (message.length == length && message.kind == kind));
     if (!fits) {
-      throw new IOException("frame of " + part + " bytes after " + filled + " of message " + id + " with " + length);
+      throw new IOException("invalid frame of " + part + " bytes at position " + filled + " of message " + id + ", whose length is " + length);
     }
     if (message == null) {
       message = new Incoming(kind, id, length, receiver.begin(kind, id, length));

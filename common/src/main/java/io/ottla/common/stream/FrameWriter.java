@@ -23,12 +23,15 @@ final class FrameWriter {
   private final AtomicInteger requests = new AtomicInteger();
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES).flip();
 
-  /** A socket that never blocks. */
+  /** A non-blocking socket. */
   interface Output {
-    /** Writes what fits. If that is not all, {@link FrameWriter#flush} is to be called once there is room again. */
+    /**
+     * Writes as many bytes as the socket accepts. If bytes remain, {@link FrameWriter#flush} must be called when the
+     * socket is writable again.
+     */
     void write(ByteBuffer bytes) throws IOException;
 
-    /** Nothing more can be written. */
+    /** Called when a write has failed and the socket is no longer usable. */
     void failed(IOException reason);
   }
 
@@ -58,7 +61,7 @@ final class FrameWriter {
     }
   }
 
-  /** Another thread continues after {@code mostWrites} writes. */
+  /** Writes the queued messages of all threads. After {@code mostWrites} writes, a new thread takes over. */
   private void writeForAll(long mostWrites) {
     long left = mostWrites;
     int served;
@@ -81,7 +84,7 @@ final class FrameWriter {
     } while (!requests.compareAndSet(served, 0));
   }
 
-  /** Whether there is something to write. */
+  /** Refills the buffer from the queue if it is empty, and returns whether there is anything to write. */
   private boolean fill() {
     if (!buffer.hasRemaining()) {
       queue.take(buffer.clear());

@@ -26,12 +26,15 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The same calls as HTTP requests, for brokers from before the stream: an upgrade restarts one broker at a time, and
- * meanwhile old and new ones replicate from each other. Any thread.
+ * The HTTP fallback for stream requests, used with brokers whose version has no streams. During a rolling upgrade, old
+ * and new brokers replicate from each other. This class is thread-safe.
  */
 final class HttpCalls implements AutoCloseable {
   private static final MediaType FRAME = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);
-  /** A call holds its connection until it is answered, so each kind has connections of its own. */
+  /**
+   * A request occupies its connection until the response arrives, so each kind of request has its own pool of this
+   * size.
+   */
   private static final int CONNECTIONS = 256;
 
   private final LoopResources loops = PeerClient.loops("http-calls", 1);
@@ -42,7 +45,7 @@ final class HttpCalls implements AutoCloseable {
     this.credentials = credentials;
   }
 
-  /** Calls a peer; completes as {@link StreamClient#call} does. */
+  /** Sends a request to a peer. The future completes like that of {@link StreamClient#call}. */
   CompletableFuture<PeerResponse> call(String host, int port, int kind, Duration timeout, HeldMemory memory,
       ByteBuffer... body) {
     String path = ReplicaCalls.httpPath(kind);
@@ -66,7 +69,7 @@ final class HttpCalls implements AutoCloseable {
     loops.dispose();
   }
 
-  /** Serves a call that came as an HTTP request; the request's thread waits for the answer. */
+  /** Serves a stream request that arrived over HTTP. The request's thread blocks until the response is ready. */
   static void serve(StreamServer.Route route, MemoryBudget budget, HttpServletRequest request,
       HttpServletResponse response) throws IOException {
     try (HeldMemory memory = budget.open(route.use())) {

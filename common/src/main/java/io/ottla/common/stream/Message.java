@@ -2,7 +2,7 @@ package io.ottla.common.stream;
 
 import java.nio.ByteBuffer;
 
-/** A message on its way out. Guarded by the {@link SendQueue} that it is in. */
+/** An outgoing message. It is guarded by the {@link SendQueue} that contains it. */
 final class Message {
   private final int kind;
   private final long id;
@@ -14,7 +14,7 @@ final class Message {
   private boolean begun;
 
   /**
-   * @param gone told once no byte of the body is needed any more, whether it was sent or not
+   * @param gone called when the body is no longer needed, whether or not it was sent
    */
   Message(int kind, long id, Runnable gone, ByteBuffer... body) {
     this.kind = kind;
@@ -45,7 +45,7 @@ final class Message {
     gone.run();
   }
 
-  /** Writes the next frame, as large as there is room for. */
+  /** Writes the next frame, as large as the space in {@code out} allows. */
   void writeFrame(ByteBuffer out) {
     int part = Math.min(length - taken,
         Math.min(FrameReader.MAX_PART_BYTES, out.remaining() - FrameReader.HEADER_BYTES));

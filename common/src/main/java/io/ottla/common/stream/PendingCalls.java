@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one connection that wait for their answers. Ids are never used again on a connection, and each
- * connection has calls of its own: so nothing that comes late, or on an older connection, is taken for another call's
- * answer. Any thread.
+ * The in-flight requests of one connection, matched to their responses by id. Ids are never reused on a connection, and
+ * each connection has its own instance. A late response, or a response on an older connection, is therefore never
+ * matched to the wrong request. This class is thread-safe.
  */
 public final class PendingCalls implements FrameReader.Receiver {
-  /** The kind of an answer to a call that did what was asked. */
+  /** The frame kind of a successful response. */
   static final int DONE = 0;
-  /** The kind of an answer that is an {@link io.ottla.common.wire.ErrorReply}. */
+  /** The frame kind of a response that contains an {@link io.ottla.common.wire.ErrorReply}. */
   static final int REFUSED = 1;
   private static final int OK = 200;
   private static final int NOT_OK = 500;
@@ -36,7 +36,9 @@ public final class PendingCalls implements FrameReader.Receiver {
   private record Call(long id, Message message, long begunMs, long deadlineMs, HeldMemory memory,
       CompletableFuture<PeerResponse> answer) {}
 
-  /** @param peer for messages */
+  /**
+   * @param peer the peer's address, for error messages
+   */
   public PendingCalls(String peer, SendQueue queue, long nowMs) {
     this.peer = peer;
     this.heardMs = nowMs;
@@ -44,11 +46,11 @@ public final class PendingCalls implements FrameReader.Receiver {
   }
 
   /**
-   * Puts a call into the queue. The answer completes exceptionally with a {@link PeerException} only, by the thread
-   * that reads; its cause is an {@link OttlaException} when there was no memory for the answer.
+   * Queues a request. The reading thread completes the future. The future fails only with a {@link PeerException},
+   * whose cause is an {@link OttlaException} if there was no memory for the response.
    *
-   * @param memory what the answer is taken from
-   * @return null when this connection takes no more calls
+   * @param memory the reservation to which the response is charged
+   * @return the future response, or null if this connection accepts no more requests
    */
   public @Nullable CompletableFuture<PeerResponse> call(int kind, long nowMs, long timeoutMs, HeldMemory memory,
       ByteBuffer... body) {
@@ -63,7 +65,7 @@ public final class PendingCalls implements FrameReader.Receiver {
       calls.put(id, call);
     }
     if (!queue.offer(call.message)) {
-      fail(call, false, "takes no more calls at the moment", null);
+      fail(call, false, "is not accepting requests at the moment", null);
     }
     call.answer.whenComplete((answer, failure) -> {
       if (call.answer.isCancelled() && remove(call.id) != null) {
@@ -91,7 +93,7 @@ public final class PendingCalls implements FrameReader.Receiver {
     Call call;
     synchronized (this) {
       if (id <= 0 || id > lastId || (kind != DONE && kind != REFUSED)) {
-        throw new IOException(peer + " answers call " + id + " of " + lastId + " with kind " + kind);
+        throw new IOException(peer + " sent an invalid response: id " + id + " (last request id " + lastId + "), kind " + kind);
       }
       call = calls.get(id);
     }
@@ -102,7 +104,7 @@ public final class PendingCalls implements FrameReader.Receiver {
       call.memory.add(length);
       return new byte[length];
     } catch (OttlaException e) {
-      fail(call, true, "has an answer for which there is no memory", e);
+      fail(call, true, "sent a response for which there is not enough memory", e);
       return null;
     }
   }
@@ -115,14 +117,14 @@ public final class PendingCalls implements FrameReader.Receiver {
     }
   }
 
-  /** Something came from the peer, so the connection lives. */
+  /** Records that data has arrived from the peer, which shows that the connection is alive. */
   public synchronized void heard(long nowMs) {
     heardMs = nowMs;
   }
 
   /**
-   * Ends the calls whose time is up. When nothing was heard while one of them waited, the connection may be dead: it
-   * takes no more calls, and those under way go on waiting.
+   * Fails the requests that have timed out. If nothing arrived from the peer while such a request was waiting, the
+   * connection may be dead: it then accepts no new requests, but the other in-flight requests keep waiting.
    */
   public void expire(long nowMs) {
     List<Call> late = new ArrayList<>();
@@ -134,29 +136,32 @@ public final class PendingCalls implements FrameReader.Receiver {
         }
       }
     }
-    late.forEach(call -> fail(call, !queue.withdraw(call.message), "did not answer in time", null));
+    late.forEach(call -> fail(call, !queue.withdraw(call.message), "did not respond in time", null));
   }
 
   synchronized boolean takesCalls() {
     return !closed;
   }
 
-  /** Whether it takes no more calls and none is under way. */
+  /** Returns whether the connection accepts no more requests and has none in flight. */
   public synchronized boolean isOver() {
     return closed && calls.isEmpty();
   }
 
-  /** Takes no more calls if none is under way. */
+  /** Stops accepting requests if none is in flight and nothing has arrived since the given time. */
   public synchronized void closeIfIdleSince(long ms) {
     closed |= calls.isEmpty() && heardMs <= ms;
   }
 
-  /** Takes no more calls; those under way go on. */
+  /** Stops accepting requests, but lets the in-flight requests complete. */
   public synchronized void retire() {
     closed = true;
   }
 
-  /** The connection is gone. A call of which the peer cannot have all was certainly not served. */
+  /**
+   * Fails all in-flight requests because the connection has closed. A request that was not written completely is
+   * reported as not sent.
+   */
   public void close(@Nullable Throwable cause) {
     List<Call> left;
     synchronized (this) {
@@ -164,6 +169,6 @@ public final class PendingCalls implements FrameReader.Receiver {
       left = new ArrayList<>(calls.values());
     }
     queue.close();
-    left.forEach(call -> fail(call, queue.isWhole(call.message), "broke off", cause));
+    left.forEach(call -> fail(call, queue.isWhole(call.message), "aborted the request", cause));
   }
 }

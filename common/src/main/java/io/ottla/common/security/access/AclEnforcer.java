@@ -125,7 +125,7 @@ public final class AclEnforcer {
         // the broker that authenticated the client also calls requireWithoutPassword
       }
       case CreateOffsetsTopicRequest _ -> {
-        // no client asks for it: a broker makes it for the first group
+        // Clients never send this request. A broker sends it when the first consumer group is used.
       }
       default -> requireOnCluster(lists, client, ALTER);
     }

@@ -32,20 +32,20 @@ public final class Audit {
   private Audit() {
   }
 
-  /** A client has authenticated for the first time with this password, API key, token or certificate. */
+  /** Logs that a client has authenticated for the first time with this password, API key, token or certificate. */
   public static void loggedIn(Caller caller, String mechanism) {
     limited(LOGINS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}", clean(caller.principal()),
         clean(caller.host()), clean(mechanism));
   }
 
-  /** An authentication attempt has failed. */
+  /** Logs a failed authentication attempt. */
   public static void notLoggedIn(String name, String host, String mechanism, String reason) {
     limited(FAILED_LOGINS, "login_refused", host, "name=\"{}\" source={} mechanism={} reason=\"{}\"", clean(name),
         clean(host), clean(mechanism), clean(reason, MAX_REASON));
   }
 
   /**
-   * The ACLs have denied an operation.
+   * Logs that the ACLs have denied an operation.
    *
    * @param by the DENY entry, or null if no entry allows the operation
    */
@@ -55,26 +55,26 @@ public final class Audit {
         clean(caller.host()), operation, type, clean(name), by == null ? "none" : whole(by.toString()));
   }
 
-  /** A client has made a change, such as creating a topic, or deleting records or a consumer group. */
+  /** Logs a change by a client, such as creating a topic, or deleting records or a consumer group. */
   public static void changed(Caller caller, String change) {
     LOG.info("event=changed principal=\"{}\" source={} change=\"{}\"", whole(caller.principal()),
         clean(caller.host()), whole(change));
   }
 
-  /** A client has requested a change, and the broker cannot tell whether it took effect. */
+  /** Logs a change that a client has requested and whose outcome is unknown to the broker. */
   public static void mayHaveChanged(Caller caller, String change) {
     LOG.info("event=changed principal=\"{}\" source={} change=\"{}\" outcome=unknown", whole(caller.principal()),
         clean(caller.host()), whole(change));
   }
 
-  /** A holder of a node secret has read the password hashes and API key hashes. */
+  /** Logs that a holder of a node secret has read the password hashes and API key hashes. */
   public static void credentialsRead(String host) {
     LOG.info("event=credentials_read source={}", host);
   }
 
   /**
-   * A holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose outcome
-   * may stay unknown.
+   * Logs that a holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose
+   * outcome may stay unknown.
    */
   public static void changedWithoutLogin(String host, AlterSecurityRequest change) {
     describe(change).forEach(

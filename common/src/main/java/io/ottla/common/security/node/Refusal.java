@@ -4,23 +4,23 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Why a call is refused. */
+/** The reason why a request from another node fails authentication. */
 public enum Refusal {
-  /** The caller shows nothing. */
+  /** The request has no credentials, or they are malformed. */
   NO_CREDENTIAL,
-  /** It has another secret, or something was changed on the way. */
+  /** The caller has a different secret, or the request was modified in transit. */
   BAD_MAC,
-  /** It is of another cluster. */
+  /** The caller belongs to a different cluster. */
   CLUSTER_ID,
-  /** The same request came before. */
+  /** The same request was received before. */
   REPLAY,
-  /** Its certificate is for another node. */
+  /** The caller's certificate names a different node. */
   CERTIFICATE,
-  /** A broker asks for what only controllers may do. */
+  /** A broker has sent a request that only controllers may send. */
   ROLE,
-  /** This node has started since, or the session was too old; the caller begins another one. */
+  /** This node has restarted or the session has expired. The caller starts a new session. */
   UNKNOWN_SESSION;
 
-  /** Those that do not happen while all is well. */
+  /** The reasons that do not occur in normal operation, which are counted in metrics. */
   public static final Set<Refusal> COUNTED = Collections.unmodifiableSet(EnumSet.range(NO_CREDENTIAL, ROLE));
 }

@@ -2,19 +2,21 @@ package io.ottla.common.security.node;
 
 import java.io.IOException;
 
-/** The caller is not to be answered; nothing was done. */
+/** Thrown when a request from another node fails authentication. The request has not been processed. */
 public final class RefusedCallerException extends IOException {
   private static final long serialVersionUID = 1L;
 
   private final Refusal reason;
 
-  /** @param reason is not told to the caller */
+  /**
+   * @param reason the reason, which is not revealed to the caller
+   */
   public RefusedCallerException(Refusal reason) {
     super(reason.toString());
     this.reason = reason;
   }
 
-  /** For the log and for metrics. */
+  /** Returns the reason, for logs and metrics. */
   public Refusal reason() {
     return reason;
   }

@@ -3,17 +3,20 @@ package io.ottla.common.security.node;
 import java.util.BitSet;
 
 /**
- * Which of the latest numbers have been there. Requests overtake each other, since many are under way on many
- * connections. Any thread.
+ * A sliding anti-replay window that tracks which recent request numbers have been seen. Requests can arrive out of
+ * order, because many are in flight on many connections. This class is thread-safe.
  */
 final class ReplayWindow {
-  /** More than a client lets wait. */
+  /** The window size, which exceeds the number of requests that a client keeps pending. */
   static final int SIZE = 8_192;
 
   private final BitSet seen = new BitSet(SIZE);
   private long highest;
 
-  /** Whether the number, 1 or more, is new; one that is too far behind the highest is not. */
+  /**
+   * Records a request number, which starts at 1, and returns whether it is new. A number that is older than the window
+   * is rejected.
+   */
   synchronized boolean accept(long number) {
     if (number <= 0 || number <= highest - SIZE) {
       return false;

@@ -11,12 +11,15 @@ import java.util.Map;
 import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions at the node that is called. They live in its memory only. Any thread. */
+/**
+ * The server side of the authenticated sessions between nodes. Sessions are kept only in memory. This class is
+ * thread-safe.
+ */
 public final class ServedSessions {
   private static final long LIFE_MS = 3_600_000;
   private static final int MAX_SESSIONS = 4_096;
   private static final int HELLO_PARTS = 2;
-  /** Two secrets of controllers and two of brokers. */
+  /** A handshake has one HMAC per secret: at most two controller secrets and two broker secrets. */
   private static final int MAX_SEALS = 4;
   private static final int REQUEST_PARTS = 4;
 
@@ -32,16 +35,18 @@ public final class ServedSessions {
 
   private record Session(NodeSecret secret, SecretKey key, long endMs, ReplayWindow window) {}
 
-  /** @param random cannot be foreseen */
+  /**
+   * @param random a cryptographically secure source, because session ids must be unpredictable
+   */
   public ServedSessions(RandomSource random) {
     this.random = random;
   }
 
   /**
-   * Begins a session.
+   * Verifies a caller's handshake message and starts a session.
    *
-   * @param clusterId empty while it is unknown
-   * @return the answer to the caller
+   * @param clusterId this node's cluster id, or an empty string while it is unknown
+   * @return the value of the session header for the response
    */
   public String begin(NodeSecrets secrets, String clusterId, String hello, long nowMs)
       throws RefusedCallerException {
@@ -77,16 +82,16 @@ public final class ServedSessions {
     return null;
   }
 
-  /** A request of a node of this cluster, whose body is still to be checked. */
+  /** An authenticated request from a node of this cluster, whose body has not been verified yet. */
   public record Call(Role role, long number, String digest, SecretKey key) {
-    /** Refuses a body that is not the one that was sent. */
+    /** Rejects a body that does not match the signed digest. */
     public void requireBody(byte[] body) throws RefusedCallerException {
       if (!digest.equals(Hmac.digest(body))) {
         throw new RefusedCallerException(Refusal.BAD_MAC);
       }
     }
 
-    /** What the answer carries. */
+    /** Returns the value of the session header that signs the response. A null body is not covered by the signature. */
     public String answer(int status, byte @Nullable [] body) {
       String of = body == null ? Hmac.UNSIGNED_BODY : Hmac.digest(body);
       return of + "." + Hmac.of(key, "answer", Long.toString(number), Integer.toString(status), of);
@@ -94,9 +99,9 @@ public final class ServedSessions {
   }
 
   /**
-   * Lets a request pass, once.
+   * Verifies a request's signature. Each signature is accepted only once.
    *
-   * @param signature what it carries
+   * @param signature the value of the request's session header
    */
   public Call check(NodeSecrets secrets, String method, String uri, String signature, long nowMs)
       throws RefusedCallerException {
@@ -111,7 +116,7 @@ public final class ServedSessions {
     if (!Hmac.matches(parts[3], session.key(), "request", method, uri, parts[1], parts[2])) {
       throw new RefusedCallerException(Refusal.BAD_MAC);
     }
-    long number = Long.parseLong(parts[1]); // a holder of the key has written it
+    long number = Long.parseLong(parts[1]); // The HMAC is valid, so a holder of the key wrote this number.
     if (!session.window().accept(number)) {
       throw new RefusedCallerException(Refusal.REPLAY);
     }
