@@ -43,7 +43,10 @@ public final class BrokerAdmin {
     return BrokerLoad.of(cluster.image(), describe(id));
   }
 
-  /** Returns what stopping a broker now would cost, based on the controllers' latest metadata. */
+  /**
+   * Returns the partitions that would fall below {@code min.insync.replicas} if the broker stopped now, based on the
+   * controllers' latest metadata.
+   */
   public List<BrokerLoad.RestartCost> restartCosts(int id) throws InterruptedException {
     cluster.requireOnCluster(AclOperation.DESCRIBE);
     if (!cluster.catchUp(CATCH_UP_TIMEOUT)) {
@@ -72,7 +75,9 @@ public final class BrokerAdmin {
     return BrokerLoad.decommission(cluster.image(), broker);
   }
 
-  /** Keeps the broker in the cluster. Reassignments in progress continue. */
+  /**
+   * Cancels a broker's decommissioning, so that the broker stays in the cluster. Reassignments in progress continue.
+   */
   public void cancelDecommission(int id) {
     cluster.requireOnCluster(AclOperation.ALTER);
     cluster.administer(new DecommissionBrokerRequest(decommissioning(id).brokerId(), true));
@@ -91,7 +96,11 @@ public final class BrokerAdmin {
     return cluster.administer(new UpdateFeaturesRequest(null, true, null));
   }
 
-  /** @param level null for the highest level that this broker supports */
+  /**
+   * Raises the cluster's metadata level.
+   *
+   * @param level the new level, or null for the highest level that this broker supports
+   */
   public UpdateFeaturesResponse upgradeFeatures(@Nullable Integer level, boolean validateOnly) {
     return cluster.administer(
         new UpdateFeaturesRequest(level == null ? MetadataLevel.SUPPORTED.max() : level, validateOnly, null));

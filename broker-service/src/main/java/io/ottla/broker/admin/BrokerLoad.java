@@ -10,25 +10,30 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The load of a broker, and the effects of restarting or removing it. All are pure functions of a metadata image.
+ * The load of a broker, and the effects of restarting or removing the broker. All values are pure functions of a
+ * metadata image.
  *
- * @param replicas the replicas that it holds or is about to hold
+ * @param replicas the number of replicas that the broker holds or is about to hold
  */
 public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int replicas, int leaders, int inSync) {
-  /** The most partitions that a report lists. */
+  /** The maximum number of partitions that a report lists. */
   public static final int MAX_LISTED = 50;
 
-  /** @param blocked the first partitions that need an operator's action */
+  /**
+   * The progress of a broker's decommissioning.
+   *
+   * @param blocked the first {@link #MAX_LISTED} partitions that need an operator's action
+   */
   public record Decommission(BrokerRegistration broker, int replicasLeft, int replicasMoving, List<Blocked> blocked) {}
 
-  /** A partition that cannot leave the broker. */
+  /** A partition whose replica cannot be reassigned away from the broker. */
   public record Blocked(String topicName, int partitionId, String reason) {}
 
   /**
    * A partition that falls below {@code min.insync.replicas} if the broker stops.
    *
-   * @param avoidable whether the loss would be smaller if all other replicas were in sync
-   * @param inSync the in-sync replicas that would remain; 0 leaves the partition without a leader
+   * @param avoidable whether the loss of availability would be smaller if all other replicas were in sync
+   * @param inSync the number of in-sync replicas that would remain; 0 leaves the partition without a leader
    */
   public record RestartCost(String topic, int partition, boolean avoidable, int inSync, int minIsr) {}
 
@@ -66,7 +71,7 @@ public record BrokerLoad(BrokerRegistration broker, boolean decommissioning, int
     return new Decommission(broker, left, moving, List.copyOf(blocked));
   }
 
-  /** Returns the avoidable costs first. */
+  /** Returns the partitions that would fall below their min ISR if the broker stopped, avoidable cases first. */
   static List<RestartCost> restartCosts(MetadataImage image, int brokerId) {
     List<RestartCost> costs = new ArrayList<>();
     for (TopicImage topic : image.topics()) {

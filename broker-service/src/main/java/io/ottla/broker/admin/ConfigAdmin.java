@@ -39,7 +39,7 @@ public final class ConfigAdmin {
 
   /**
    * Returns the settings of the selected topics on which the caller has DESCRIBE_CONFIGS, each with the topic's name.
-   * The list creates an element when it is read, because the settings of thousands of topics would not fit in the heap.
+   * The list creates its elements lazily, because the settings of thousands of topics would not fit in the heap.
    */
   public List<Map.Entry<String, ConfigEntry>> ofTopics(Predicate<String> selected) {
     List<TopicImage> topics = cluster.visibleImage().topics().stream()
@@ -102,7 +102,7 @@ public final class ConfigAdmin {
     return alterTopic(topic, List.of(new Change(name, value)), false);
   }
 
-  /** Applies all changes or none. Returns the {@link #warnings}. */
+  /** Applies the changes to a topic's settings atomically. Returns the {@link #warnings}. */
   public List<String> alterTopic(String topic, List<Change> changes, boolean validateOnly) {
     for (Change change : changes) {
       if (TopicConfigs.key(change.name()).isEmpty()) {
@@ -119,7 +119,7 @@ public final class ConfigAdmin {
     return names.flatMap(name -> TopicConfigs.key(name).flatMap(ConfigKey::warning).stream()).toList();
   }
 
-  /** Applies all changes or none. */
+  /** Applies the changes to the cluster-wide settings atomically. */
   public void alterCluster(List<Change> changes, boolean validateOnly) {
     cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     List<ConfigEntry> known = ConfigEntry.ofCluster(cluster.image());
@@ -133,7 +133,6 @@ public final class ConfigAdmin {
     cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     List<ConfigEntry> known = ConfigEntry.ofBroker(cluster.image(), new BrokerAdmin(cluster).describe(id));
     names.forEach(name -> find(known, name));
-    throw ErrorCode.INVALID_CONFIG.exception("Settings of one broker cannot be changed while it runs: start "
-        + "it with other values, or change a setting of all brokers (broker-configs).");
+    throw ErrorCode.INVALID_CONFIG.exception("The settings of a single broker cannot be changed at runtime. Restart the broker with the new values, or change the cluster-wide setting (broker-configs).");
   }
 }

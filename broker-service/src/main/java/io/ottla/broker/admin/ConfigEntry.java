@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An effective setting, as in Kafka's DescribeConfigs. Entries are derived from the metadata only, so every broker
- * returns the same ones.
+ * returns the same entries.
  *
  * @param synonyms the values at each level, in order of precedence
- * @param warning why the value that a topic sets has no effect, or null
+ * @param warning the reason why the topic's own value has no effect, or null
  */
 public record ConfigEntry(String name, String value, Source source, boolean isDefault, boolean isReadOnly,
     List<Synonym> synonyms, @Nullable String warning) {

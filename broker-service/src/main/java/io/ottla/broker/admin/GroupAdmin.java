@@ -27,8 +27,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations on consumer groups as a whole. The gateways authorize each call. Results are charged to the request's
- * memory, because the request holds them until a slow client has read the response.
+ * Admin operations on consumer groups. The gateways authorize each call. Results are charged to the request's share of
+ * the memory budget, because they stay in memory until the client, which may be slow, has read the response.
  */
 public final class GroupAdmin {
   private static final long ENTRY_BYTES = 150;
@@ -74,7 +74,7 @@ public final class GroupAdmin {
     groups.call(new GroupCall.DeleteGroup(group));
   }
 
-  /** Returns the committed offsets and the start positions of a group that exists. */
+  /** Returns a group's committed offsets and start positions. Throws if the group does not exist. */
   public List<OffsetCommit> offsets(String group) {
     List<OffsetCommit> offsets = charged(groups.call(new GroupCall.Committed(group, true)), memory);
     if (offsets.isEmpty()) {
@@ -126,8 +126,8 @@ public final class GroupAdmin {
    * The progress of a group in one partition.
    *
    * @param position the committed offset, or else the start position; null if the group has neither
-   * @param range null while the partition's leader does not respond
-   * @param consumer the member that reads the partition, or empty
+   * @param range the partition's readable offsets, or null if its leader does not respond
+   * @param consumer the id of the member that consumes the partition, or an empty string
    */
   public record Lag(TopicPartition partition, @Nullable Long position, @Nullable PartitionOffsets range,
       String consumer) {

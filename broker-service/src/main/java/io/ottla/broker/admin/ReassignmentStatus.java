@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Explains what a reassignment waits for. A pure function of the metadata.
+ * Explains what a reassignment is waiting for. The status is a pure function of the metadata.
  *
  * @param blocked whether an operator must act
  * @param text the cause and the remedy
@@ -20,14 +20,14 @@ record ReassignmentStatus(boolean blocked, String text) {
     if (!state.hasLeader()) {
       List<Integer> holders = state.isr().isEmpty() ? state.elr() : state.isr();
       return new ReassignmentStatus(true, holders.isEmpty()
-          ? "The partition has no leader, and none of its brokers is known to hold everything committed."
+          ? "The partition has no leader, and none of its replicas is known to have all committed records."
           : "The partition has no leader; start one of the brokers " + holders + ".");
     }
     List<Integer> missing = state.adding().stream().filter(id -> !state.isr().contains(id)).toList();
     List<Integer> away = missing.stream().filter(id -> !image.isActive(id)).toList();
     if (!away.isEmpty()) {
       return new ReassignmentStatus(true,
-          "Brokers " + away + " are to get it and are not in service; start them, or name others.");
+          "The target brokers " + away + " are not in service; start them, or reassign the partition to other brokers.");
     }
     if (!missing.isEmpty()) {
       return new ReassignmentStatus(false, "Brokers " + missing + " are catching up.");
@@ -36,9 +36,9 @@ record ReassignmentStatus(boolean blocked, String text) {
     int needed = Math.min(image.configuredMinIsr(topic), state.target().size());
     return staying.size() < needed
         ? new ReassignmentStatus(true,
-            "Of the brokers that stay, " + staying + " are in sync, and min.insync.replicas asks for "
-                + needed + "; start the others of " + state.target() + ".")
-        : new ReassignmentStatus(false, "About to be completed.");
+            "Of the target replicas, only " + staying + " are in sync, but min.insync.replicas requires "
+                + needed + "; start the other brokers in " + state.target() + ".")
+        : new ReassignmentStatus(false, "About to complete.");
   }
 
   /** Returns the status of a replica on a decommissioned broker, whose reassignment may not have started. */
@@ -54,8 +54,8 @@ record ReassignmentStatus(boolean blocked, String text) {
     }
     long staying = state.target().stream().filter(id -> !image.isDecommissioning(id) && !able.contains(id)).count();
     return able.size() + staying < state.target().size()
-        ? new ReassignmentStatus(true, "It has " + state.target().size() + " replicas, and only the brokers " + able
-            + " are in service to hold it; start or add a broker, or reassign it to fewer.")
-        : new ReassignmentStatus(false, "Waits for its turn.");
+        ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the brokers " + able
+            + " are in service; start or add a broker, or reassign the partition to fewer replicas.")
+        : new ReassignmentStatus(false, "The reassignment is queued.");
   }
 }

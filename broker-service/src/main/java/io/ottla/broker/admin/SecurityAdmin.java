@@ -19,9 +19,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes users, API keys, ACLs and quotas. Only a caller with ALTER on the cluster gets an instance, so an adapter can
- * reject other callers before it reads their input, and they can neither probe for names nor make the broker hash a
- * password. Passwords and secrets stay on this broker: the controllers receive only their hashes.
+ * Admin operations that change users, API keys, ACLs and quotas.
+ *
+ * <p>The constructor requires ALTER on the cluster. An adapter can therefore reject unauthorized callers before it
+ * reads their input, so they can neither probe for names nor make the broker hash a password. Passwords and secrets
+ * stay on this broker: the controllers receive only their hashes.
  */
 public final class SecurityAdmin {
   private static final int KEY_ID_BYTES = 8;
@@ -50,7 +52,10 @@ public final class SecurityAdmin {
     cluster.administer(AlterSecurityRequest.of(new UserChange(name, UserAction.DELETE, null, null)));
   }
 
-  /** Changes the password of one user. Only that user, or a caller with ALTER on the cluster, gets an instance. */
+  /**
+   * Changes the password of one user. The constructor requires the caller to be that user or to have ALTER on the
+   * cluster.
+   */
   public static final class PasswordChange {
     private final AuthorizedAdmin cluster;
     private final String user;
@@ -76,7 +81,11 @@ public final class SecurityAdmin {
     return PasswordVerifier.of(password, RANDOM);
   }
 
-  /** @param lifetimeMs null if the key never expires */
+  /**
+   * Creates an API key for a user, and returns the key with its secret.
+   *
+   * @param lifetimeMs the key's lifetime, or null if the key never expires
+   */
   public NewKey createKey(String user, String description, @Nullable Long lifetimeMs) {
     // The URL-safe alphabet needs no escaping in a header.
     String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(random(SECRET_BYTES));
@@ -107,7 +116,7 @@ public final class SecurityAdmin {
     cluster.administer(AlterSecurityRequest.ofKeys(List.of(), List.of(id)));
   }
 
-  /** Creates all ACLs or none. */
+  /** Creates the ACLs atomically. */
   public void createAcls(List<Acl> acls) {
     cluster.administer(AlterSecurityRequest.ofAcls(acls, List.of()));
   }
@@ -121,7 +130,7 @@ public final class SecurityAdmin {
     return found;
   }
 
-  /** Applies all changes or none. */
+  /** Applies the quota changes atomically. */
   public void alterQuotas(List<QuotaChange> changes) {
     cluster.administer(AlterSecurityRequest.ofQuotas(changes));
   }

@@ -11,7 +11,7 @@ import io.ottla.common.security.User;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads users, API keys, ACLs and quotas. Only a caller with DESCRIBE on the cluster gets an instance. */
+/** Admin operations that read users, API keys, ACLs and quotas. The constructor requires DESCRIBE on the cluster. */
 public final class SecurityView {
   private final SecurityImage image;
 
@@ -58,6 +58,6 @@ public final class SecurityView {
     return quotas;
   }
 
-  /** A limit per second on each broker. */
+  /** A quota. The value is a rate per second, which each broker enforces separately. */
   public record Quota(QuotaEntity entity, String name, double value) {}
 }

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Content negotiation. Unlike in Spring's, {@code application/json} and the v2 type count as wildcards, and an invalid
- * header entry is ignored. The wildcards select an endpoint's default type.
+ * Content negotiation for the {@code Accept} header. Unlike in Spring's negotiation, {@code application/json} and the
+ * v2 media type count as wildcards, and an invalid header entry is ignored. A wildcard selects the endpoint's default
+ * media type.
  */
 public final class Accept {
   private static final List<String> GENERIC = List.of("*/*", "application/*", MediaTypes.JSON, MediaTypes.V2);
@@ -27,7 +28,11 @@ public final class Accept {
   private Accept() {
   }
 
-  /** @param quality the weight, from 0 (not acceptable) to 1 */
+  /**
+   * One media range of the {@code Accept} header.
+   *
+   * @param quality the weight, from 0 (not acceptable) to 1
+   */
   private record Range(String type, float quality) {
     boolean isGeneric() {
       return GENERIC.contains(type);
@@ -42,13 +47,13 @@ public final class Accept {
     }
     String natural = MediaTypes.natural(request.getRequestURI());
     if (quality(natural, ranges(header)) == 0) {
-      throw ErrorCode.NOT_ACCEPTABLE.exception("This path answers with " + natural
+      throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + natural
           + ", which the Accept header does not allow.");
     }
   }
 
   /**
-   * Returns the record format that the client prefers, or {@code natural} if it has no preference.
+   * Returns the record format that the client prefers, or {@code natural} if the client has no preference.
    *
    * @throws OttlaException NOT_ACCEPTABLE if the client accepts no format
    */
@@ -78,7 +83,10 @@ public final class Accept {
     return best;
   }
 
-  /** Returns whether the client names record batches and prefers no other type. A wildcard selects JSON. */
+  /**
+   * Returns whether the client explicitly accepts record batches and gives no JSON format a higher weight. A wildcard
+   * selects JSON.
+   */
   public static boolean prefersBatches(HttpServletRequest request) {
     String header = header(request);
     if (header == null || !header.toLowerCase(Locale.ROOT).contains(MediaTypes.BATCHES)) {
@@ -111,14 +119,14 @@ public final class Accept {
     return generic;
   }
 
-  /** Joins all Accept headers. Returns null if there is none. */
+  /** Returns the values of all {@code Accept} headers joined with commas, or null if there are none. */
   private static @Nullable String header(HttpServletRequest request) {
     List<String> values = Collections.list(request.getHeaders("Accept"));
     String joined = values.size() == 1 ? values.getFirst() : String.join(",", values);
     return joined.isBlank() ? null : joined;
   }
 
-  /** Returns the ranges in the client's order. */
+  /** Parses the header into media ranges, in the order in which the client sent them. */
   private static List<Range> ranges(String header) {
     List<Range> ranges = new ArrayList<>();
     for (String entry : header.toLowerCase(Locale.ROOT).split(",", -1)) {
@@ -132,7 +140,8 @@ public final class Accept {
     for (int i = 1; i < parts.length; i++) {
       String parameter = parts[i].strip();
       if (parameter.startsWith("q=")) {
-        // RFC 9110 12.4.2, and ".2", which Java's own client sends. An invalid weight counts as 0.
+        // Accept the syntax of RFC 9110 12.4.2, and also ".2", which the JDK's HTTP client sends. An invalid weight
+        // counts as 0.
         String weight = parameter.substring(2).strip();
         return weight.matches("0(\\.[0-9]{0,3})?|\\.[0-9]{1,3}|1(\\.0{0,3})?") ? Float.parseFloat(weight) : 0;
       }

@@ -15,8 +15,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP adapter of {@link io.ottla.broker.admission}. Before the body is read, it rejects a request that is too
- * large (413), was queued for too long (429) or does not fit into the memory budget (503).
+ * The HTTP adapter of {@link io.ottla.broker.admission}. Before the body is read, this filter rejects a request that is
+ * too large (413), was queued for too long (429) or does not fit into the memory budget (503).
  */
 public final class AdmissionFilter extends HttpFilter {
   /** Request attribute with the request's share of the memory budget. */
@@ -67,7 +67,7 @@ public final class AdmissionFilter extends HttpFilter {
       unread.drainBeforeResponse(request);
       return permit.reject(ForwardedHeaders.isProxied(request));
     }
-    // A busy broker still responds to probes, because it needs no restart.
+    // Health probes bypass the memory budget, because a broker that is merely busy must not be restarted.
     return memory.tryHold(MemoryBudget.REQUEST_BYTES) || ApiFilter.isProbe(request) ? null : HeldMemory.busy();
   }
 }

@@ -17,13 +17,14 @@ import java.util.stream.Stream;
 
 /**
  * A host allow list against DNS rebinding, in which a web page points its own DNS name at a broker to get around the
- * same-origin policy. It applies to browsers on listeners without TLS or authentication. Other programs may send any
- * {@code Host}.
+ * same-origin policy. The filter applies to browsers on listeners without TLS or authentication. Other clients may send
+ * any {@code Host}.
  */
 public final class AllowedHostsFilter extends HttpFilter {
   /**
-   * On plain HTTP, a same-origin GET has neither {@code Origin} nor {@code Sec-Fetch-Site}. PowerShell claims to be
-   * Mozilla, but names no engine.
+   * Recognizes a browser by its {@code User-Agent}, because over plain HTTP a same-origin GET has neither
+   * {@code Origin} nor {@code Sec-Fetch-Site}. The pattern requires a browser engine, because PowerShell also
+   * identifies itself as Mozilla.
    */
   private static final Pattern BROWSER = Pattern.compile("Mozilla/.*(AppleWebKit|Gecko|Trident)/");
 
@@ -34,8 +35,9 @@ public final class AllowedHostsFilter extends HttpFilter {
   /**
    * @param configured the value of {@code http.allowed.hosts}; if it is empty, only connections to a loopback address
    *     are checked
-   * @param ownNames the names that this broker advertises
-   * @param corsOrigins the origins of web pages that may call a listener anyway, by the listener's port
+   * @param ownNames the host names that this broker advertises
+   * @param corsOrigins returns the CORS origins of the listener on a port; pages from these origins may use any host
+   *     name
    */
   public AllowedHostsFilter(List<String> configured, List<String> ownNames, IntFunction<List<String>> corsOrigins) {
     this.loopbackOnly = configured.isEmpty();

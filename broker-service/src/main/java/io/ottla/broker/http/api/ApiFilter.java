@@ -18,21 +18,26 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The entry point of the client API. It adds the headers of every response, applies admission control, normalizes the
- * path, and has the client authenticated.
+ * The servlet filter that is the entry point of the client API. It adds the common response headers, applies admission
+ * control, normalizes the path, and invokes authentication.
  */
 public final class ApiFilter implements Filter {
-  /** Header with a client's own name for a request; echoed when it is harmless. */
+  /**
+   * The header with a client-chosen request id. The response echoes the id if it is short and has only safe characters.
+   */
   public static final String REQUEST_ID = "X-Request-Id";
 
-  /** Request attribute: where {@code /v3} was called, empty or {@code /kafka}. */
+  /** Request attribute with the path prefix before {@code /v3}: empty or {@code /kafka}. */
   static final String MOUNT = "io.ottla.v3.mount";
 
-  /** Request attribute: counts what the client is told that went wrong. */
+  /** Request attribute with the callback that counts the error codes returned to the client. */
   private static final String ERRORS = "io.ottla.errors";
   /** Request attribute that is set when the request has passed all checks and goes to a handler. */
   static final String DISPATCHED = "io.ottla.dispatched";
-  /** A browser must load Swagger UI and the API description before the user can enter credentials. */
+  /**
+   * The paths of Swagger UI and the OpenAPI document. They need no authentication, because a browser must load them
+   * before the user can enter credentials.
+   */
   private static final Pattern DOCUMENTATION = Pattern
       .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/swagger-config)?");
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
@@ -49,10 +54,10 @@ public final class ApiFilter implements Filter {
   private volatile boolean stopping;
 
   /**
-   * @param authenticationFilter authenticates all requests except health probes
-   * @param direct is asked before everything that stands behind this filter
-   * @param listeners by their ports
-   * @param errors counts each {@code error_code} that a client is told
+   * @param authenticationFilter authenticates all requests except health probes and reads of the API documentation
+   * @param direct the fast path, which is offered each authenticated request before the rest of the filter chain
+   * @param listeners returns the listener on a port
+   * @param errors counts each {@code error_code} that is returned to a client
    */
   public ApiFilter(AdmissionFilter admission, Supplier<RequestFilter> authenticationFilter,
       Supplier<DirectHandler> direct,
@@ -65,19 +70,19 @@ public final class ApiFilter implements Filter {
   }
 
   /**
-   * From now on every answer asks the client to connect anew, elsewhere: what comes on a connection that is being
-   * closed has no answer.
+   * Adds {@code Connection: close} to all further responses, so that clients reconnect to another broker. A request
+   * that arrives on a connection while the server is closing it would get no response.
    */
   public void stopping() {
     stopping = true;
   }
 
-  /** What the request may hold of the broker's memory; closed when it is answered. */
+  /** Returns the request's share of the memory budget, which is released after the response has been written. */
   public static HeldMemory memory(HttpServletRequest request) {
     return request.getAttribute(AdmissionFilter.MEMORY) instanceof HeldMemory memory ? memory : HeldMemory.unlimited();
   }
 
-  /** Counts that the client is told of an error. */
+  /** Counts an error code that is returned to the client. */
   public static void countError(HttpServletRequest request, int errorCode) {
     if (request.getAttribute(ERRORS) instanceof IntConsumer errors) {
       errors.accept(errorCode);
@@ -107,8 +112,7 @@ public final class ApiFilter implements Filter {
   private void passOn(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
       throws IOException, ServletException {
     if (ApiPath.hasForeignSlash(path)) {
-      ErrorAnswer.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only names of consumers and their "
-          + "groups may have a slash (%2F)."));
+      ErrorAnswer.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer group names may contain a slash (%2F)."));
       return;
     }
     String normal = ApiPath.normalise(path);
@@ -148,7 +152,7 @@ public final class ApiFilter implements Filter {
     }
   }
 
-  /** The same request under the path it is served at. */
+  /** A request wrapper that reports the normalized path instead of the original path. */
   private static final class Renamed extends HttpServletRequestWrapper {
     private final String path;
 

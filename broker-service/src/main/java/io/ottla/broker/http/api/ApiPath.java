@@ -37,7 +37,10 @@ final class ApiPath {
     return isMounted(stripped) ? stripped.substring(MOUNT.length()) : ALIASES.getOrDefault(stripped, stripped);
   }
 
-  /** Returns whether a name other than that of a consumer or group has an encoded slash, a possible path traversal. */
+  /**
+   * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers and
+   * consumer groups are exempt, because their names may contain slashes.
+   */
   static boolean hasForeignSlash(String path) {
     return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
   }

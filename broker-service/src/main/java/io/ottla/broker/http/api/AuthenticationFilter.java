@@ -80,7 +80,7 @@ public final class AuthenticationFilter implements RequestFilter {
     throw new IllegalStateException("the request for " + request.getRequestURI() + " was not authenticated");
   }
 
-  /** The {@code Authorization} header takes precedence over a client certificate. */
+  /** Returns the request's credentials, or null. The {@code Authorization} header overrides a client certificate. */
   private @Nullable Credentials credentials(HttpServletRequest request) {
     String header = request.getHeader("Authorization");
     if (header == null || mechanisms.isEmpty()) {
@@ -90,7 +90,7 @@ public final class AuthenticationFilter implements RequestFilter {
               : null;
     }
     if (Collections.list(request.getHeaders("Authorization")).size() > 1) {
-      throw ErrorCode.INVALID_REQUEST.exception("There is more than one header Authorization.");
+      throw ErrorCode.INVALID_REQUEST.exception("The request has more than one Authorization header.");
     }
     return parse(header);
   }

@@ -11,10 +11,10 @@ public final class Base64Range {
   private static final byte[] DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
       .getBytes(StandardCharsets.US_ASCII);
   private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-  /** The two digits for twelve bits. */
+  /** A lookup table from each 12-bit value to its two base64 digits. */
   private static final char[] PAIRS = new char[1 << 12];
 
-  /** The value of each byte as a digit, or -1. */
+  /** A lookup table from each byte to its value as a base64 digit, or -1 if the byte is not a digit. */
   private static final byte[] VALUES = new byte[256];
 
   static {
@@ -30,7 +30,7 @@ public final class Base64Range {
   private Base64Range() {
   }
 
-  /** Writes four digits for every three bytes or less, and returns where they end. */
+  /** Encodes a range of {@code source} into {@code target} with padding, and returns the index after the last digit. */
   static int encode(byte[] source, int from, int to, byte[] target, int targetAt) {
     int in = from;
     int out = targetAt;

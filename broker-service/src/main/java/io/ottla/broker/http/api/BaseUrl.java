@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The URL under which a client reaches this broker; every link in a response starts with it. A proxy can forward the
- * scheme, the host, the port and a path prefix independently. The values need no trust, because they only affect the
- * response to the request that carries them.
+ * The URL under which a client reaches this broker; every link in a response starts with this URL. A proxy can forward
+ * the scheme, the host, the port and a path prefix independently. The forwarded values are accepted from any sender,
+ * because they only affect the response to the request that carries them.
  *
  * @param root the absolute URL of the API's root, without a trailing slash
  */
@@ -22,8 +22,8 @@ public record BaseUrl(String root) {
   private static final Pattern WITH_PORT = Pattern.compile(".*:\\d+");
   private static final Pattern PORT = Pattern.compile("[1-9]\\d{0,4}");
   /**
-   * Path segments that need no escaping in a header. An empty first segment would turn a relative link into a link to
-   * another host.
+   * Matches non-empty path segments that need no escaping in a header. An empty first segment would turn a relative
+   * link into a link to another host.
    */
   private static final Pattern PREFIX = Pattern.compile("(/([\\w.~!$&'()*+=:@-]|%\\p{XDigit}{2})+)*");
   private static final int MAX_PREFIX_LENGTH = 256;
@@ -32,7 +32,7 @@ public record BaseUrl(String root) {
     String element = first(request, ForwardedHeaders.FORWARDED);
     String proto = parameter(element, "proto");
     if (proto != null && !SCHEME.matcher(proto).matches()) {
-      element = null; // it describes a connection that was not HTTP
+      element = null; // ignore an element that describes a non-HTTP connection
     }
     String forwardedScheme = valid(SCHEME, parameter(element, "proto"), first(request, "X-Forwarded-Proto"));
     String scheme = forwardedScheme == null ? request.getScheme() : forwardedScheme.toLowerCase(Locale.ROOT);
@@ -68,8 +68,8 @@ public record BaseUrl(String root) {
   }
 
   /**
-   * Uses the advertised address, or else the {@code Host} header, where a missing port means the default port of the
-   * client's scheme.
+   * Returns the host and port from the advertised address, or else from the {@code Host} header. A {@code Host} header
+   * without a port means the default port of the client's scheme.
    */
   private static String authority(HttpServletRequest request, @Nullable Listener advertised,
       @Nullable String forwardedPort) {

@@ -14,11 +14,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bodies as people and their tools save them, in UTF-8: with a byte order mark, in UTF-16, or in the encoding that
- * Content-Type declares.
+ * Converts request bodies to UTF-8. A body may have a byte order mark, be in UTF-16, or be in the charset that its
+ * Content-Type declares, as files saved by common tools do.
  */
 final class BodyEncoding {
-  /** Declared by habit, whatever the text is in. */
+  /** Charsets that clients often declare regardless of the actual encoding. Their declaration is ignored. */
   private static final Set<Charset> UNICODE = Set.of(StandardCharsets.US_ASCII, StandardCharsets.UTF_8,
       StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, StandardCharsets.UTF_32);
 
@@ -32,9 +32,9 @@ final class BodyEncoding {
   }
 
   /**
-   * The body in UTF-8: the array itself when it is that already, else a copy.
+   * Returns the body in UTF-8: the same array if the body is already UTF-8, and otherwise a converted copy.
    *
-   * @throws OttlaException 415 for an unknown charset, 400 for a body that is in none that can be told
+   * @throws OttlaException 415 for an unknown charset, or 400 if the body's encoding cannot be determined
    */
   static byte[] utf8(byte[] body, @Nullable String contentType, Copying copying) throws IOException {
     Charset declared = declared(contentType);
@@ -54,14 +54,17 @@ final class BodyEncoding {
     }
   }
 
-  /** Null for Unicode, which tells by itself which of its encodings it has. */
+  /**
+   * Returns the declared charset, or null if there is none or it is a Unicode encoding, which is detected from the
+   * bytes.
+   */
   private static @Nullable Charset declared(@Nullable String contentType) {
     String name = MediaTypes.charset(contentType);
     if (name == null) {
       return null;
     }
     Charset declared = TextEncoding.named(name).orElseThrow(() -> ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
-        "The charset '" + name + "' in Content-Type is not known here; send the body in UTF-8."));
+        "The charset '" + name + "' in Content-Type is not supported; send the body in UTF-8."));
     return UNICODE.contains(declared) ? null : declared;
   }
 

@@ -13,19 +13,22 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads bodies into memory, inflated when they are sent as gzip. Memory is taken as bytes arrive, never more than
- * allowed.
+ * Reads request bodies into memory, and decompresses gzip bodies. Memory is acquired from the budget as the bytes
+ * arrive, and never beyond the size limit.
  */
 public final class BodyReader {
   /** Request attribute that is set when a handler has started to read the body. */
   static final String STARTED = "io.ottla.body.started";
   private static final int FIRST_CHUNK = 8 * 1024;
-  /** What JSON takes as objects, in its own length: many short names, strings and numbers are the worst. */
+  /**
+   * The worst-case heap size of parsed JSON, as a multiple of its length. Many short names, strings and numbers are the
+   * worst case.
+   */
   private static final int OBJECTS = 16;
 
   /**
-   * Once this part of an announced length has come, room is kept for all that it needs: of many large bodies, some then
-   * come through.
+   * When one eighth of the declared length has arrived, the reader reserves all memory that the request will need. This
+   * ensures that some of many concurrent large requests can complete.
    */
   private static final int SHOWN = 8;
 
@@ -37,11 +40,11 @@ public final class BodyReader {
   }
 
   /**
-   * The whole body in UTF-8, empty when there is none, with memory for the objects that are made of it.
+   * Returns the whole body in UTF-8, or an empty array if there is none. Also acquires memory for the objects that will
+   * be parsed from the body.
    *
-   * @throws OttlaException 413 as soon as it is known to be too large; 400 when it ends before its announced length;
-   *     408 when it comes too slowly; 415 for an unknown encoding
-   * @throws io.ottla.common.error.OttlaException BUSY when this broker has no memory for it now
+   * @throws OttlaException 413 as soon as the body is known to be too large; 400 if it is shorter than its declared
+   *     length; 408 if it arrives too slowly; 415 for an unknown encoding; BUSY if the memory budget is exhausted
    */
   public byte[] read(HttpServletRequest request) throws IOException {
     HeldMemory memory = ApiFilter.memory(request);
@@ -52,14 +55,16 @@ public final class BodyReader {
   }
 
   /**
-   * As {@link #read}, for a caller who takes memory for the records made of it. As much as the body is reserved for
-   * them, until the caller says otherwise.
+   * Reads the body like {@link #read}, for a caller that acquires the memory for the parsed records itself. Memory
+   * equal to the body's size stays reserved for the records until the caller changes the reservation.
    */
   public byte[] readBytes(HttpServletRequest request) throws IOException {
     return read(request, ApiFilter.memory(request), 1);
   }
 
-  /** @param objects what is made of the body, in its own length */
+  /**
+   * @param objects the expected heap size of the parsed body, as a multiple of the body's length
+   */
   private byte[] read(HttpServletRequest request, HeldMemory memory, int objects) throws IOException {
     int limit = (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + objects));
     byte[] sent = readSent(request, memory, limit, objects);
@@ -89,11 +94,14 @@ public final class BodyReader {
     try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
       return readAll(inflated, memory, -1, limit, objects);
     } catch (ZipException | EOFException e) {
-      throw ErrorCode.MALFORMED_BODY.exception("The request body is not whole gzip, as its Content-Encoding says.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request has Content-Encoding gzip, but its body is truncated or not valid gzip.");
     }
   }
 
-  /** The body as it comes, inflated when it was sent so, for a caller who takes it in parts and bounds these. */
+  /**
+   * Opens the body as a stream, and decompresses it if it is gzip. The caller reads the body in parts and must limit
+   * their size.
+   */
   public static InputStream open(HttpServletRequest request) throws IOException {
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
     request.setAttribute(STARTED, true);
@@ -109,7 +117,7 @@ public final class BodyReader {
     for (String encoding : header == null ? new String[0] : header.split(",", -1)) {
       switch (encoding.strip().toLowerCase(Locale.ROOT)) {
         case "", "identity" -> {
-          // nothing is done to it
+          // no decoding is needed
         }
         case "gzip", "x-gzip" -> {
           if (gzip) {
@@ -125,7 +133,7 @@ public final class BodyReader {
 
   private static OttlaException unsupported(@Nullable String header) {
     return ErrorCode.UNSUPPORTED_MEDIA_TYPE.exception(
-        "Content-Encoding '" + header + "' is not supported; send the body as gzip, or as it is.");
+        "Content-Encoding '" + header + "' is not supported; send the body as gzip or uncompressed.");
   }
 
   private static byte[] readAll(InputStream in, HeldMemory memory, long announced, int limit, int objects)
@@ -155,7 +163,7 @@ public final class BodyReader {
       length += read;
       if (MinimumDataRate.isTooSlow(length, rate.seconds())) {
         throw ErrorCode.CLIENT_TOO_SLOW
-            .exception("The request body came too slowly: " + length + " bytes in " + rate.seconds()
+            .exception("The request body arrived too slowly: " + length + " bytes in " + rate.seconds()
                 + " seconds.");
       }
     }

@@ -29,14 +29,15 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
       "A consumer instance with the specified name already exists in the Kafka Bridge.", 40601,
       "Consumer format does not match the embedded format requested by the Accept header.");
 
-  /** A listener whose dialect is the default, not the operator's choice. */
+  /** Creates a listener whose dialect is the default and was not chosen by the operator. */
   public ClientListener(Dialect dialect, @Nullable Listener published) {
     this(dialect, published, false);
   }
 
   /**
-   * Whether the request, on any path, came to a listener that names the {@code confluent} dialect. Only such a listener
-   * copies Confluent's responses where they differ from the default ones.
+   * Returns whether the request, on any path, arrived at a listener that is explicitly configured with the
+   * {@code confluent} dialect. Only such a listener copies Confluent's responses where they differ from the default
+   * responses.
    */
   public static boolean namesConfluent(HttpServletRequest request) {
     return request.getAttribute(ATTRIBUTE) instanceof ClientListener listener && listener.namesConfluent();
@@ -76,50 +77,50 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
     return dialect == Dialect.REDPANDA;
   }
 
-  /** Whether {@code GET /} reports a version, which clients of Strimzi's bridge read. */
+  /** Returns whether {@code GET /} reports a version, which clients of Strimzi's bridge read. */
   public boolean reportsBridgeVersion() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Whether a commit names the last record that was processed instead of the next one. */
+  /** Returns whether the offset in a commit is that of the last processed record instead of the next record. */
   public boolean commitsLastRecord() {
     return dialect == Dialect.CONFLUENT;
   }
 
-  /** Whether partitions without a commit are listed with offset -1 when a client asks for them. */
+  /** Returns whether requested partitions that have no committed offset are listed with offset -1. */
   public boolean showsMissingCommits() {
     return dialect == Dialect.REDPANDA;
   }
 
-  /** Whether an unknown topic fails each record of a request, and not the request. */
+  /** Returns whether producing to an unknown topic fails each record individually instead of the whole request. */
   public boolean failsRecordsOfUnknownTopics() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Whether records may repeat the partition that the path names. */
+  /** Returns whether a record may specify its partition when the path already specifies the same partition. */
   public boolean takesPartitionTwice() {
     return dialect != Dialect.STRIMZI;
   }
 
-  /** Whether a consumer's settings may be numbers and flags in quotation marks. */
+  /** Returns whether numeric and boolean consumer settings may be sent as JSON strings. */
   public boolean takesSettingsAsText() {
     return dialect != Dialect.STRIMZI;
   }
 
   /**
-   * Whether {@code fetch.min.bytes} and {@code consumer.request.timeout.ms} are for the proxy's own connections, and
-   * polls return soon without them.
+   * Returns whether polls ignore {@code fetch.min.bytes} and {@code consumer.request.timeout.ms}, and use a short
+   * default wait. In the imitated proxy, these settings apply only to the proxy's own connections.
    */
   public boolean answersPollsSoon() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Whether a poll is rejected if its first record alone exceeds {@code max_bytes}. */
+  /** Returns whether a poll is rejected if its first record alone exceeds {@code max_bytes}. */
   public boolean refusesLargeRecords() {
     return dialect == Dialect.STRIMZI;
   }
 
-  /** Strimzi's URLs always have a port. The other dialects omit the scheme's default port. */
+  /** Returns the host and port for a URL. Strimzi's URLs always have a port; the other dialects omit a default port. */
   String authority(String scheme, String given) {
     String standard = scheme.equals("https") ? ":443" : ":80";
     boolean hasPort = given.matches(".*:\\d+");

@@ -13,7 +13,7 @@ import org.springframework.web.cors.CorsConfiguration;
 import org.springframework.web.cors.CorsUtils;
 import org.springframework.web.filter.CorsFilter;
 
-/** CORS for the listeners that allow origins. The other listeners reject preflight requests. */
+/** A CORS filter for the listeners that have allowed origins. The other listeners reject preflight requests. */
 public final class CrossOriginFilter extends CorsFilter {
   private static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE");
   private static final List<String> EXPOSED = List.of(ApiFilter.REQUEST_ID, "Retry-After", "Warning", "Link",
@@ -40,7 +40,7 @@ public final class CrossOriginFilter extends CorsFilter {
     return allowed;
   }
 
-  /** Only browsers send an origin, so other clients skip this filter. */
+  /** Skips this filter for requests without an {@code Origin} header, which only browsers send. */
   @Override
   protected boolean shouldNotFilter(HttpServletRequest request) {
     return request.getHeader("Origin") == null;

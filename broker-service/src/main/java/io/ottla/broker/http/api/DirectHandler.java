@@ -4,9 +4,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 
-/** Answers some requests itself, before Spring MVC looks for their handler. */
+/** A fast path that handles some requests before Spring MVC looks up their handler. */
 @FunctionalInterface
 public interface DirectHandler {
-  /** Answers the request, or returns false and has done nothing. */
+  /** Handles the request and returns true, or returns false without any side effect. */
   boolean handle(HttpServletRequest request, HttpServletResponse response) throws IOException;
 }

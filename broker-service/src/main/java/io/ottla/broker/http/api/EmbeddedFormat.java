@@ -12,7 +12,7 @@ public enum EmbeddedFormat {
   BINARY("application/vnd.kafka.binary.v2+json"),
   /** Plain strings; stored as their UTF-8 bytes. */
   TEXT("application/vnd.kafka.text.v2+json"),
-  /** Only for reading: JSON if possible, otherwise text or base64 with a marker. It can represent every record. */
+  /** A read-only format that can represent every record: JSON if possible, otherwise text or base64 with a marker. */
   AUTO("application/vnd.ottla.auto.v2+json");
 
   private final String mediaType;
@@ -25,7 +25,7 @@ public enum EmbeddedFormat {
     return mediaType;
   }
 
-  /** The format a media type names, in lower case and without parameters, or null. */
+  /** Returns the format with this media type, or null. The media type must be in lower case and have no parameters. */
   public static @Nullable EmbeddedFormat named(String mediaType) {
     for (EmbeddedFormat format : values()) {
       if (format.mediaType.equals(mediaType)) {

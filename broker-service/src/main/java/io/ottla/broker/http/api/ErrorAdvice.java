@@ -33,7 +33,7 @@ import org.springframework.web.context.request.async.AsyncRequestNotUsableExcept
 public final class ErrorAdvice {
   private static final Logger LOG = LoggerFactory.getLogger(ErrorAdvice.class);
 
-  /** Selects one of the methods below, for controllers that Spring MVC did not call. */
+  /** Dispatches a failure to the matching exception handler, for controllers that were called without Spring MVC. */
   public void handle(Exception failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     switch (failure) {
       case OttlaException expected -> rejected(expected, request, response);
@@ -71,13 +71,13 @@ public final class ErrorAdvice {
         ErrorCode.METHOD_NOT_ALLOWED.exception("Method " + request.getMethod() + " is not allowed on this path."));
   }
 
-  /** The client disconnected while it was waiting. */
+  /** Handles a client that disconnected while it was waiting for the response. */
   @ExceptionHandler
   void gone(AsyncRequestNotUsableException failure) {
     LOG.debug("event=client_gone", failure);
   }
 
-  /** The body was truncated, arrived too slowly, or had invalid framing. */
+  /** Handles a request body that was truncated, arrived too slowly, or had invalid framing. */
   @ExceptionHandler
   void unreadable(IOException failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     LOG.debug("event=request_unreadable path={}", request.getRequestURI(), failure);

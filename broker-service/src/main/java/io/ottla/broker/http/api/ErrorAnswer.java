@@ -37,7 +37,7 @@ public final class ErrorAnswer {
     return outcome == Outcome.REFUSED ? REFUSED : UNKNOWN;
   }
 
-  /** Returns the fields that every error has, without the closing brace. */
+  /** Starts an error body with the fields that every error has. The caller must append the closing brace. */
   public static JsonBytes begin(int errorCode, String message, Outcome outcome) {
     return new JsonBytes(256).raw(CODE).number(errorCode).raw(MESSAGE).string(message).raw(outcome(outcome));
   }
@@ -93,10 +93,10 @@ public final class ErrorAnswer {
   /** Returns the message for a request that Tomcat or Spring rejects before a controller sees it. */
   public static String message(int status) {
     return switch (status) {
-      case 400 -> "The request cannot be understood.";
-      case 404 -> "There is nothing at this path.";
+      case 400 -> "The request is malformed.";
+      case 404 -> "No resource exists at this path.";
       case 405 -> "This method is not allowed on this path.";
-      case 406 -> "None of the types in the Accept header can be given.";
+      case 406 -> "None of the media types in the Accept header is available.";
       case 408 -> "The request took too long to arrive.";
       case 413 -> "The request is too large.";
       case 414 -> "The request target is too long.";
@@ -105,9 +105,9 @@ public final class ErrorAnswer {
       case 431 -> "The request line and headers exceed the limit of 16 KB. If the request has an access token,"
           + " configure the issuer to put fewer groups or claims in it.";
       case 501 -> "This method is not implemented.";
-      case 503 -> "The server cannot take the request now.";
+      case 503 -> "The server is temporarily unable to handle the request.";
       case 505 -> "This HTTP version is not supported.";
-      default -> status < 500 ? "The request was refused." : "Internal server error.";
+      default -> status < 500 ? "The request was rejected." : "Internal server error.";
     };
   }
 }

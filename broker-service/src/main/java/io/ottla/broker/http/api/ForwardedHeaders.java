@@ -45,7 +45,7 @@ final class ForwardedHeaders {
   }
 
   /**
-   * Returns the reported address of each hop, the client's first. {@code Forwarded} counts only if there is no
+   * Returns the reported address of each hop, starting with the client. {@code Forwarded} is used only if there is no
    * {@code X-Forwarded-For}.
    */
   static List<String> hops(HttpServletRequest request) {

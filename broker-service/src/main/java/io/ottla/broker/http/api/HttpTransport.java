@@ -18,7 +18,11 @@ final class HttpTransport implements ClientTransport {
   private final HttpServletRequest request;
   private final AtomicLong inflatedBytes = new AtomicLong();
 
-  /** @param open is equal for all requests of one connection */
+  /**
+   * Identifies an HTTP connection.
+   *
+   * @param open reports whether the socket is open; the supplier is equal for all requests on the same connection
+   */
   private record HttpConnection(BooleanSupplier open) implements Connection {
     @Override
     public boolean isOpen() {

@@ -29,8 +29,9 @@ import org.springframework.web.method.support.HandlerMethodArgumentResolver;
 import org.springframework.web.method.support.ModelAndViewContainer;
 
 /**
- * Binds {@code @RequestBody} records in place of Spring's message converters. It charges the request's memory, accepts
- * all encodings of the API, and is strict: a quoted number or a misspelled field is rejected with a correction.
+ * An argument resolver that binds {@code @RequestBody} records instead of Spring's message converters. It charges the
+ * body to the request's memory and accepts all encodings of the API. It is strict: a quoted number or a misspelled
+ * field is rejected with a message that suggests the correction.
  */
 public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
   private static final Set<String> SHORT_PATH_TYPES = new TreeSet<>(
@@ -85,7 +86,10 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     return value;
   }
 
-  /** Rejects null for a field that may be absent but not null, which a record cannot distinguish. */
+  /**
+   * A parser that rejects an explicit null for a field that may be absent but not null. After binding, a record cannot
+   * distinguish the two cases.
+   */
   private static final class NullIsNotAbsent extends JsonParserDelegate {
     NullIsNotAbsent(JsonParser json) {
       super(json);

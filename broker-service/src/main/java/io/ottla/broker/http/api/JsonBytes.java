@@ -14,14 +14,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON in UTF-8 that grows piece by piece, for the answers on the hot paths: what it is given is copied once, and
- * nothing is looked up or negotiated. The pieces are kept, or each goes to a stream when it is full. The caller is
- * responsible for commas and braces. Not thread-safe.
+ * An append-only buffer of UTF-8 JSON, for responses on the hot paths. The input is copied once, and no serializer
+ * lookup or content negotiation takes place.
+ *
+ * <p>The buffer grows in chunks. Full chunks are either kept in memory or written to a stream. The caller is
+ * responsible for commas and braces. This class is not thread-safe.
  */
 public final class JsonBytes {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] NULL = ascii("null");
-  /** 00 to 99. */
+  /** The ASCII digits of the numbers 00 to 99, two bytes per number. */
   private static final byte[] DIGIT_PAIRS = ascii(
       IntStream.range(100, 200).mapToObj(n -> Integer.toString(n).substring(1)).collect(Collectors.joining()));
   private static final long[] POWERS_OF_TEN = LongStream.iterate(1, power -> 10 * power).limit(19).toArray();
@@ -35,16 +37,16 @@ public final class JsonBytes {
   private byte[] bytes;
   private int length;
 
-  /** An empty buffer for something small, whose first piece has room for this many bytes. */
+  /** Creates an in-memory buffer for a small document, with a first chunk of about {@code expected} bytes. */
   public JsonBytes(int expected) {
     this(expected, null);
   }
 
   /**
-   * An empty buffer.
+   * Creates an empty buffer.
    *
-   * @param stream takes each full piece, and {@link #writeTo} only the last; appending throws
-   *     {@link UncheckedIOException} when it fails
+   * @param stream receives each full chunk, so that {@link #writeTo} writes only the last chunk; if the stream fails,
+   *     the append methods throw {@link UncheckedIOException}
    */
   public JsonBytes(int expected, @Nullable OutputStream stream) {
     this.stream = stream;
@@ -55,17 +57,17 @@ public final class JsonBytes {
     return new byte[Math.clamp(wanted, MIN_PIECE, MAX_PIECE)];
   }
 
-  /** The bytes of a constant. */
+  /** Returns the ASCII bytes of a string constant. */
   public static byte[] ascii(String constant) {
     return constant.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Appends bytes that are JSON already. */
+  /** Appends bytes that are already JSON, without escaping them. */
   public JsonBytes raw(byte[] json) {
     return raw(json, 0, json.length);
   }
 
-  /** Appends a part of an array that is JSON already. */
+  /** Appends a range of bytes that are already JSON, without escaping them. */
   public JsonBytes raw(byte[] json, int from, int to) {
     if (to - from > bytes.length - length) {
       return rawInPieces(json, from, to);
@@ -98,7 +100,6 @@ public final class JsonBytes {
     return raw(NULL);
   }
 
-  /** Appends a number. */
   public JsonBytes number(long value) {
     if (value < 0 || bytes.length - length < MAX_LONG_DIGITS) {
       return raw(ascii(Long.toString(value)));
@@ -119,21 +120,21 @@ public final class JsonBytes {
     return this;
   }
 
-  /** Bytes that {@link #number} appends. */
+  /** Returns the number of bytes that {@link #number} appends for this value. */
   public static int numberLength(long value) {
     if (value <= 0) {
       return Long.toString(value).length();
     }
-    int log = (Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233 / 4096; // the logarithm to the base 10, or one more
+    int log = (Long.SIZE - Long.numberOfLeadingZeros(value)) * 1233 / 4096; // floor(log10(value)), or one more
     return value >= POWERS_OF_TEN[log] ? log + 1 : log;
   }
 
-  /** Bytes that {@link #base64} appends for so many. */
+  /** Returns the number of bytes that {@link #base64} appends for {@code size} input bytes. */
   public static long base64Length(int size) {
     return 2 + (size + 2L) / 3 * 4;
   }
 
-  /** Bytes that {@link #string} appends. */
+  /** Returns the number of bytes that {@link #string} appends for this range. */
   public static long stringLength(byte[] utf8, int from, int to) {
     long size = 2L + to - from;
     for (int at = ByteScan.escaped(utf8, from, to); at < to; at = ByteScan.escaped(utf8, at + 1, to)) {
@@ -152,7 +153,7 @@ public final class JsonBytes {
     return string(utf8, 0, utf8.length);
   }
 
-  /** The same for a part of an array. */
+  /** Appends a range of valid UTF-8 bytes as a quoted and escaped string. */
   public JsonBytes string(byte[] utf8, int from, int to) {
     raw('"');
     int plainFrom = from;
@@ -169,7 +170,7 @@ public final class JsonBytes {
     return base64(content, 0, content.length);
   }
 
-  /** The same for a part of an array. */
+  /** Appends a range of bytes as a quoted Base64 string. */
   public JsonBytes base64(byte[] content, int from, int to) {
     raw('"');
     for (int at = from; at < to;) {
@@ -178,7 +179,7 @@ public final class JsonBytes {
       if (fits > 0) {
         length = Base64Range.encode(content, at, end, bytes, length);
       } else {
-        byte[] across = new byte[4]; // lies in two pieces
+        byte[] across = new byte[4]; // this group of digits spans two chunks
         raw(across, 0, Base64Range.encode(content, at, end, across, 0));
       }
       at = end;
@@ -197,7 +198,10 @@ public final class JsonBytes {
     }
   }
 
-  /** Bytes that fit into the last piece, at least one: a full one is followed by another. */
+  /**
+   * Returns the free space in the current chunk, which is at least one byte. Starts a new chunk if the current one is
+   * full.
+   */
   private int room() {
     if (length == bytes.length) {
       nextPiece();
@@ -220,15 +224,15 @@ public final class JsonBytes {
     length = 0;
   }
 
-  /** Number of bytes. */
+  /** Returns the total number of bytes appended. */
   public int length() {
     return fullLength + length;
   }
 
   /**
-   * Writes all of it, once.
+   * Writes the buffered bytes to a stream. Call this method only once.
    *
-   * @throws IOException also when the client takes it so slowly that it holds memory others need
+   * @throws IOException if the write fails, or if the client reads below the {@link MinimumDataRate}
    */
   public void writeTo(OutputStream out) throws IOException {
     if (!full.isEmpty()) {

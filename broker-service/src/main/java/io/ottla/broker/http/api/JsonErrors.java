@@ -28,7 +28,7 @@ public final class JsonErrors {
               + "'(?<word>.*?)').*");
 
   private static final SnakeCaseStrategy NAMES = new SnakeCaseStrategy();
-  /** Fields that hold more than one value. */
+  /** The expected form of each field that holds an array or an object, by field name. */
   private static final Map<String, String> COMPOSED = Map.of("configs", "an array of objects with 'name' and 'value'",
       "data", "an array of objects with 'name' and 'value'", "reassignments", "an array", "offsets", "an array",
       "replicas_assignments",
@@ -37,7 +37,7 @@ public final class JsonErrors {
   public static final String NO_BROKERS =
       "The brokers of a partition must be an array of their ids, such as [101, 102].";
 
-  /** The message for an invalid element of such a list. */
+  /** The message for an invalid element in a list of brokers. */
   public static final String NO_BROKER_ID = "A broker id must be a whole number, without quotation marks.";
 
   private JsonErrors() {
@@ -72,10 +72,10 @@ public final class JsonErrors {
 
   private static String cause(String message) {
     if (message.startsWith("Unexpected end-of-input")) {
-      return ": it breaks off";
+      return ": unexpected end of input";
     }
     if (message.startsWith("Illegal unquoted character")) {
-      return ": a line break or another control character stands in a string, where it must be escaped";
+      return ": a string contains an unescaped line break or other control character";
     }
     Matcher found = FOUND.matcher(message);
     if (!found.matches()) {
@@ -91,7 +91,7 @@ public final class JsonErrors {
     return isVisible ? "'" + Character.toString(code) + "'" : "the invisible character U+%04X".formatted(code);
   }
 
-  /** Rejects null for a top-level field for which it has no meaning. */
+  /** Rejects an explicit null for the top-level fields that do not allow it. */
   static void refuseNull(@Nullable String field) {
     switch (field) {
       case "data", "reassignments" ->
@@ -99,7 +99,7 @@ public final class JsonErrors {
       case "replicas" -> throw ErrorCode.MALFORMED_BODY.exception(NO_BROKERS);
       case "election_type" -> throw ErrorCode.MALFORMED_BODY.exception("'election_type' must be PREFERRED or UNCLEAN.");
       case null, default -> {
-        // as if it were absent
+        // null is treated as an absent field
       }
     }
   }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses JSON from clients strictly, in UTF-8 and within {@link JsonLimits}. */
 public final class JsonInput {
-  /** The nesting around a record's value: an object in an array in an object. */
+  /** The nesting depth around a record's value, which is in an object in an array in an object. */
   private static final int ENVELOPE = 3;
   private static final JsonFactory STRICT = JsonLimits.parsers(ENVELOPE);
-  /** Stored values have no limits: any valid JSON can be returned as JSON. */
+  /** The parser factory for stored values. It relaxes the limits, so that any valid JSON can be returned as JSON. */
   private static final JsonFactory LENIENT = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(10_000)
           .maxNumberLength(Integer.MAX_VALUE).maxNameLength(Integer.MAX_VALUE).maxStringLength(Integer.MAX_VALUE)
@@ -43,20 +43,20 @@ public final class JsonInput {
     try (JsonParser parser = STRICT.createParser(body)) {
       T result = reading.read(parser);
       if (parser.nextToken() != null) {
-        throw ErrorCode.MALFORMED_BODY.exception("There is more after the end of the JSON body.");
+        throw ErrorCode.MALFORMED_BODY.exception("The body has unexpected content after the end of the JSON value.");
       }
       return result;
     } catch (JsonProcessingException e) {
       throw ErrorCode.MALFORMED_BODY.exception(JsonErrors.describe(e));
     } catch (IOException | IllegalStateException e) {
-      // the parser reads an array: only its guard against colliding names is left
+      // The parser reads from an array, so the only remaining cause is its guard against hash collisions of names.
       throw ErrorCode.MALFORMED_BODY.exception("Malformed JSON.");
     }
   }
 
   /**
-   * Like {@link JsonParser#skipChildren}, but allows duplicate names in the skipped value. A record's value is stored
-   * as the client wrote it, so only its consumers have to decide what a duplicate name means.
+   * Skips a value like {@link JsonParser#skipChildren}, but allows duplicate names in it. A record's value is stored as
+   * the client wrote it, so only its consumers have to decide what a duplicate name means.
    */
   public static void skipValue(JsonParser parser) throws IOException {
     if (!parser.currentToken().isStructStart()) {
@@ -68,11 +68,12 @@ public final class JsonInput {
     while (!parser.nextToken().isStructEnd()) {
       skipValue(parser); // the parser limits the depth
     }
-    // The parser reuses this context, perhaps for a key. A context that was created inside a value has no detector yet.
+    // Restore duplicate detection, because the parser reuses this context, possibly for a record's key. A context that
+    // was created inside a skipped value has no detector yet.
     level.withDupDetector(detector == null ? DupDetector.rootDetector(parser) : detector);
   }
 
-  /** Whether stored bytes are exactly one JSON value in UTF-8. */
+  /** Returns whether a range of stored bytes is exactly one JSON value in UTF-8. */
   public static boolean isJson(byte[] stored, int from, int to) {
     JsonSyntax syntax = Utf8.invalidAt(stored, from, to) < 0 ? JsonSyntax.of(stored, from, to) : JsonSyntax.OTHER;
     if (syntax != JsonSyntax.DEEP) {

@@ -5,18 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The media types of the API. */
 public final class MediaTypes {
-  /** Responses of the v2 API that contain no records. */
+  /** The media type of v2 responses that contain no records. */
   public static final String V2 = "application/vnd.kafka.v2+json";
-  /** Responses of the v3 API. */
+  /** The media type of v3 responses. */
   public static final String JSON = "application/json";
 
-  /** Record batches as they are stored. */
+  /** The media type of record batches in their stored format. */
   public static final String BATCHES = "application/vnd.kafka.records.v1+octet-stream";
 
   private MediaTypes() {
   }
 
-  /** The type and subtype of a header value in lower case, without parameters; empty for a missing header. */
+  /** Returns the type and subtype of a header value in lower case, without parameters, or "" if the header is null. */
   public static String essence(@Nullable String header) {
     if (header == null) {
       return "";
@@ -25,7 +25,7 @@ public final class MediaTypes {
     return (parameters < 0 ? header : header.substring(0, parameters)).strip().toLowerCase(Locale.ROOT);
   }
 
-  /** The charset that a Content-Type names, without quotes, or null. */
+  /** Returns the charset parameter of a Content-Type header without quotes, or null if there is none. */
   static @Nullable String charset(@Nullable String header) {
     String[] parts = header == null || header.indexOf(';') < 0 ? new String[0] : header.split(";", -1);
     for (int i = 1; i < parts.length; i++) {

@@ -13,7 +13,10 @@ public final class MinimumDataRate {
   private static final long GRACE_SECONDS = 60;
   /** A virtual thread that writes to a fast client never blocks, so it yields after this many bytes. */
   private static final int YIELD_BYTES = 256 * 1024;
-  /** The JDK copies everything that is offered to a socket, even the part that the socket does not take. */
+  /**
+   * The maximum size of one write. The JDK copies the whole buffer of a socket write, even if the socket accepts only a
+   * part.
+   */
   private static final int CHUNK_BYTES = 64 * 1024;
 
   private final long startNanos = System.nanoTime();
@@ -26,7 +29,7 @@ public final class MinimumDataRate {
     return (System.nanoTime() - startNanos) / 1_000_000_000L;
   }
 
-  /** Returns a stream for one thread whose writes fail when the client reads too slowly. */
+  /** Wraps a response stream so that writes fail if the client reads too slowly. The wrapper is not thread-safe. */
   public static OutputStream enforce(OutputStream client) {
     MinimumDataRate rate = new MinimumDataRate();
     return new FilterOutputStream(client) {

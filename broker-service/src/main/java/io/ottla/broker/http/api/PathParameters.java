@@ -3,7 +3,7 @@ package io.ottla.broker.http.api;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
-/** Parses numbers in paths, and creates the errors for path segments that name nothing. */
+/** Parses numeric path parameters, and creates the errors for paths that refer to unknown topics or partitions. */
 public final class PathParameters {
   private PathParameters() {
   }
@@ -17,7 +17,6 @@ public final class PathParameters {
     }
   }
 
-  /** Parses a broker ID. */
   public static int broker(String text) {
     try {
       return Integer.parseInt(text);

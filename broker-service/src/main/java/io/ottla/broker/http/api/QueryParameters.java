@@ -16,7 +16,10 @@ public final class QueryParameters {
   private QueryParameters() {
   }
 
-  /** Returns null if absent. Without a query it avoids Tomcat, which would look for a form in the body. */
+  /**
+   * Returns a parameter's value, or null if it is absent. If there is no query string, this method does not call
+   * Tomcat, which would look for a form in the body.
+   */
   public static @Nullable String text(HttpServletRequest request, String name) {
     return request.getQueryString() == null ? null : request.getParameter(name);
   }
@@ -93,7 +96,7 @@ public final class QueryParameters {
 
   private static boolean decodes(String parameter) {
     try {
-      // the decoder replaces invalid UTF-8
+      // The decoder replaces invalid UTF-8 with U+FFFD.
       return URLDecoder.decode(parameter, StandardCharsets.UTF_8).indexOf('\uFFFD') < 0;
     } catch (IllegalArgumentException e) {
       return false;

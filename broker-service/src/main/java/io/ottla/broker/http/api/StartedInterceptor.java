@@ -15,7 +15,8 @@ import org.springframework.web.servlet.HandlerMapping;
 /**
  * Delays a request until this broker's metadata is recent enough to serve it. Until the metadata includes the broker's
  * own registration, it may lack topics that exist. After a pause, or if a path names an unknown topic or partition, the
- * broker first catches up with the controllers: another broker may just have acknowledged its creation.
+ * broker first catches up with the controllers, because another broker may just have acknowledged the creation of that
+ * topic or partition.
  */
 public final class StartedInterceptor implements HandlerInterceptor {
   private static final Duration PATIENCE = Duration.ofSeconds(3);
@@ -24,7 +25,9 @@ public final class StartedInterceptor implements HandlerInterceptor {
   private final BiConsumer<HttpServletRequest, String> known;
   private volatile boolean started;
 
-  /** @param known rejects a topic that the client may not describe */
+  /**
+   * @param known a check that throws if the client may not describe the topic
+   */
   public StartedInterceptor(BrokerView view, BiConsumer<HttpServletRequest, String> known) {
     this.view = view;
     this.known = known;
@@ -57,8 +60,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
     }
     if ((first || isUncertain(topic, partition)) && !view.catchUp(PATIENCE) && isUncertain(topic, partition)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
-          "This broker must first hear from the controllers what the cluster is like now, and none answers; try "
-              + "again.");
+          "This broker's metadata may be out of date, and no controller responds. Retry the request.");
     }
   }
 

@@ -9,12 +9,15 @@ import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 
 /**
- * A lingering close: discards the rest of a body after the response, because closing a connection with unread data
- * resets it and the client could lose the response. The memory budget does not count the server's buffers meanwhile, so
- * only some clients get 30 seconds, as many get one second, and the server disconnects the others. Thread-safe.
+ * Implements a lingering close: discards the rest of a request body after the response has been sent. Closing a
+ * connection with unread data would reset it, and the client could lose the response.
+ *
+ * <p>The memory budget does not count the server's buffers during a drain, so concurrent drains are limited. A fixed
+ * number of them may take 30 seconds, the same number may take one second, and the server disconnects all further
+ * clients. This class is thread-safe.
  */
 final class UnreadBodies {
-  /** Each of the two groups may hold an eighth of the size of the memory budget. */
+  /** The long drains and the short drains may each use memory equal to one eighth of the memory budget. */
   private static final int SHARE = 8;
   private static final int LONG_MS = 30_000;
   private static final int SHORT_MS = 1_000;
@@ -33,14 +36,17 @@ final class UnreadBodies {
     this.nanoTime = nanoTime;
   }
 
-  /** Returns whether the client is still sending the body. A client that waits for 100 Continue is not. */
+  /** Returns whether the client is still sending the body. Returns false for a client that waits for 100 Continue. */
   static boolean isPending(HttpServletRequest request) throws IOException {
     boolean hasBody = request.getContentLengthLong() > 0 || request.getHeader("Transfer-Encoding") != null;
     boolean waits = request.getHeader("Expect") != null && request.getAttribute(BodyReader.STARTED) == null;
     return hasBody && !waits && !request.getInputStream().isFinished();
   }
 
-  /** Discards a small body first, because Tomcat closes the connection after a response that precedes the body. */
+  /**
+   * Discards a small body before the response is sent, because Tomcat closes the connection after a response to a
+   * request whose body is unread.
+   */
   void drainBeforeResponse(HttpServletRequest request) throws IOException {
     long length = request.getContentLengthLong();
     if (length > 0 && length <= SMALL_BODY_BYTES && isPending(request)) {
@@ -64,7 +70,7 @@ final class UnreadBodies {
       long endNanos = nanoTime.getAsLong() + maxMs * 1_000_000L;
       AnyHostProtocol.setReadTimeout(request, maxMs);
       while (request.getInputStream().read(DISCARDED) >= 0 && nanoTime.getAsLong() < endNanos) {
-        Thread.yield(); // admitted requests go first
+        Thread.yield(); // give priority to admitted requests
       }
     } catch (IOException e) {
       // The client has disconnected or stopped sending.

@@ -1,4 +1,6 @@
-/** The HTTP API that clients speak: what all of its paths share, from the first filter to the shape of an error. */
+/**
+ * The parts of the REST API that all endpoints share: filters, content negotiation, body parsing and error responses.
+ */
 @NullMarked
 package io.ottla.broker.http.api;
 

@@ -61,7 +61,10 @@ import org.springframework.web.method.HandlerMethod;
         @Tag(name = "Security", description = "Users, API keys, ACLs and quotas."),
         @Tag(name = "Metadata", description = "Topics, partitions and brokers in the v2 API of Kafka's REST proxies.")})
 public final class ApiDescription implements OperationCustomizer, OpenApiCustomizer {
-  /** One operation of each path, in the order in which the examples work. Other paths follow alphabetically. */
+  /**
+   * The order of the paths in the document, chosen so that the examples work from top to bottom. Each path is
+   * identified by one of its operation ids. Other paths follow alphabetically.
+   */
   private static final List<String> ORDER = List.of("""
       createTopicShort listTopicResources produce readRecords readTopicRecords produceToPartition produceRecords
       produceBatch createConsumer subscribe assignPartitions poll commitOffsets seek seekToBeginning seekToEnd

@@ -8,13 +8,14 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A short form for the parts of an operation that need deeply nested Swagger annotations. Examples are JSON, and may
- * use single quotes. They name brokers 101 to 103, which {@link Examples} replaces with the cluster's own.
+ * A shorthand for the parts of an OpenAPI operation that would need deeply nested Swagger annotations. Examples are
+ * JSON, and may use single quotes. They refer to brokers 101 to 103, which {@link Examples} replaces with the cluster's
+ * broker ids.
  */
 @Target({ElementType.METHOD, ElementType.TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 public @interface ApiDoc {
-  /** The schema of a request body that is parsed by hand. */
+  /** The schema of a request body that is parsed without data binding. */
   Class<?> body() default Void.class;
 
   /** On a method, an example of the request body. On a record, the example for all responses of that type. */

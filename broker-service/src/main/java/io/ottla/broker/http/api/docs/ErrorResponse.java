@@ -33,13 +33,13 @@ public enum ErrorResponse {
       + "the cluster rejects it (40002), for example because the topic exists or there are fewer brokers than "
       + "replicas.", ErrorCode.MALFORMED_BODY, "Malformed JSON at line 1, column 12: 'NaN' is not expected."),
   UNAUTHENTICATED("The request needs credentials of a kind that `WWW-Authenticate` names (40101).",
-      ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API."),
+      ErrorCode.AUTHENTICATION_FAILED, "Authentication is required."),
   UNAUTHORIZED("No ACL allows the request (40301). A topic that the client may not describe is reported like one "
       + "that does not exist.", ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs WRITE on topic orders."),
   NOT_FOUND("The topic (40401, 40403), the partition (40402) or another resource in the path (404) does not exist.",
       ErrorCode.UNKNOWN_TOPIC, "Topic orders not found."),
   NOT_ACCEPTABLE("The Accept header allows none of the available media types.", ErrorCode.NOT_ACCEPTABLE,
-      "This path answers with application/json, which the Accept header does not allow."),
+      "This endpoint returns application/json, which the Accept header does not allow."),
   TOO_SLOW("The body took too long to arrive.", ErrorCode.CLIENT_TOO_SLOW, "The request body could not be read."),
   CONFLICT("The cluster's current state does not allow the change (40901): the preferred leader is not in sync, "
       + "only the brokers to be removed have all records, or the broker is in service.", ErrorCode.BROKER_IN_USE,
@@ -53,9 +53,9 @@ public enum ErrorResponse {
       "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK),
   TRIMMED_IN_TOPIC("The position in a partition is before its log start (41001). `Next-Cursor` and `Link` continue "
       + "at the first remaining record.", ErrorCode.OFFSET_TRIMMED,
-      "Offset 3 of partition 0 was removed; the cursor of this answer goes on at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
+      "Offset 3 of partition 0 was removed; the cursor in this response resumes at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
   TOO_LARGE("The body or the number of records exceeds the limit.", ErrorCode.REQUEST_TOO_LARGE,
-      "A request may hold 10000 records."),
+      "A request may contain at most 10000 records."),
   UNSUPPORTED_TYPE("The Content-Type is not one of those listed, or names an unknown charset.",
       ErrorCode.UNSUPPORTED_MEDIA_TYPE, "Content-Type must be application/json."),
   OUT_OF_RANGE("The offset is beyond the end, and the request does not wait (41601).", ErrorCode.OFFSET_OUT_OF_RANGE,
@@ -63,7 +63,7 @@ public enum ErrorResponse {
       HIGH_WATERMARK),
   OUT_OF_RANGE_IN_TOPIC("The position in a partition is beyond its end, so records were lost (41601). `Next-Cursor` "
       + "and `Link` continue at the end.", ErrorCode.OFFSET_OUT_OF_RANGE,
-      "Offset 99 of partition 0 is beyond the end; the cursor of this answer goes on at 43.", NEXT_CURSOR, TOPIC_ID,
+      "Offset 99 of partition 0 is beyond the end; the cursor in this response resumes at 43.", NEXT_CURSOR, TOPIC_ID,
       LINK),
   INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206).",
       ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
@@ -100,11 +100,14 @@ public enum ErrorResponse {
   }
 
   private static String undecodableMessage(String next) {
-    return "value deserialization error for format json at offset 7. To see every record, ask for "
-        + "application/vnd.ottla.auto.v2+json in the Accept header; to go on without this one, " + next + ".";
+    return "value deserialization error for format json at offset 7. To read every record, specify "
+        + "application/vnd.ottla.auto.v2+json in the Accept header; to skip this record, " + next + ".";
   }
 
-  /** Adds the errors that follow from the kind of an operation, and its specific ones, after its success responses. */
+  /**
+   * Adds error responses to an operation, after its success responses: the errors that every operation of its kind can
+   * return, and the {@code specific} errors.
+   */
   static void addAll(String path, HttpMethod method, Operation operation, List<ErrorResponse> specific,
       Components components) {
     boolean v3 = path.startsWith("/v3");
@@ -118,7 +121,8 @@ public enum ErrorResponse {
     errors.addAll(specific);
     errors.sort(Comparator.comparingInt(error -> HttpError.of(error.code).status()));
 
-    // An error has the media type of the success, or the path's default type if it occurs before the negotiation.
+    // An error has the media type of the successful response, or the path's default type if the error occurs before
+    // content negotiation.
     Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.natural(path)));
     ApiResponse success = operation.getResponses().get("200");
     if (success != null && success.getContent() != null) {

@@ -28,7 +28,7 @@ record Examples(String clusterId, List<Integer> brokers) {
   private static final Pattern BROKERS = Pattern.compile("\\[(\\d+(?:,\\d+)+)]");
   private static final String COLLECTION = "Collection";
 
-  /** A link or a resource name that starts with a slash is relative to the example cluster. */
+  /** Parses an example. Links and resource names that start with a slash are resolved against the example cluster. */
   static JsonNode parse(String json) {
     try {
       return JSON.readTree(json.replaceAll("'(self|related)':'/", "'$1':'http://localhost:8081/v3/clusters/c1/")
@@ -55,7 +55,7 @@ record Examples(String clusterId, List<Integer> brokers) {
         });
   }
 
-  /** Removes a schema's example, which is not adapted, after the responses have copied it. */
+  /** Removes a schema's own example after the responses have copied it, because only the copies are adapted. */
   static void removeFrom(Schema<?> schema) {
     schema.setExample(null);
     schema.setExampleSetFlag(false);
@@ -81,7 +81,7 @@ record Examples(String clusterId, List<Integer> brokers) {
         .example(adapt(parameter.getExample() == null ? example : parameter.getExample().toString()));
   }
 
-  /** Returns the example of a schema. For a collection, it contains the example of the element. */
+  /** Returns the example of a schema, or null. The example of a collection contains the example of its element. */
   private static @Nullable JsonNode of(String name, Components components) {
     boolean isCollection = name.startsWith(COLLECTION);
     Schema<?> schema = components.getSchemas().get(isCollection ? name.substring(COLLECTION.length()) : name);
@@ -106,12 +106,15 @@ record Examples(String clusterId, List<Integer> brokers) {
     }
   }
 
-  /** Swagger leaves an annotation's example as a string if it has single quotes. */
+  /** Parses and adapts an example. Swagger leaves an annotation's example as a string if it has single quotes. */
   private JsonNode adaptJson(Object example) {
     return parse(adapt(example instanceof String text ? text : JSON.valueToTree(example).toString()));
   }
 
-  /** With fewer than three brokers, the last one replaces the missing ones, and appears once in each list. */
+  /**
+   * Replaces the broker ids 101 to 103 with the cluster's ids. If the cluster has fewer than three brokers, the last
+   * broker replaces the missing ones, and duplicates are removed from lists.
+   */
   private String adapt(String text) {
     if (brokers.isEmpty()) {
       return text;

@@ -21,8 +21,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives OpenAPI schemas from records, with the field names that appear on the wire. Every component is required, with
- * three exceptions: one with {@code @JsonInclude}, a {@code @Nullable} one in a request, and see {@link Required}.
+ * A Swagger model resolver that derives OpenAPI schemas from Java records, with the field names that appear on the
+ * wire. Every component is required unless it has {@code @JsonInclude} or is a {@code @Nullable} component of a
+ * request. {@link Required} overrides this rule.
  */
 public final class RecordShapes extends ModelResolver {
   private static final PropertyNamingStrategies.SnakeCaseStrategy NAMES =

@@ -1,4 +1,4 @@
-/** The API's description: what the code tells of itself, completed with words and examples. */
+/** The OpenAPI document, which is generated from the controllers and completed with descriptions and examples. */
 @NullMarked
 package io.ottla.broker.http.api.docs;
 

@@ -36,7 +36,7 @@ public final class CompactJson {
     for (int i = from; i < json.length; i++) {
       byte b = json[i];
       if (depth == 0 && i > from && (b <= ' ' || b == ',' || b == '}' || b == ']')) {
-        break; // behind a number or a word
+        break; // the end of a number or a literal (true, false, null)
       }
       if (b == '"') {
         int end = endOfString(json, i);

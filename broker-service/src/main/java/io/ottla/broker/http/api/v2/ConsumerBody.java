@@ -36,7 +36,10 @@ public final class ConsumerBody {
   /** The optional fields of an entry of a commit. */
   private static final List<String> COMMIT_FIELDS = List.of("next_offset", "expected_offset");
 
-  /** Some clients name the format of their records here as well, although a body has none. */
+  /**
+   * The accepted content types. Some clients send the media type of their record format, although these bodies contain
+   * no records.
+   */
   private static final Pattern TYPES = Pattern.compile("application/(vnd\\.kafka\\.(\\w+\\.)?v2\\+)?json");
 
   private final JsonNode json;
@@ -59,12 +62,12 @@ public final class ConsumerBody {
     return new ConsumerBody(json == null ? MAPPER.createObjectNode() : json);
   }
 
-  /** The body as the settings of a new consumer. */
+  /** Returns a parser that interprets the body as the settings of a new consumer. */
   ConsumerCreation creation(ClientListener listener) {
     return new ConsumerCreation(json, listener);
   }
 
-  /** Returns a warning if the body has other fields than these. */
+  /** Returns a warning if the body has non-null fields other than {@code used}, or else an empty list. */
   List<String> ignoredFields(String... used) {
     List<String> ignored = json.properties().stream().filter(field -> !field.getValue().isNull())
         .map(Map.Entry::getKey).filter(name -> !List.of(used).contains(name)).toList();
@@ -76,7 +79,7 @@ public final class ConsumerBody {
     JsonNode topics = json.path("topics");
     JsonNode pattern = json.path("topic_pattern");
     if (json.hasNonNull("topics") && json.hasNonNull("topic_pattern")) {
-      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("'topics' and 'topic_pattern' exclude each other.");
+      throw ErrorCode.ILLEGAL_GROUP_STATE.exception("'topics' and 'topic_pattern' are mutually exclusive.");
     }
     if (pattern.isTextual()) {
       return new Subscription.Pattern(pattern.asText());
@@ -95,7 +98,7 @@ public final class ConsumerBody {
     return new Subscription.Names(names);
   }
 
-  /** The partitions that the body names, null when it names none. */
+  /** Returns the partitions that the body lists, or null if the body has no {@code partitions} field. */
   @Nullable
   SortedSet<TopicPartition> partitions() {
     if (json.path(PARTITIONS).isMissingNode()) {
@@ -134,14 +137,15 @@ public final class ConsumerBody {
   private static long wholeNumber(JsonNode entry, String field, long max) {
     JsonNode value = entry.path(field);
     if (!value.isIntegralNumber() || !value.canConvertToLong() || value.asLong() < 0 || value.asLong() > max) {
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is missing or not a whole number from 0 on.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + field + "' is missing or not a non-negative whole number.");
     }
     return value.asLong();
   }
 
   /**
-   * Whether the body has no list of offsets, which commits everything that was delivered. An unknown field is rejected:
-   * ignoring it would turn a misspelled commit of one offset into a commit of all delivered records.
+   * Returns whether the body has no list of offsets, which means that all delivered records are to be committed. An
+   * unknown field is rejected: ignoring it would turn a misspelled commit of one offset into a commit of all delivered
+   * records.
    */
   boolean hasNoOffsets() {
     return commitList().isEmpty() && !json.path(OFFSETS).isArray() && !json.path(PARTITIONS).isArray();
@@ -162,8 +166,8 @@ public final class ConsumerBody {
   }
 
   /**
-   * Clients commit by sending back the records that they polled, so an entry may have other fields, but no misspelled
-   * ones.
+   * Rejects a field of a commit entry that looks like a misspelling of an optional field. Other unknown fields are
+   * allowed, because clients commit by sending back the records that they polled.
    */
   private static void rejectMisspellings(JsonNode entry) {
     entry.fieldNames().forEachRemaining(field -> {
@@ -173,7 +177,11 @@ public final class ConsumerBody {
     });
   }
 
-  /** @param ofLastRecord whether {@code offset} is that of the last processed record instead of the next record */
+  /**
+   * Returns the offsets to commit.
+   *
+   * @param ofLastRecord whether {@code offset} is that of the last processed record instead of the next record
+   */
   List<OffsetCommit> commits(boolean ofLastRecord) {
     List<OffsetCommit> commits = new ArrayList<>();
     for (JsonNode entry : commitList()) {
@@ -199,14 +207,14 @@ public final class ConsumerBody {
     return value.asLong();
   }
 
-  /** Returns the offsets of a seek. */
+  /** Returns the target offsets of a seek request. */
   SortedMap<TopicPartition, Long> offsets() {
     SortedMap<TopicPartition, Long> offsets = new TreeMap<>();
     list(OFFSETS).forEach(entry -> offsets.put(partition(entry), wholeNumber(entry, "offset", Long.MAX_VALUE)));
     return offsets;
   }
 
-  /** Returns the times of a seek, in milliseconds since 1970. */
+  /** Returns the target timestamps of a seek request, in milliseconds since 1970. */
   Map<TopicPartition, Long> timestamps() {
     Map<TopicPartition, Long> times = new TreeMap<>();
     for (JsonNode entry : list("timestamps")) {

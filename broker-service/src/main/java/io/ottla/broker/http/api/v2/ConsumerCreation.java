@@ -53,19 +53,23 @@ final class ConsumerCreation {
     this.listener = listener;
   }
 
-  /** The name that the client requests for its consumer. */
+  /** Returns the name that the client requests for its consumer, or null. */
   @Nullable
   String name() {
     String id = text("id");
     return id == null ? text("name") : id;
   }
 
-  /** Describes the settings that do not take effect as given. Call {@link #settings} first. */
+  /** Returns warnings about the settings that do not take effect as given. Call {@link #settings} first. */
   List<String> warnings() {
     return List.copyOf(warnings);
   }
 
-  /** @param defaultReset the reset policy if the body has none */
+  /**
+   * Validates and returns the consumer's settings.
+   *
+   * @param defaultReset the offset reset policy to use if the body specifies none
+   */
   ConsumerSettings settings(String defaultReset, GroupDefaults cluster) {
     checkNames();
     String isolation = text(ISOLATION);
@@ -116,7 +120,10 @@ final class ConsumerCreation {
     return autoCommit;
   }
 
-  /** An HTTP consumer sends no heartbeats between its requests, so one timeout serves for both of Kafka's. */
+  /**
+   * Returns the session timeout, or 0 if the client requests none. An HTTP consumer sends no heartbeats between its
+   * requests, so this one timeout covers both {@code session.timeout.ms} and {@code max.poll.interval.ms}.
+   */
   private int sessionMs(GroupDefaults cluster) {
     int requested = Math.max(positive(SESSION, 0), positive(POLL_INTERVAL, 0));
     if (requested == 0) {

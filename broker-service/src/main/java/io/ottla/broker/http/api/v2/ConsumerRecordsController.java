@@ -45,7 +45,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Serves polls. It writes the response itself, because records count as delivered only after they are flushed. */
+/**
+ * The REST controller for consumer polls. It writes the response itself, because records count as delivered only after
+ * the response has been flushed to the client.
+ */
 @RestController
 @Tag(name = "Consumers")
 public final class ConsumerRecordsController {
@@ -134,7 +137,7 @@ public final class ConsumerRecordsController {
     }
   }
 
-  /** Reads, and reports offset resets in the response whether or not the poll succeeds. */
+  /** Reads the poll's records, and reports offset resets in a response header whether or not the read succeeds. */
   private static List<TopicRecords> read(ConsumerPoll poll, HeldMemory memory, HttpServletResponse response) {
     try {
       return poll.read(memory);
@@ -161,7 +164,10 @@ public final class ConsumerRecordsController {
     return isGiven(request, name) ? QueryParameters.number(request, name, absent, min, cap) : absent;
   }
 
-  /** Confluent's clients send -1 for a parameter that the application has not set. */
+  /**
+   * Returns whether a query parameter is set. Confluent's clients send -1 for a parameter that the application has not
+   * set.
+   */
   private static boolean isGiven(HttpServletRequest request, String name) {
     String text = QueryParameters.text(request, name);
     return text != null && !text.equals("-1");
@@ -178,7 +184,9 @@ public final class ConsumerRecordsController {
     }
   }
 
-  /** The consumer's own, unless the client asks for the one that shows every record. */
+  /**
+   * Returns the format of the response: the consumer's own format, unless the client prefers the {@code auto} format.
+   */
   private static EmbeddedFormat format(HttpServletRequest request, EmbeddedFormat own) {
     EmbeddedFormat preferred = Accept.embedded(request, own);
     if (preferred == EmbeddedFormat.AUTO || Accept.allows(request, own)) {

@@ -54,7 +54,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RequestMapping(path = "/consumers/{group}", produces = MediaTypes.V2)
 @Tag(name = "Consumers")
 public final class ConsumersController {
-  /** How long a subscription waits for partitions of other consumers, which release them in their next poll. */
+  /** How long a subscribe request waits for partitions that other consumers own and release in their next poll. */
   private static final long JOIN_MS = 500;
 
   private final ClientGateways gateways;
@@ -79,7 +79,7 @@ public final class ConsumersController {
     ConsumerSettings settings = creation.settings(config.offsetReset(), config.groups());
     String name = Objects.requireNonNullElseGet(creation.name(), () -> "consumer-" + UUID.randomUUID());
     if ((group + name).chars().anyMatch(Character::isISOControl)) {
-      throw ErrorCode.INVALID_GROUP_ID.exception("Names of groups and consumers have no control characters.");
+      throw ErrorCode.INVALID_GROUP_ID.exception("Group and consumer names must not contain control characters.");
     }
     try {
       groups.call(new GroupCall.CreateMember(group, name, settings.toStored()));
@@ -172,7 +172,10 @@ public final class ConsumersController {
         .map(one -> new AssignedPartition(one.topic(), one.partition())).toList());
   }
 
-  /** Gives the consumer its partitions and a position in each, so that it receives every record produced later. */
+  /**
+   * Subscribes the consumer and initializes its position in each assigned partition, so that the consumer receives
+   * every record that is produced afterwards.
+   */
   private ResponseEntity<Void> join(RequestContext context, String group, String instance, Subscription subscription,
       List<String> bodyWarnings) {
     SubscriptionCheck.requireLegalNames(subscription);
@@ -193,7 +196,7 @@ public final class ConsumersController {
         .map(part -> part.topic() + "-" + part.id().partition()).toList();
     if (settings.offsetReset().equals("latest") && !unplaced.isEmpty()) {
       warnings.add("These partitions have no leader: " + UnknownNames.quoted(unplaced)
-          + ". The consumer will start at the end that a later poll finds there.");
+          + ". The consumer will start at the end offsets that a later poll finds.");
     }
     warnings.addAll(bodyWarnings);
     return ResponseEntity.noContent().headers(Warnings.headers(warnings)).build();

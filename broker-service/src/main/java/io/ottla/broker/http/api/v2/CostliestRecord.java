@@ -8,13 +8,16 @@ final class CostliestRecord {
   private static final int PER_BYTE = 4;
   private static final int PER_QUOTE = 32;
   private static final int PER_ELEMENT = 16;
-  /** A record is an object in an array in an object. */
+  /** The nesting depth of a record, which is an object in an array in an object. */
   private static final int DEPTH = 3;
 
   private CostliestRecord() {
   }
 
-  /** Returns the bytes for the costliest record. Truncated or invalid JSON counts as one record. */
+  /**
+   * Returns the estimated bytes needed to parse the most expensive record. Truncated or invalid JSON counts as one
+   * record.
+   */
   static long in(byte[] body) {
     long costliest = 0;
     long cost = 0;
@@ -37,7 +40,7 @@ final class CostliestRecord {
           i = end;
         }
         default -> {
-          // part of a number or a word
+          // part of a number or a literal
         }
       }
     }

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fast path for produce and read requests. It calls their controllers directly, because Spring MVC's dispatch costs
- * more than they do. Requests with unusual paths go through Spring MVC to the same controllers.
+ * The fast path for produce and read requests. It calls their controllers directly, because Spring MVC's dispatch takes
+ * longer than the handlers do. Requests with unusual paths go through Spring MVC to the same controllers.
  */
 public final class DirectRecords implements DirectHandler {
   /** Matches only names that need no decoding. */

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers of a record: an array of {@code {"key":…,"value":…}} with values in base64, or in text where
- * {@code "value_encoding":"text"} says so; or an object of names and texts.
+ * Parses the headers of a produced record. Two forms are accepted: an array of {@code {"key":…,"value":…}} objects, or
+ * an object that maps names to text values. In the array form, a value is base64 unless its entry has
+ * {@code "value_encoding":"text"}.
  */
 public final class HeaderFields {
   private final JsonParser json;
@@ -65,7 +66,7 @@ public final class HeaderFields {
       switch (name) {
         case "key", "name" -> {
           if (token != JsonToken.VALUE_STRING || key != null) {
-            throw error.apply("A header's key must be one string");
+            throw error.apply("A header's key must be a single string");
           }
           key = text(json.getText());
         }
@@ -107,7 +108,7 @@ public final class HeaderFields {
   private byte[] utf8(String text) {
     byte[] utf8 = Utf8.encode(text);
     if (utf8 == null) {
-      throw error.apply("A header contains half of a character");
+      throw error.apply("A header contains an unpaired UTF-16 surrogate");
     }
     return utf8;
   }

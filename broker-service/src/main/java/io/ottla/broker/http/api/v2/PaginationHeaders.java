@@ -17,7 +17,7 @@ import java.util.UUID;
  */
 final class PaginationHeaders {
   private static final String TOPIC_ID = "Topic-Id";
-  /** The parameters that the next request repeats. */
+  /** The query parameters that are copied into the link to the next page. */
   private static final List<String> KEPT = List.of("timeout", "min_bytes", "max_bytes", "max_records");
   private static final int LONGEST_VALUE = 20;
   private static final String NEXT = ">; rel=\"next\"";

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a partition's records as elements of a JSON array, up to the first that the format cannot represent. The
- * constructor computes the length.
+ * Writes a partition's records as elements of a JSON array, and stops before the first record that the format cannot
+ * represent. The constructor computes the length of the output.
  */
 final class PartitionJson {
   private static final byte[] TOPIC = JsonBytes.ascii("{\"topic\":");
@@ -30,7 +30,9 @@ final class PartitionJson {
 
   private final PackedRecords records;
   private final EmbeddedFormat format;
-  /** The constant text before the key, and between the value and the offset. */
+  /**
+   * The constant JSON text before each key. The next field holds the constant text between the value and the offset.
+   */
   private final byte[] opening;
   private final byte[] place;
   /** The encoding of each key and value in the {@code auto} format. */
@@ -55,7 +57,7 @@ final class PartitionJson {
     return shown;
   }
 
-  /** Returns their length, without the commas between them. */
+  /** Returns the JSON length of the representable records in bytes, without the commas between them. */
   long length() {
     return length;
   }
@@ -104,7 +106,11 @@ final class PartitionJson {
     };
   }
 
-  /** @param first whether these are the first elements of the array */
+  /**
+   * Writes the representable records.
+   *
+   * @param first whether these are the first elements of the array
+   */
   void writeTo(JsonBytes out, boolean first) {
     for (int i = 0; i < shown; i++) {
       write(first && i == 0 ? out : out.raw(','), i);

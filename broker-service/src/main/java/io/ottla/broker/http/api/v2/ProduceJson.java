@@ -90,7 +90,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
     return failure == null ? 200 : HttpError.of(failure.code()).status();
   }
 
-  /** Whether the same request can be retried safely. */
+  /** Returns whether the request failed with 503 and wrote nothing, so that the client can safely retry it. */
   boolean isWorthRepeating() {
     return failure != null && status() == 503 && isRefused(failure);
   }

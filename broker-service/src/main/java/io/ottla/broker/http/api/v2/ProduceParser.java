@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceParser {
   private static final int USUAL_RECORD_BYTES = 128;
-  /** The initial capacity, which is too small to need accounting. */
+  /** The maximum initial capacity of the record list, which is too small to be charged to the memory budget. */
   private static final int FIRST_RECORDS = 128;
 
   private final byte[] body;
@@ -55,20 +55,20 @@ final class ProduceParser {
   }
 
   /**
-   * Returns the records of a body, at least one.
+   * Parses a body and returns its records, of which there is at least one.
    *
-   * @param body is modified, and the records point into it
-   * @param textKeys whether a string key in the JSON format loses its quotes
+   * @param body the request body; it is modified, and the records point into it
+   * @param textKeys whether a string key in the JSON format is stored without its quotes
    * @param urlPartition the partition in the path, which the records must not contradict
-   * @param takesPartitionTwice whether the records may repeat that partition
-   * @param memory is charged for the records, excluding the body
+   * @param takesPartitionTwice whether the records may also specify the partition that is in the path
+   * @param memory the request's memory, which is charged for the records but not for the body
    * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
       @Nullable Integer urlPartition, boolean takesPartitionTwice, int maxRecords, HeldMemory memory) {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
-      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record of the request is larger than this broker has memory for.");
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory budget.");
     }
     memory.add(parsing);
     List<ProducerRecord> records = JsonInput.read(body,
@@ -110,8 +110,7 @@ final class ProduceParser {
   private static void requireNoSchema(JsonParser json, JsonToken token, String name) throws IOException {
     if (token != JsonToken.VALUE_NULL) {
       json.skipChildren();
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' needs a schema registry, which does not exist "
-          + "here.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires a schema registry, which is not supported.");
     }
   }
 
@@ -126,7 +125,7 @@ final class ProduceParser {
       }
       if (index == maxRecords) {
         throw ErrorCode.REQUEST_TOO_LARGE.exception(
-            "A request may hold " + maxRecords + " records. Split the request, or raise the setting http.max.records.");
+            "A request may contain at most " + maxRecords + " records. Split the request, or raise the setting http.max.records.");
       }
       record(json, records);
       index++;
@@ -184,7 +183,10 @@ final class ProduceParser {
     }
   }
 
-  /** Equal values are one key, whatever their spelling; a value stays as the client wrote it. */
+  /**
+   * Parses a record's key. A JSON key is canonicalized, so that equal JSON values are the same key however they are
+   * written. A record's value, in contrast, is stored as the client wrote it.
+   */
   private void key(JsonParser json, JsonToken token) throws IOException {
     if (format != EmbeddedFormat.JSON || token == JsonToken.VALUE_NULL) {
       textOrBinary(json, token, format, "key", key);
@@ -201,7 +203,7 @@ final class ProduceParser {
     if (to > from && JsonKey.isAsWritten(body, from, to)) {
       key.set(body, from, to);
     } else {
-      byte[] canonical = JsonKey.read(json); // may be longer than its text
+      byte[] canonical = JsonKey.read(json); // may be longer than the key's text in the body
       memory.add(canonical.length);
       key.set(canonical);
     }
@@ -220,7 +222,7 @@ final class ProduceParser {
     if (to >= 0 && ByteScan.escaped(body, from, to) == to) {
       end = as == EmbeddedFormat.TEXT ? to : Base64Range.decodeInPlace(body, from, to);
     }
-    if (end < 0) { // the parser has its own copy of the string
+    if (end < 0) { // not decoded in place: use the parser's copy of the string
       byte[] decoded = as == EmbeddedFormat.TEXT ? text(json, token, what) : base64(json, token, what);
       System.arraycopy(decoded, 0, body, from, decoded.length);
       end = from + decoded.length;
@@ -228,7 +230,9 @@ final class ProduceParser {
     bytes.set(body, from, end);
   }
 
-  /** Returns the index of the current value in the body. The parser's location would allocate an object. */
+  /**
+   * Returns the index of the current value in the body. Avoids the parser's location API, which allocates an object.
+   */
   private static int start(JsonParser json) {
     return (int) ((ParserBase) json).getTokenCharacterOffset() - 1;
   }
@@ -246,7 +250,7 @@ final class ProduceParser {
     }
     byte[] utf8 = Utf8.encode(json.getText());
     if (utf8 == null) {
-      throw malformed("The " + what + " contains half of a character");
+      throw malformed("The " + what + " contains an unpaired UTF-16 surrogate");
     }
     return utf8;
   }
@@ -275,7 +279,7 @@ final class ProduceParser {
     if (urlPartition != null && (urlPartition != partition || !takesPartitionTwice)) {
       throw malformed(takesPartitionTwice
           ? "'partition' differs from the partition in the path"
-          : "'partition' is named by the path already");
+          : "'partition' is already specified by the path");
     }
     return partition;
   }
@@ -291,7 +295,7 @@ final class ProduceParser {
       }
       long timestamp = number(json, token).longValueExact();
       if (timestamp >= 0) {
-        // copies of records come in the binary format, and their timestamps are what they are
+        // Copied records arrive in the binary format, so their timestamps are accepted without a plausibility check.
         return format == EmbeddedFormat.BINARY ? timestamp : Timestamps.requireMillis(timestamp);
       }
     } catch (ArithmeticException | NumberFormatException e) {
@@ -302,7 +306,10 @@ final class ProduceParser {
     throw malformed("'timestamp' must be milliseconds since 1970");
   }
 
-  /** A number, also with a fraction of zeros or in a string, as data frames and spreadsheets write whole numbers. */
+  /**
+   * Parses a number, which may be quoted or have a zero fraction, because data frames and spreadsheets write integers
+   * that way.
+   */
   private static BigDecimal number(JsonParser json, JsonToken token) throws IOException {
     if (token.isNumeric() || token == JsonToken.VALUE_STRING) {
       return new BigDecimal(json.getText().strip());

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The query parameters that both read endpoints share.
  *
- * @param offset as the client sent it
- * @param time the parameter {@code timestamp}
+ * @param offset the unparsed {@code offset} parameter, or null
+ * @param time the parsed {@code timestamp} parameter, or null
  */
 record ReadParameters(@Nullable String offset, @Nullable OffsetSpec time, int timeoutMs, int maxBytes, int minBytes,
     int maxRecords, @Nullable UUID topicId) {

@@ -44,7 +44,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Reads one partition from any offset, without state on the server. A read can be a long poll. */
+/**
+ * The REST controller that reads one partition from any offset, without state on the server. A read can be a long poll.
+ */
 @RestController
 @Tag(name = "Records")
 public final class RecordsController {
@@ -118,14 +120,16 @@ public final class RecordsController {
   private ReadCommand command(String topic, int partition, HttpServletRequest request) {
     ReadParameters query = ReadParameters.of(request, limits);
     if (query.time() != null && query.offset() != null) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' exclude each "
-          + "other.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' are mutually exclusive.");
     }
     return new ReadCommand(topic, partition, query.time() == null ? offset(query.offset()) : query.time(),
         query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId());
   }
 
-  /** A number, {@code earliest}, {@code latest} (the default), or {@code -N} for N before the end. */
+  /**
+   * Parses the {@code offset} parameter: a number, {@code earliest}, {@code latest} (the default), or {@code -N} for N
+   * records before the end.
+   */
   private static OffsetSpec offset(@Nullable String text) {
     if (text == null || text.equals("latest")) {
       return OffsetSpec.latest();
@@ -163,15 +167,19 @@ public final class RecordsController {
     }
   }
 
-  /** @param past how to skip this record */
+  /**
+   * Creates the error for a record that the requested format cannot represent.
+   *
+   * @param past the instruction that tells the client how to skip this record
+   */
   static OttlaException undecodable(String problem, String topic, int partition, long offset, String past) {
     Map<String, Object> where = new LinkedHashMap<>();
     where.put("topic", topic);
     where.put("partition", partition);
     where.put("offset", offset);
     return new OttlaException(ErrorCode.UNDECODABLE_RECORD,
-        problem + " at offset " + offset + ". To see every record, ask for "
-            + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to go on without this one, " + past + ".",
+        problem + " at offset " + offset + ". To read every record, specify "
+            + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to skip this record, " + past + ".",
         where);
   }
 }

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records as a JSON array, up to the first that the format cannot represent. The length is computed first, and
- * the JSON is streamed through one small buffer, so it is never in memory as a whole.
+ * Writes records as a JSON array, and stops before the first record that the format cannot represent. The length is
+ * computed first. The JSON is then streamed through one small buffer, so it is never in memory as a whole.
  */
 final class RecordsJson {
   private static final int BUFFER_BYTES = 64 * 1024;

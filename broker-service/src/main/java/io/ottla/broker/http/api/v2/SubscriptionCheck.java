@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
-/** Finds subscriptions under which a consumer would receive nothing. */
+/** Detects subscriptions with which a consumer would receive no records. */
 final class SubscriptionCheck {
   private SubscriptionCheck() {
   }
 
-  /** Rejects a subscription with a name that no topic can have. */
+  /** Rejects a subscription that contains an illegal topic name. */
   static void requireLegalNames(Subscription subscription) {
     switch (subscription) {
       case Subscription.Names(SortedSet<String> names) -> names.forEach(name -> requireLegal(name,
@@ -25,7 +25,7 @@ final class SubscriptionCheck {
       case Subscription.Partitions(SortedSet<TopicPartition> partitions) ->
           partitions.forEach(partition -> requireLegal(partition.topic(), ""));
       case Subscription.Pattern _,Subscription.None _ -> {
-        // has no names
+        // no topic names to check
       }
     }
   }
@@ -40,7 +40,7 @@ final class SubscriptionCheck {
   /**
    * Returns a warning if an accepted subscription, or a part of it, matches nothing yet.
    *
-   * @param image the topics that the client may describe
+   * @param image the metadata image, filtered to the topics that the client may describe
    */
   static Optional<String> warning(Subscription subscription, MetadataImage image) {
     return switch (subscription) {

@@ -12,14 +12,20 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The positions of a client that reads a whole topic, as text for a URL: {@code 0:57,1:12@<topic id>}. A partition's
- * number is omitted if it follows the previous one, so that a thousand partitions fit. The first partition is served
- * first. {@code t} and a timestamp stand for the first record at or after that time, if the offset was not known yet. A
- * partition that the cursor does not name starts at its first record.
+ * A pagination cursor with a client's position in each partition of a topic. Its text form for URLs is
+ * {@code 0:57,1:12@<topic id>}.
+ *
+ * <p>A partition number is omitted if it is one higher than the previous number, so that a thousand partitions fit. The
+ * partition that is listed first is read first. If an offset is not known yet, the position is {@code t} followed by a
+ * timestamp, and means the first record at or after that time. A partition that is not listed starts at its first
+ * record.
  */
 record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   static final String PARAMETER = "cursor";
-  /** The cursor must fit twice into the response headers, for which every request reserves memory. */
+  /**
+   * The maximum length of a cursor. It must fit twice into the response headers, for which every request reserves
+   * memory.
+   */
   private static final int LONGEST = 7_500;
 
   static TopicCursor parse(String text) {
@@ -53,11 +59,15 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   }
 
   private static OttlaException malformed() {
-    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'cursor' must be what the header Next-Cursor "
-        + "of an answer said.");
+    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'cursor' must be the value of the Next-Cursor header of a previous response.");
   }
 
-  /** @param beganMs the start time of the read. It replaces the end of a partition whose leader was unavailable. */
+  /**
+   * Returns the cursor's text form.
+   *
+   * @param beganMs the start time of the read; it is used as the position in a partition whose end offset is unknown
+   *     because the leader was unavailable
+   */
   String text(long beganMs) {
     StringBuilder text = new StringBuilder();
     int before = -2;

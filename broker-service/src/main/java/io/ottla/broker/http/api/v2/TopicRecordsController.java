@@ -38,7 +38,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Reads all partitions of a topic, without state on the server. Each response has the cursor for the next request. */
+/**
+ * The REST controller that reads all partitions of a topic, without state on the server. Each response has the cursor
+ * for the next request.
+ */
 @RestController
 @Tag(name = "Records")
 public final class TopicRecordsController {
@@ -108,10 +111,10 @@ public final class TopicRecordsController {
           + "topics.");
     }
     if (Stream.of(cursor, query.time(), query.offset()).filter(Objects::nonNull).count() > 1) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' exclude "
-          + "each other.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' are mutually exclusive.");
     }
-    // The start applies to the partitions that the cursor does not name. With a cursor, these partitions are new.
+    // The start position applies to the partitions that the cursor does not list. If there is a cursor, those
+    // partitions are new, so they are read from their first record.
     OffsetSpec start = query.time() != null ? query.time() : start(cursor == null ? query.offset() : "earliest");
     return new TopicReadCommand(topic, cursor == null ? List.of() : cursor.positions(), start, query.maxBytes(),
         query.minBytes(), query.maxRecords(), query.timeoutMs(), cursor == null ? query.topicId() : cursor.topicId());
@@ -122,11 +125,14 @@ public final class TopicRecordsController {
       case "earliest" -> OffsetSpec.earliest();
       case "latest" -> OffsetSpec.latest();
       default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
-          "Query parameter 'offset' must be earliest or latest where all partitions are read; 'cursor' names offsets.");
+          "Query parameter 'offset' must be earliest or latest when all partitions are read; use 'cursor' to specify offsets.");
     };
   }
 
-  /** Returns the next positions if the response contains only the first records of a result. */
+  /**
+   * Returns the positions for the next request, given that the response contains only the first {@code shown} records
+   * of the result.
+   */
   private static List<ReadPosition> next(TopicReadResult result, int shown, boolean problemFirst) {
     List<ReadPosition> next = new ArrayList<>(result.next());
     int before = 0;

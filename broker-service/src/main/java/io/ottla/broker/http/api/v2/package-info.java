@@ -1,4 +1,4 @@
-/** The record paths and the metadata paths of the Kafka REST dialect: produce, read, topics and brokers. */
+/** The v2 API of Kafka's REST proxies: producing and reading records, consumers, and topic and broker metadata. */
 @NullMarked
 package io.ottla.broker.http.api.v2;
 

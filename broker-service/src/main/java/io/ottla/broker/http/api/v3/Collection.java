@@ -4,7 +4,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A list of resources. Its {@code kind} is that of the elements with the suffix {@code List}. */
+/** A list of v3 resources. Its {@code kind} is the kind of the elements followed by {@code List}. */
 public record Collection<T>(String kind, ListMetadata metadata, List<T> data) {
 
   /** @param self the absolute URL of the collection */

@@ -6,10 +6,10 @@ import java.util.function.Function;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Builds the URLs and the resource names in the response to one request. Paths are relative to the cluster.
+ * Builds the URLs and the resource names in the response to one request. Paths are relative to the cluster's URL.
  *
  * @param root the absolute URL of the collection of clusters
- * @param confluent whether the listener explicitly names the {@code confluent} dialect
+ * @param confluent whether the listener is explicitly configured with the {@code confluent} dialect
  */
 public record Resources(String root, String clusterId, boolean confluent) {
 
@@ -17,8 +17,10 @@ public record Resources(String root, String clusterId, boolean confluent) {
   public record Link(String related) {}
 
   /**
-   * @param self the absolute URL of a resource
-   * @param resourceName a name that is the same on every broker
+   * The identity of a resource.
+   *
+   * @param self the resource's absolute URL
+   * @param resourceName the resource's name, which is the same on every broker
    */
   public record Metadata(String self, String resourceName) {}
 

@@ -111,7 +111,7 @@ public final class MaintenanceController {
   @ApiDoc(example = """
       {'kind':'KafkaBrokerDecommission','metadata':{'self':'/brokers/103/decommission',
       'resource_name':'/broker=103/decommission'},'cluster_id':'c1','broker_id':103,'state':'DRAINING',
-      'replicas_left':12,'replicas_moving':12,'blocked':[],'message':'12 replicas are to move to other brokers.'}""")
+      'replicas_left':12,'replicas_moving':12,'blocked':[],'message':'12 replicas remain to be reassigned.'}""")
   record DecommissionResource(String kind, Metadata metadata, String clusterId, int brokerId, DecommissionState state,
       @Schema(description = "The partitions that the broker still holds.") int replicasLeft,
       @Schema(description = "The number of these that are being reassigned now.") int replicasMoving,
@@ -138,12 +138,12 @@ public final class MaintenanceController {
   private static String message(BrokerRegistration broker, int left, int blocked) {
     if (left == 0) {
       return broker.fenced()
-          ? "Broker " + broker.brokerId() + " holds nothing and is about to be unregistered."
-          : "Broker " + broker.brokerId() + " holds nothing any more; stop its process, and it is unregistered.";
+          ? "Broker " + broker.brokerId() + " has no replicas and is about to be unregistered."
+          : "Broker " + broker.brokerId() + " has no replicas left; stop its process, and it will be unregistered.";
     }
     return blocked == 0
-        ? left + " replicas are to move to other brokers."
-        : left + " replicas are to move to other brokers; " + blocked + " of them cannot, see blocked.";
+        ? left + " replicas remain to be reassigned."
+        : left + " replicas remain to be reassigned; " + blocked + " of them are blocked (see 'blocked').";
   }
 
   static Metadata metadata(Resources at, int brokerId, String suffix) {

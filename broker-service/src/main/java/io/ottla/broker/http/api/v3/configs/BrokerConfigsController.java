@@ -30,7 +30,7 @@ import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Describes and changes the cluster-wide settings, and describes those of single brokers. */
+/** Describes and changes the cluster-wide settings, and describes the settings of individual brokers. */
 @Tag(name = "Settings")
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}", produces = MediaTypes.JSON)
@@ -108,7 +108,9 @@ public final class BrokerConfigsController {
     return Collection.of("KafkaBrokerConfigList", at.url("/brokers/-/configs"), all);
   }
 
-  /** This route and the next exist only to explain that the change needs a restart. */
+  /**
+   * Always fails. This route and the next exist only to explain that changing one broker's settings requires a restart.
+   */
   @Hidden
   @RequestMapping(path = "/brokers/{broker}/configs/{name}", method = {RequestMethod.PUT, RequestMethod.DELETE})
   void setOfBroker(ConfigAdmin configs, @PathVariable String broker, @PathVariable String name) {

@@ -26,7 +26,7 @@ public final class ConfigRequests {
 
   @Schema(name = "SetConfigRequest")
   record SetConfig(
-      @NotNull(message = "'value' is missing; DELETE this path to go back to the default.")
+      @NotNull(message = "'value' is missing; DELETE this path to restore the default.")
       @JsonDeserialize(using = ValueDeserializer.class)
       @Schema(types = {"string", "number", "boolean"}, description = "Stored as a string.") String value) {}
 
@@ -42,7 +42,7 @@ public final class ConfigRequests {
       Set<String> names = new HashSet<>();
       for (Change change : changes) {
         if (!names.add(change.name())) {
-          throw ErrorCode.MALFORMED_BODY.exception("Config " + change.name() + " is given twice.");
+          throw ErrorCode.MALFORMED_BODY.exception("Config " + change.name() + " is specified more than once.");
         }
       }
       return changes;

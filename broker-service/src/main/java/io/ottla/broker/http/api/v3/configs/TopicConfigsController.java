@@ -88,7 +88,10 @@ public final class TopicConfigsController {
     return ResponseEntity.noContent().headers(Resources.warnings(warnings)).build();
   }
 
-  /** The wildcard is also a legal topic name, and a topic of that name takes precedence. */
+  /**
+   * Lists the settings of all topics. The wildcard {@code -} is also a legal topic name; if such a topic exists, only
+   * its settings are listed.
+   */
   @Operation(operationId = "listAllTopicConfigs", summary = "List the settings of all topics")
   @ApiResponse(responseCode = "200",
       description = "The settings of each topic on which the caller has DESCRIBE_CONFIGS.")

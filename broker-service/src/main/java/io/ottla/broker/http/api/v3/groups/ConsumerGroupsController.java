@@ -99,7 +99,7 @@ public final class ConsumerGroupsController {
   record ConsumerGroupOffsetsResource(String kind, Metadata metadata, String clusterId, String consumerGroupId,
       List<ConsumerGroupOffsetResource> offsets) {}
 
-  /** The fields are those of the request that sets an offset. */
+  /** One offset of a group. It has the same fields as an entry in the request that sets offsets. */
   record ConsumerGroupOffsetResource(String topicName, int partitionId,
       @Schema(description = "The offset of the next record to consume.") long offset,
       @Schema(description = "The text that the client stored with the commit.") String commitMetadata,
@@ -127,7 +127,10 @@ public final class ConsumerGroupsController {
     groups.deleteOffsets(group, topic);
   }
 
-  /** The name of a group or a consumer may contain any character. */
+  /**
+   * Returns the path of a group. The name is percent-encoded, because group and consumer names may contain any
+   * character.
+   */
   static String path(String group) {
     return "/consumer-groups/" + UriUtils.encode(group, StandardCharsets.UTF_8);
   }

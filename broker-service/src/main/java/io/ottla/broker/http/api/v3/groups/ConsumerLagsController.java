@@ -58,7 +58,7 @@ public final class ConsumerLagsController {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     return inDialect(at, groups.lags(group, wanted::equals)).stream().findFirst().map(lag -> resource(at, group, lag))
         .orElseThrow(() -> ErrorCode.NOT_FOUND
-            .exception("Group " + group + " neither reads partition " + wanted + " nor has an offset there."));
+            .exception("Group " + group + " neither consumes partition " + wanted + " nor has an offset for it."));
   }
 
   @ApiDoc(example = """
@@ -84,7 +84,10 @@ public final class ConsumerLagsController {
         lag.consumer());
   }
 
-  /** Confluent's schema allows no nulls. In that dialect, a link without a target leads to the collection. */
+  /**
+   * Returns the lag summary. Confluent's schema allows no nulls, so in that dialect a link that has no target points to
+   * the corresponding collection.
+   */
   @Operation(operationId = "describeLagSummary", summary = "Get the total lag of a group",
       description = "Returns 503 while a partition has no leader, because the sum is unknown then.")
   @ApiResponse(responseCode = "200", description = "The sum, and the partition with the largest lag.")
@@ -125,8 +128,8 @@ public final class ConsumerLagsController {
       @Nullable Link maxLagConsumer, @Nullable Link maxLagPartition) {}
 
   /**
-   * Confluent's schema has no unknown lag. In that dialect a partition without a position is left out, and a missing
-   * leader fails the request.
+   * Adapts the lags to the listener's dialect. Confluent's schema cannot express an unknown lag, so in that dialect a
+   * partition without a position is omitted, and a missing leader fails the request.
    */
   private static List<Lag> inDialect(Resources at, List<Lag> lags) {
     return at.confluent() ? requireLeaders(lags.stream().filter(lag -> lag.position() != null).toList()) : lags;

@@ -64,7 +64,7 @@ public final class GroupConsumersController {
       @PathVariable String consumer, @PathVariable String topic, @PathVariable String partition) {
     TopicPartition wanted = new TopicPartition(topic, PathParameters.partition(partition));
     if (!groups.describe(group, consumer).assigned().contains(wanted)) {
-      throw ErrorCode.NOT_FOUND.exception("Consumer " + consumer + " does not read partition " + wanted + ".");
+      throw ErrorCode.NOT_FOUND.exception("Consumer " + consumer + " is not assigned partition " + wanted + ".");
     }
     return resource(at, group, consumer, wanted);
   }

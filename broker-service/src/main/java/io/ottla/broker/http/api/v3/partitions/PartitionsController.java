@@ -69,7 +69,7 @@ public final class PartitionsController {
   private static PartitionResource resource(Resources at, String topic, int number, PartitionState state) {
     String path = Resources.partitionPath(topic, number);
     Link leader = state.hasLeader() ? at.link(path + "/replicas/" + state.leader()) : null;
-    // Every link must resolve, so a partition without a reassignment links to those of its topic.
+    // Every link must resolve, so a partition that is not being reassigned links to its topic's list of reassignments.
     String reassignment = (state.reassigning() ? path : "/topics/" + topic + "/partitions/-") + "/reassignment";
     return new PartitionResource("KafkaPartition", at.metadata(path, Resources.partitionName(topic, number)),
         at.clusterId(), topic, number, leader, at.link(path + "/replicas"), at.link(reassignment));
@@ -110,7 +110,7 @@ public final class PartitionsController {
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.OFFSET_OUT_OF_RANGE) {
         throw ErrorCode.INVALID_OFFSET.exception("Offset " + body.beforeOffset()
-            + " lies beyond what is committed, which ends at " + records.offsets(topic, number).end() + ".");
+            + " is beyond the high watermark, which is " + records.offsets(topic, number).end() + ".");
       }
       throw e;
     }

@@ -6,7 +6,7 @@ import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.metadata.PartitionState;
 
-/** A replica of a partition, listed by its partition and by its broker. */
+/** The v3 resource for a replica. It appears in the replica lists of both its partition and its broker. */
 @ApiDoc(example = """
     {'kind':'KafkaReplica','metadata':{'self':'/topics/orders/partitions/0/replicas/101',
     'resource_name':'/topic=orders/partition=0/replica=101'},'cluster_id':'c1','topic_name':'orders',

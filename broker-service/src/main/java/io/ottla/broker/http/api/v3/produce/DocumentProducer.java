@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Produces records to one topic and reports the result of each. Blocks; thread-safe. */
+/** Produces records to one topic and reports the result of each record. Calls block. This class is thread-safe. */
 final class DocumentProducer {
   private final RecordGateway records;
   private final String clusterId;

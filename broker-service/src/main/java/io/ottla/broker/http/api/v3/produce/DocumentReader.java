@@ -19,7 +19,9 @@ final class DocumentReader {
   private int from;
   private int to;
 
-  /** @param memory is charged for the buffer of a large object */
+  /**
+   * @param memory the request's memory, which is charged when the buffer grows for a large object
+   */
   DocumentReader(InputStream in, int maxBytes, HeldMemory memory) {
     this.in = in;
     this.maxBytes = maxBytes;
@@ -42,7 +44,7 @@ final class DocumentReader {
       }
     }
     if (buffer[from] != '{') {
-      throw ErrorCode.MALFORMED_BODY.exception("Records are JSON objects, one after the other and not in an array.");
+      throw ErrorCode.MALFORMED_BODY.exception("The body must be a sequence of JSON objects, not an array.");
     }
     int length = length();
     byte[] document = Arrays.copyOfRange(buffer, from, from + length);
@@ -81,7 +83,7 @@ final class DocumentReader {
   private byte at(int index) throws IOException {
     while (from + index >= to) {
       if (!fill()) {
-        throw ErrorCode.MALFORMED_BODY.exception("The last record breaks off.");
+        throw ErrorCode.MALFORMED_BODY.exception("The last record is truncated.");
       }
     }
     return buffer[from + index];

@@ -42,7 +42,10 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Produces records, as a stream or as a batch. Both routes parse their bodies by hand, for speed. */
+/**
+ * The v3 controller that produces records, as a stream or as a batch. For speed, both routes parse their bodies without
+ * data binding.
+ */
 @Tag(name = "Records")
 @RestController
 @RequestMapping(path = "/v3/clusters/{cluster}/topics/{topic}", produces = MediaTypes.JSON)
@@ -54,7 +57,9 @@ public final class ProduceRecordsController {
   private final BodyReader bodies;
   private final RecordStream.Services services;
 
-  /** @param memory the budget for the batches of streams */
+  /**
+   * @param memory the memory budget that is charged for the batches that streams produce
+   */
   ProduceRecordsController(BrokerView view, NodeConfig config, ObjectMapper json, MemoryBudget memory) {
     this.view = view;
     this.limits = config.http();
@@ -92,14 +97,15 @@ public final class ProduceRecordsController {
     InputStream body = chunked ? BodyReader.open(request) : whole(request);
     response.setContentType(MediaTypes.JSON);
     if (chunked && request.getHeader("Expect") == null) {
-      response.flushBuffer(); // the client may wait for this before it sends a record
+      response.flushBuffer(); // the client may wait for the response headers before it sends a record
     }
     new RecordStream(request, response.getOutputStream(), producer(records, topic), check, services, memory)
         .run(new DocumentReader(body, limits.maxBodyBytes(), memory));
   }
 
   /**
-   * A client that sends Content-Length may not read until it has sent the whole body, so reports must not block it.
+   * Reads the whole body before any report is written. A client that sends Content-Length may not read the response
+   * until it has sent the whole body, so writing reports earlier could block.
    */
   private InputStream whole(HttpServletRequest request) throws IOException {
     byte[] body = bodies.readBytes(request);
@@ -125,7 +131,7 @@ public final class ProduceRecordsController {
     for (RecordDocument document : documents) {
       String id = document.id();
       if (id == null || id.isEmpty() || id.length() > MAX_ID || !ids.add(id)) {
-        throw notABatch("Each entry needs an 'id' of its own, a string of 1 to " + MAX_ID + " characters.");
+        throw notABatch("Each entry needs a unique 'id', a string of 1 to " + MAX_ID + " characters.");
       }
     }
     List<RecordReport.Written> successes = new ArrayList<>();
@@ -157,11 +163,11 @@ public final class ProduceRecordsController {
     for (String name = first == null ? null : json.nextFieldName(); name != null; name = json.nextFieldName()) {
       JsonToken token = json.nextToken();
       if (!name.equals("entries") || (token != JsonToken.START_ARRAY && token != JsonToken.VALUE_NULL)) {
-        throw ErrorCode.MALFORMED_BODY.exception("The request body has one member, the array 'entries'.");
+        throw ErrorCode.MALFORMED_BODY.exception("The request body must have exactly one field, the array 'entries'.");
       }
       while (token == JsonToken.START_ARRAY && json.nextToken() != JsonToken.END_ARRAY) {
         if (entries.size() == limits.maxRecords()) {
-          throw notABatch("A batch may hold " + limits.maxRecords() + " entries.");
+          throw notABatch("A batch may contain at most " + limits.maxRecords() + " entries.");
         }
         entries.add(RecordDocument.read(CompactJson.take(json, body), true));
       }

@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The OpenAPI schemas of the bodies that the v3 produce routes parse and write by hand. They are never instantiated.
+ * The OpenAPI schemas of the bodies that the v3 produce routes parse and write without data binding. These types are
+ * never instantiated.
  */
 final class ProduceSchemas {
   private static final String PARTITION = "By default, the key selects the partition, or a random one is used.";

@@ -21,11 +21,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One JSON object of a produce request. An invalid field rejects only this record.
+ * One parsed JSON object of a v3 produce request. An invalid field rejects only this record.
  *
- * @param id the name of a batch entry, or null
- * @param record null if the record is rejected
- * @param refusal null if the record is valid
+ * @param id the id of a batch entry, or null
+ * @param record the record, or null if it is rejected
+ * @param refusal the reason for the rejection, or null if the record is valid
  */
 record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable String valueType,
     @Nullable ProducerRecord record, @Nullable OttlaException refusal) {
@@ -34,7 +34,11 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
 
   private record Part(@Nullable String type, byte @Nullable [] bytes) {}
 
-  /** @throws OttlaException if the text is not JSON */
+  /**
+   * Parses one JSON object. An invalid field results in a rejected document, not in an exception.
+   *
+   * @throws OttlaException if the text is not a JSON object
+   */
   static RecordDocument read(byte[] json, boolean inBatch) {
     Map<String, byte[]> members = members(json);
     byte[] name = inBatch ? members.remove("id") : null;
@@ -108,7 +112,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     String type = given == null || isNull(given) ? "JSON" : String.valueOf(text(given)).toUpperCase(Locale.ROOT);
     if (!members.isEmpty()) {
       throw refused("Unknown field '" + members.keySet().iterator().next()
-          + "': a key or value has 'type' and 'data'; there is no schema registry here.");
+          + "': a key or value has 'type' and 'data'; a schema registry is not supported.");
     }
     if (data == null || isNull(data)) {
       return new Part(type, null);
@@ -117,11 +121,11 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
       case "JSON" -> isKey ? key(data) : data;
       case "STRING" -> string(data);
       case "BINARY" -> binary(data);
-      default -> throw refused("'type' must be JSON, STRING or BINARY; there is no schema registry here.");
+      default -> throw refused("'type' must be JSON, STRING or BINARY; a schema registry is not supported.");
     });
   }
 
-  /** Equal JSON values must give the same key, however they are spelled. */
+  /** Returns the canonical form of a JSON key, so that equal JSON values are the same key however they are written. */
   private static byte[] key(byte[] json) {
     return JsonInput.read(json, parser -> {
       parser.nextToken();

@@ -10,8 +10,11 @@ import org.jspecify.annotations.Nullable;
 /** The result for one produced record. */
 sealed interface RecordReport {
   /**
-   * @param id the name of a batch entry
-   * @param timestamp null if an earlier attempt wrote the record and it has been deleted since
+   * A record that was written.
+   *
+   * @param id the id of a batch entry, or null in a stream
+   * @param timestamp the record's timestamp, or null if an earlier attempt wrote the record and it has since been
+   *     deleted
    */
   @Schema(name = "WrittenRecord")
   record Written(@JsonInclude(NON_NULL) @Nullable String id,

@@ -36,7 +36,9 @@ final class RecordStream {
   /** How often an idle stream checks whether it must end. */
   private static final long CHECK_INTERVAL_MS = 250;
   private static final int MAX_QUEUED_BYTES = 1024 * 1024;
-  /** A queued record is held as text, as its parts and as objects. */
+  /**
+   * The memory of a queued record as a multiple of its JSON length: it is held as text, as its parts and as objects.
+   */
   private static final int COPIES = 4;
   /** The overhead of a record in addition to its text. */
   private static final int OBJECTS_BYTES = 256;
@@ -55,9 +57,11 @@ final class RecordStream {
   record Services(ObjectMapper json, MemoryBudget budget, MonotonicClock clock, int maxRecords) {}
 
   /**
-   * @param document null at the end of the stream
-   * @param bytes its share of the queue's capacity
-   * @param held its share of the request's memory
+   * An entry in the queue between the two threads.
+   *
+   * @param document the parsed record, or null at the end of the stream
+   * @param bytes the entry's share of the queue's capacity
+   * @param held the entry's share of the request's memory
    */
   private record Arrival(@Nullable RecordDocument document, int bytes, long held) {
     static Arrival of(@Nullable RecordDocument document) {
@@ -65,7 +69,9 @@ final class RecordStream {
     }
   }
 
-  /** @param memory is charged for the queued records */
+  /**
+   * @param memory the request's memory, which is charged for the queued records
+   */
   RecordStream(HttpServletRequest request, OutputStream out, DocumentProducer producer, AccessCheck check,
       Services services,
       HeldMemory memory) {
@@ -90,7 +96,10 @@ final class RecordStream {
     }
   }
 
-  /** The reporter must not write to the response after the request has ended. */
+  /**
+   * Waits for the reporter thread to exit, even if interrupted, because the reporter must not write to the response
+   * after the request has ended.
+   */
   private static void await(Thread reporter) {
     boolean interrupted = false;
     while (reporter.isAlive()) {
@@ -179,7 +188,7 @@ final class RecordStream {
       return false;
     }
     if (producer.isStopping()) {
-      write(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; go on at another one.", "refused")));
+      write(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; continue on another broker.", "refused")));
       return false;
     }
     if (services.clock().millis() >= endMs) {

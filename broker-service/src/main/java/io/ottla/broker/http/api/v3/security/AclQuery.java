@@ -23,7 +23,7 @@ final class AclQuery {
   private AclQuery() {
   }
 
-  /** Documents the parameters of an operation. */
+  /** The OpenAPI description of the ACL query parameters. */
   @Retention(RetentionPolicy.RUNTIME)
   @Parameter(in = QUERY, name = "resource_type", description = "A resource type, or `ANY`.", example = "TOPIC",
       schema = @Schema(type = "string",
@@ -50,11 +50,14 @@ final class AclQuery {
         choice(query, "permission", Permission.class));
   }
 
-  /** A deletion must spell out its wildcards, so that a forgotten parameter cannot delete every ACL. */
+  /**
+   * Returns the filter for a delete request. Wildcards must be explicit, so that a forgotten parameter cannot delete
+   * every ACL.
+   */
   static AclFilter toDeleteFilter(Map<String, String> query) {
     for (String name : List.of("resource_type", "pattern_type", "operation", "permission")) {
       if (!query.containsKey(name)) {
-        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' is missing; ANY fits all.");
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' is missing; use ANY to match all values.");
       }
     }
     return toFilter(query);
