@@ -18,11 +18,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request for elections of preferred leaders, or of any replica where a partition has no leader and no replica
- * known to hold everything committed can lead. The latter may lose data, so a topic must be named.
+ * Handles one request for preferred or unclean leader elections. An unclean election chooses any replica if a partition
+ * has no leader and no replica known to hold all committed records can lead. Because this may lose data, an unclean
+ * request must specify a topic.
  */
 final class ElectLeaders {
-  /** Failures listed in one reply. */
+  /** The maximum number of failures listed in one response. */
   private static final int MAX_FAILURES = 1_000;
 
   private final MetadataImage image;
@@ -52,7 +53,7 @@ final class ElectLeaders {
         electOne(found, partition, found.partition(partition)
             .orElseThrow(
                 () -> new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + partition + " of topic '"
-                    + topic + "' does not exist; it has " + found.partitions().size() + ".")));
+                    + topic + "' does not exist; it has " + found.partitions().size() + " partitions.")));
       }
     }
     boolean changes = !entry.records().isEmpty();
@@ -63,8 +64,8 @@ final class ElectLeaders {
   private void electEverywhere() {
     if (type == ElectLeadersRequest.Type.UNCLEAN || partition != null) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, type == ElectLeadersRequest.Type.UNCLEAN
-          ? "An unclean election may lose committed records: name the topic it is for."
-          : "A partition needs its topic's name.");
+          ? "An unclean election may lose committed records: specify the topic."
+          : "A request that specifies a partition must also specify the topic.");
     }
     for (TopicImage each : image.topics()) {
       if (entry.isFull()) {
@@ -114,7 +115,7 @@ final class ElectLeaders {
           PartitionChange.between(each.id(), number, state, result.state(), result.newLeadership()));
     } else {
       fail(each, number, ErrorCode.LEADER_NOT_AVAILABLE,
-          "None of the brokers " + state.replicas() + " that hold it is in service; start one of them.");
+          "None of the brokers " + state.replicas() + " that host the partition is in service; start one of them.");
     }
   }
 
@@ -131,7 +132,7 @@ final class ElectLeaders {
     }
   }
 
-  /** Why the preferred replica cannot lead, with what helps. */
+  /** Returns an error message with a remedy if the preferred replica cannot be elected, or empty if it can. */
   private static Optional<String> obstacle(MetadataImage image, PartitionState state, int preferred) {
     Optional<BrokerRegistration> broker = image.broker(preferred);
     if (!broker.map(BrokerRegistration::active).orElse(false)) {
@@ -140,6 +141,6 @@ final class ElectLeaders {
     }
     return state.isr().contains(preferred)
         ? Optional.empty()
-        : Optional.of("Broker " + preferred + ", the preferred leader, is not in sync yet; try again when it is.");
+        : Optional.of("Broker " + preferred + ", the preferred leader, is not in sync yet; retry when it has joined the ISR.");
   }
 }

@@ -8,56 +8,56 @@ import io.ottla.common.metadata.settings.TopicConfigs;
 import java.util.function.IntPredicate;
 
 /**
- * What an election in one topic may do.
+ * The constraints on leader elections in one topic.
  *
- * @param active brokers that may be elected: registered, unfenced, not shutting down
- * @param unfenced brokers that may stay leader when no other can lead: registered and unfenced
- * @param configuredMinIsr min ISR of the topic, whatever the number of replicas
+ * @param active matches the brokers that can be elected: registered, unfenced and not shutting down
+ * @param unfenced matches the brokers that can remain leader if no other broker can be elected: registered and unfenced
+ * @param configuredMinIsr the topic's min ISR, not capped at the number of replicas
  * @param lastKnownLeaderMayLead whether an unclean election of the last known leader is allowed
  * @param anyReplicaMayLead whether an unclean election of any replica is allowed
  */
 record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredMinIsr, boolean lastKnownLeaderMayLead,
     boolean anyReplicaMayLead) {
 
-  /** The rules in force for a topic's partitions. */
+  /** Returns the rules that result from the topic's effective settings and the current broker states. */
   static ElectionRules of(MetadataImage image, TopicImage topic) {
     return new ElectionRules(image::isActive, id -> isUnfenced(image, id), image.configuredMinIsr(topic),
         lastKnownLeaderMayLead(image, topic), anyReplicaMayLead(image, topic));
   }
 
-  /** Effective min ISR of a partition. */
+  /** Returns the effective min ISR of a partition. */
   int minIsr(PartitionState partition) {
     return Math.min(configuredMinIsr, partition.countedReplicas());
   }
 
-  /** Whether an unclean election is allowed in some case. */
+  /** Returns whether either kind of unclean election is allowed. */
   boolean allowUnclean() {
     return lastKnownLeaderMayLead || anyReplicaMayLead;
   }
 
-  /** The same, for an unclean election on request. */
+  /** Returns a copy that allows unclean elections, for an election that an administrator requested. */
   ElectionRules allowingUnclean() {
     return new ElectionRules(active, unfenced, configuredMinIsr, true, true);
   }
 
-  /** The same, where no unclean election is called for, whatever the settings allow. */
+  /** Returns a copy that forbids unclean elections, regardless of the topic's settings. */
   ElectionRules cleanOnly() {
     return new ElectionRules(active, unfenced, configuredMinIsr, false, false);
   }
 
-  /** The same, with a broker that is just leaving. */
+  /** Returns a copy that treats the given broker as already fenced. */
   ElectionRules without(int brokerId) {
     return new ElectionRules(id -> id != brokerId && active.test(id), id -> id != brokerId && unfenced.test(id),
         configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead);
   }
 
-  /** The same, with a broker that just announced its shutdown: it may stay leader, but not become one. */
+  /** Returns a copy that treats the given broker as shutting down: it can remain leader but cannot be elected. */
   ElectionRules withShuttingDown(int brokerId) {
     return new ElectionRules(id -> id != brokerId && active.test(id), unfenced, configuredMinIsr,
         lastKnownLeaderMayLead, anyReplicaMayLead);
   }
 
-  /** The same, with a broker that is just being unfenced. */
+  /** Returns a copy that treats the given broker as already unfenced and active. */
   ElectionRules with(int brokerId) {
     return new ElectionRules(id -> id == brokerId || active.test(id), id -> id == brokerId || unfenced.test(id),
         configuredMinIsr, lastKnownLeaderMayLead, anyReplicaMayLead);
@@ -72,8 +72,9 @@ record ElectionRules(IntPredicate active, IntPredicate unfenced, int configuredM
   }
 
   /**
-   * Where nothing is set, the durability mode decides: with a mode that forces before it acknowledges, no data need be
-   * lost.
+   * Returns whether the last known leader can be elected uncleanly. If {@code unclean.recovery} is empty, this is
+   * allowed unless the durability mode is {@code sync}. That mode flushes before it acknowledges, so data loss is
+   * avoidable.
    */
   private static boolean lastKnownLeaderMayLead(MetadataImage image, TopicImage topic) {
     String recovery = image.settings(topic).uncleanRecovery();

@@ -5,13 +5,13 @@ import io.ottla.common.metadata.json.MetadataJson;
 import java.util.List;
 
 /**
- * The size of a change that must go into one entry whole (section 2.1).
+ * The size of an atomic change, which must fit into a single log entry.
  *
- * @param records number of records
- * @param bytes encoded size, or a bound of it where that is small enough
+ * @param records the number of records
+ * @param bytes the encoded size, or an upper bound if that bound is already within the limit
  */
 record EntrySize(int records, long bytes) {
-  /** Measures a change; encodes it only when the bound does not settle the question. */
+  /** Measures a change. Encodes the records only if the estimated upper bound exceeds the entry size limit. */
   static EntrySize of(List<MetadataRecord> records) {
     long bound = 0;
     for (MetadataRecord change : records) {
@@ -25,7 +25,7 @@ record EntrySize(int records, long bytes) {
     return records <= MetadataRecord.MAX_PER_ENTRY && bytes <= MetadataRecord.MAX_ENTRY_BYTES;
   }
 
-  /** What it takes and what there is, for messages. */
+  /** Describes this size and the limits, for use in error messages. */
   String describe() {
     return records + " records of " + bytes + " bytes, and one entry holds at most " + MetadataRecord.MAX_PER_ENTRY
         + " records and " + MetadataRecord.MAX_ENTRY_BYTES + " bytes";

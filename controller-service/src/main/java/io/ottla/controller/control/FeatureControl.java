@@ -17,23 +17,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides about the {@link MetadataLevel}. Stateless. */
+/** Validates and generates changes to the cluster's {@link MetadataLevel}. This class is stateless. */
 final class FeatureControl {
   private FeatureControl() {
   }
 
-  /** The levels among a broker's features. */
+  /** Returns the range of metadata levels in a broker's registered features. */
   static FeatureRange levels(Map<String, FeatureRange> features) {
     return features.getOrDefault(MetadataLevel.FEATURE, MetadataLevel.BEFORE_LEVELS);
   }
 
-  /** The highest level that all registered brokers support, and this controller. */
+  /** Returns the highest level that this controller and all registered brokers support. */
   static int newest(MetadataImage image) {
     return image.brokers().values().stream().mapToInt(broker -> levels(broker.features()).max())
         .reduce(MetadataLevel.SUPPORTED.max(), Math::min);
   }
 
-  /** What a new cluster begins with: the newest level, and its first administrator, if one was named. */
+  /**
+   * Returns the bootstrap records of a new cluster: the highest supported level and the initial administrator, if any.
+   */
   static List<MetadataRecord> beginning(MetadataImage image, @Nullable User administrator) {
     int newest = newest(image);
     List<MetadataRecord> records = new ArrayList<>();
@@ -73,13 +75,12 @@ final class FeatureControl {
       FeatureRange levels = node.levels();
       if (levels == null) {
         throw refusal("It is not known whether " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE
-            + " " + wanted + ", since it does not answer. Start it, or remove it from the cluster.");
+            + " " + wanted + ", because it does not respond. Start it, or remove it from the cluster.");
       }
       if (!levels.includes(wanted)) {
         throw refusal("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " " + levels
             + ", not " + wanted
-            + ". Start it with the newer version, once more if controllers were older then, or remove it from the"
-            + " cluster.");
+            + ". Restart it with the newer version (again, if it was upgraded before the controllers), or remove it from the cluster.");
       }
     }
   }

@@ -7,22 +7,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A registered broker shows that it lives.
+ * The heartbeat of a registered broker.
  *
- * @param brokerId node id
- * @param brokerEpoch epoch of its registration
- * @param appliedMetadataIndex index of the last entry it has applied, not merely received
- * @param wantFence it asks to be or stay fenced
- * @param wantShutdown it asks for a controlled shutdown
- * @param offlineDirectoryIds directories that failed
- * @param lostReplicas replicas whose log cannot be used any more
- * @param locations replicas that are in another directory than the metadata says
- * @param clockMs what its wall clock says, if it says so
+ * @param appliedMetadataIndex the index of the last entry that the broker has applied, not merely received
+ * @param wantFence whether the broker wants to be fenced or to stay fenced
+ * @param wantShutdown whether the broker requests a controlled shutdown
+ * @param offlineDirectoryIds the log directories that have failed
+ * @param lostReplicas the replicas whose logs are no longer usable
+ * @param locations the replicas whose actual log directory differs from the metadata
+ * @param clockMs the broker's wall-clock time, or null if the broker did not report it
  */
 public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetadataIndex, boolean wantFence,
     boolean wantShutdown, List<UUID> offlineDirectoryIds, List<Lost> lostReplicas, List<Location> locations,
     @Nullable Long clockMs) {
-  /** Copies the lists. */
   public HeartbeatCommand {
     offlineDirectoryIds = List.copyOf(offlineDirectoryIds);
     lostReplicas = List.copyOf(lostReplicas);
@@ -30,26 +27,26 @@ public record HeartbeatCommand(int brokerId, long brokerEpoch, long appliedMetad
   }
 
   /**
-   * A replica without a log.
+   * A replica whose log has been lost.
    *
-   * @param leaderEpoch newest leader epoch the broker knew of while the replica had no log; in a later one it may have
-   *     one again
+   * @param leaderEpoch the latest leader epoch that the broker knew while the log was missing; in a later epoch, the
+   *     replica may have a log again
    */
   public record Lost(TopicIdPartition id, int leaderEpoch) {}
 
-  /** A replica and the directory it is in. */
+  /** A replica and the log directory that holds it. */
   public record Location(TopicIdPartition id, UUID directoryId) {}
 
   /**
-   * The reply.
+   * The response to a heartbeat.
    *
    * @param fenced whether the broker is fenced
-   * @param shouldShutdown whether a controlled shutdown may now end the process
-   * @param caughtUp whether the broker has applied its own registration
-   * @param clocks what the clocks of most brokers say, null while too few have said it
+   * @param shouldShutdown whether the controlled shutdown is complete, so the broker may exit
+   * @param caughtUp whether the broker has applied the metadata log up to its own registration
+   * @param clocks the median of the brokers' wall clocks, or null if too few brokers have reported their time
    */
   public record Acknowledged(boolean fenced, boolean shouldShutdown, boolean caughtUp, @Nullable TimeInterval clocks) {
-    /** Before the clocks are compared. */
+    /** Creates a response without {@code clocks}, which is filled in later. */
     public Acknowledged(boolean fenced, boolean shouldShutdown, boolean caughtUp) {
       this(fenced, shouldShutdown, caughtUp, null);
     }

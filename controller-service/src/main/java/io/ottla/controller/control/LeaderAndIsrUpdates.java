@@ -16,9 +16,10 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Partition changes after a broker came, went or lost logs. Pure. What does not fit the entry is left out; since every
- * change removes its own cause, the same call on the image with the entry applied gives the next changes, also on
- * another controller. Topics that are not concerned cost next to nothing.
+ * Generates the leader and ISR changes that are needed when a broker joins, leaves or loses logs. The methods depend
+ * only on their arguments. Changes that do not fit into the entry are dropped. Each change removes the condition that
+ * caused it, so repeating the call after the entry is applied yields the remaining changes, even on another controller.
+ * Unaffected topics are skipped at almost no cost.
  */
 final class LeaderAndIsrUpdates {
   private final MetadataImage image;
@@ -29,14 +30,14 @@ final class LeaderAndIsrUpdates {
     this.entry = entry;
   }
 
-  /** How a broker has stopped. */
+  /** Whether a broker's logs survived its shutdown intact. */
   enum Shutdown {
     /**
-     * It stops, or restarted with a log that holds everything it confirmed: ISR membership turns into ELR membership as
-     * usual.
+     * The broker is stopping, or has restarted with every record that it acknowledged. When it leaves an ISR, it joins
+     * the ELR by the usual rules.
      */
     CLEAN,
-    /** Its log may lack confirmed data: it leaves ISRs and ELRs. */
+    /** The broker's logs may lack acknowledged records, so it is removed from both the ISRs and the ELRs. */
     UNCLEAN;
 
     private Set<Integer> uncleanReplicas(int brokerId) {
@@ -48,7 +49,7 @@ final class LeaderAndIsrUpdates {
     }
   }
 
-  /** Looks at one partition. */
+  /** The callback of {@link #scan}, called once per partition. */
   private interface Visitor {
     void visit(TopicImage topic, int number, PartitionState state, ElectionRules rules);
   }
@@ -68,8 +69,8 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * The broker leaves every ISR; leaderships move where they can, and before anything else, since those partitions
-   * stand still.
+   * Removes a broker from every ISR and elects new leaders where possible. Partitions that the broker leads are handled
+   * first, because they are unavailable until they have a new leader.
    */
   static void brokerFenced(MetadataImage image, int brokerId, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
@@ -86,11 +87,14 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * The logs of these replicas of the broker are gone, so they leave ISRs and ELRs. A new leader epoch begins even if
-   * the leader stays: what such a replica reported of its log before, and ISR changes proposed because of it, are void
-   * from then on, however late they arrive. That concerns a replica outside ISR and ELR too. A report made in an epoch
-   * that is over is void itself: since then the replica may have been begun anew and let in again, and if not, it will
-   * be reported again. Does not look at any other partition.
+   * Removes a broker from the ISR and ELR of the partitions whose logs it has lost. No other partitions are scanned.
+   *
+   * <p>The leader epoch is incremented even if the leader stays the same, and even if the replica is in neither the ISR
+   * nor the ELR. This invalidates the replica's earlier reports about its log, and any ISR proposals based on them,
+   * however late they arrive.
+   *
+   * <p>A loss reported in an earlier leader epoch is ignored. Since then, the replica may have been re-created and
+   * rejoined the ISR; if not, the broker will report the loss again.
    */
   static void logsLost(MetadataImage image, int brokerId, List<HeartbeatCommand.Lost> lost, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
@@ -108,8 +112,8 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * Everything the broker had in these directories is gone; new logs come into the one that is left, or the broker
-   * chooses.
+   * Treats all of a broker's replicas in the failed directories as lost. Their new logs are assigned to the remaining
+   * directory if there is exactly one; otherwise the choice is left to the broker.
    */
   static void directoriesLost(MetadataImage image, int brokerId, List<UUID> directories, List<UUID> left,
       BoundedEntry entry) {
@@ -130,7 +134,7 @@ final class LeaderAndIsrUpdates {
     offer(topic, number, state, new ElectionResult(after, true, result.unclean()));
   }
 
-  /** The broker has put this replica into one of its directories. */
+  /** Records the log directory that a broker has chosen for a replica. */
   static void directoryAssigned(MetadataImage image, int brokerId, HeartbeatCommand.Location location,
       BoundedEntry entry) {
     TopicIdPartition id = location.id();
@@ -154,8 +158,9 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * A broker registers again: it leaves ISRs (and ELRs when unclean) as in fencing, and replicas whose directory is
-   * gone move to the directory the broker has now. With an empty log it is not the last known leader any more.
+   * Generates the changes for a broker that registers again. The broker leaves the ISRs as if fenced, and also the ELRs
+   * after an unclean shutdown. A replica whose directory no longer exists is assigned to the broker's current
+   * directory, and ceases to be the last known leader because its log is empty.
    */
   static void brokerRegistered(MetadataImage image, int brokerId, Shutdown departure, List<UUID> directoryIds,
       BoundedEntry entry) {
@@ -191,8 +196,8 @@ final class LeaderAndIsrUpdates {
   }
 
   /**
-   * The broker, about to shut down, leaves every ISR in which another active member stays, and its leaderships with
-   * them.
+   * Removes a broker in controlled shutdown from every ISR that has another active member, and transfers the leadership
+   * of those partitions.
    */
   static void controlledShutdown(MetadataImage image, int brokerId, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
@@ -212,7 +217,7 @@ final class LeaderAndIsrUpdates {
     return false;
   }
 
-  /** Leaderless partitions the broker can lead once it is unfenced. */
+  /** Elects leaders for the leaderless partitions that a broker can lead once it is unfenced. */
   static void brokerUnfenced(MetadataImage image, int brokerId, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
     updates.scan(shares -> shares.leaderless() > 0 && shares.of(brokerId).replicas() > 0,
@@ -223,7 +228,10 @@ final class LeaderAndIsrUpdates {
         });
   }
 
-  /** Elections that are due by the image alone: no leader although a replica could lead, or a leader that may not. */
+  /**
+   * Runs the elections that the image alone shows to be needed: for partitions that have no leader although a replica
+   * could lead, and for partitions whose leader is not active.
+   */
   static void dueElections(MetadataImage image, BoundedEntry entry) {
     LeaderAndIsrUpdates updates = new LeaderAndIsrUpdates(image, entry);
     List<Integer> inactive = image.brokers().values().stream().filter(broker -> !broker.active())

@@ -7,23 +7,26 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Elects a partition's leader after its ISR or the set of active brokers changed, and maintains the ELR: replicas
- * outside the ISR that still hold everything committed. Pure.
+ * Elects a partition's leader after its ISR or the set of active brokers has changed, like Kafka's
+ * {@code PartitionChangeBuilder}. It also maintains the ELR: the replicas outside the ISR that still hold all committed
+ * records. All methods are pure functions.
  */
 final class LeaderElection {
   private LeaderElection() {
   }
 
   /**
-   * The outcome for one partition; epochs are those of the old state, since applying raises them.
+   * The result of an election in one partition.
    *
-   * @param state the partition afterwards
-   * @param newLeadership whether a leadership starts or ends, so that the leader epoch must rise
-   * @param unclean whether committed data may be lost by this election
+   * @param state the new state; it keeps the old epochs, because applying the change increments them
+   * @param newLeadership whether a leadership starts or ends, so that the leader epoch must be incremented
+   * @param unclean whether this election may lose committed records
    */
   record ElectionResult(PartitionState state, boolean newLeadership, boolean unclean) {}
 
-  /** Whether an election in an unchanged ISR could find a leader for a partition without one; cheap, for scans. */
+  /**
+   * Returns whether an election could find a leader for a leaderless partition. This is a cheap pre-check for scans.
+   */
   static boolean mayFindLeader(PartitionState leaderless, ElectionRules rules) {
     return anyActive(leaderless.isr(), rules) || (leaderless.isr().isEmpty()
         && (anyActive(leaderless.elr(), rules) || (rules.allowUnclean() && anyActive(leaderless.replicas(), rules))));
@@ -38,18 +41,18 @@ final class LeaderElection {
     return false;
   }
 
-  /** Elects in an unchanged ISR. */
+  /** Elects a leader, starting from the partition's current ISR. */
   static ElectionResult elect(PartitionState old, ElectionRules rules) {
     return elect(old, old.isr(), Set.of(), rules);
   }
 
   /**
-   * Gives a partition a new ISR, maintains the ELR, and elects.
+   * Sets a partition's ISR, updates its ELR, and elects a leader.
    *
-   * @param old the partition so far
-   * @param newIsr ISR from now on, in any order
-   * @param uncleanReplicas replicas whose log may lack committed data, so that they leave the ELR too
-   * @param rules what the election may do
+   * @param old the current state
+   * @param newIsr the new ISR, in any order
+   * @param uncleanReplicas the replicas whose logs may lack committed records, which are also removed from the ELR
+   * @param rules the constraints on the election
    */
   static ElectionResult elect(PartitionState old, List<Integer> newIsr, Set<Integer> uncleanReplicas,
       ElectionRules rules) {
@@ -70,7 +73,8 @@ final class LeaderElection {
   }
 
   /**
-   * Below min ISR nothing commits, so replicas that were in the ISR when it fell below still hold everything committed.
+   * Sets the ISR and updates the ELR. No record is committed while the ISR is below min ISR, so the replicas that were
+   * in the ISR when it fell below that size still hold all committed records.
    */
   private static PartitionState withIsr(PartitionState old, List<Integer> isr, Set<Integer> uncleanReplicas,
       int minIsr) {
@@ -88,7 +92,7 @@ final class LeaderElection {
     return state(old, isr, elr, lastKnownLeader, PartitionState.NO_LEADER, old.leaderRecoveryState());
   }
 
-  /** A leader that shuts down keeps leading when no other ISR member can take over. */
+  /** Chooses a leader from the ISR. A leader that is shutting down stays leader if no other member can take over. */
   private static int leaderFromIsr(PartitionState partition, int oldLeader, ElectionRules rules) {
     boolean oldLeaderInSync = oldLeader != PartitionState.NO_LEADER && partition.isr().contains(oldLeader);
     if (oldLeaderInSync && rules.active().test(oldLeader)) {
@@ -122,7 +126,7 @@ final class LeaderElection {
     return PartitionState.NO_LEADER;
   }
 
-  /** The eligible replica becomes the only ISR member, which is an ISR change of its own. */
+  /** Makes a replica from the ELR the leader and only ISR member, and updates the ELR for that ISR change. */
   private static PartitionState soleMember(PartitionState partition, int leader, int minIsr) {
     PartitionState alone = withIsr(partition, List.of(leader), Set.of(), minIsr);
     return withLeader(alone, leader, alone.leaderRecoveryState());

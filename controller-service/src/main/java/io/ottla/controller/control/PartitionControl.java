@@ -19,11 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides about ISR changes proposed by partition leaders. A proposal of the ISR in force is accepted and written like
- * any other: it raises the partition epoch, which voids every earlier proposal still under way, and that is how a
- * leader gets certainty after an attempt without an answer. Pure; the cost does not depend on how many partitions there
- * are. Of a request for more than a {@link BoundedEntry} the first proposals are decided and the others refused as
- * BUSY.
+ * Validates the ISR changes that partition leaders propose, and generates their records. This class is stateless, and
+ * its cost is independent of the number of partitions in the cluster. If a request does not fit into a
+ * {@link BoundedEntry}, the excess proposals are rejected with BUSY.
+ *
+ * <p>A proposal that equals the current ISR is accepted and written like any other. It increments the partition epoch,
+ * which invalidates every earlier proposal that is still in flight. A leader uses this to resolve a proposal for which
+ * it received no response.
  */
 final class PartitionControl {
   private final int maxEntryRecords;
@@ -74,15 +76,18 @@ final class PartitionControl {
   }
 
   private static Answer leftOut(MetadataImage image, Proposal proposal) {
-    return refused(image, proposal, ErrorCode.BUSY, "More partitions than go into one entry; ask again for this one.");
+    return refused(image, proposal, ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
   }
 
-  /** A leader that is shutting down and lets another in hands its leadership over by that, which the reply says. */
+  /**
+   * Returns the result of an accepted proposal. If a leader that is shutting down adds another ISR member, leadership
+   * moves to that member, and the result is NEW_LEADER_ELECTED.
+   */
   private static Answer accepted(MetadataImage image, Proposal proposal, PartitionState current,
       ElectionResult result) {
     boolean moved = result.newLeadership();
     return new Answer(proposal.id(), moved ? ErrorCode.NEW_LEADER_ELECTED : null,
-        moved ? "Accepted; broker " + result.state().leader() + " leads from now on." : null,
+        moved ? "Accepted; broker " + result.state().leader() + " is the new leader." : null,
         current.leaderEpoch() + (moved ? 1 : 0), current.partitionEpoch() + 1, image.index() + 1);
   }
 
@@ -95,23 +100,25 @@ final class PartitionControl {
     return LeaderElection.elect(based, newIsr, Set.of(), ElectionRules.of(image, topic));
   }
 
-  /** First the epochs, then the sender, then the proposed members. */
+  /**
+   * Returns a rejection if the proposal is invalid. Checks the epochs and the sender first, then the proposed members.
+   */
   private static Optional<Answer> refuse(MetadataImage image, int senderId, Proposal proposal,
       PartitionState current) {
     if (proposal.leaderEpoch() > current.leaderEpoch() || proposal.partitionEpoch() > current.partitionEpoch()) {
-      return refusal(image, proposal, ErrorCode.NOT_CONTROLLER, "The proposal knows more than this controller.");
+      return refusal(image, proposal, ErrorCode.NOT_CONTROLLER, "The ISR change for " + proposal.id() + " has leader epoch " + proposal.leaderEpoch() + " and partition epoch " + proposal.partitionEpoch() + ", but this controller has " + current.leaderEpoch() + " and " + current.partitionEpoch() + ". It may no longer be the active controller.");
     }
     if (proposal.leaderEpoch() < current.leaderEpoch()) {
       return refusal(image, proposal, ErrorCode.FENCED_LEADER_EPOCH,
-          "Leader epoch " + proposal.leaderEpoch() + " ended, the current one is " + current.leaderEpoch() + ".");
+          "Leader epoch " + proposal.leaderEpoch() + " is stale; the current leader epoch is " + current.leaderEpoch() + ".");
     }
     if (senderId != current.leader()) {
       return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
-          "Broker " + senderId + " does not lead the partition, broker " + current.leader() + " does.");
+          "Broker " + senderId + " is not the partition's leader; the leader is broker " + current.leader() + ".");
     }
     if (proposal.partitionEpoch() < current.partitionEpoch()) {
       return refusal(image, proposal, ErrorCode.INVALID_UPDATE_VERSION, "Partition epoch " + proposal.partitionEpoch()
-          + " is over, the current one is " + current.partitionEpoch() + ".");
+          + " is stale; the current partition epoch is " + current.partitionEpoch() + ".");
     }
     return refuseMembers(image, senderId, proposal, current);
   }
@@ -123,23 +130,26 @@ final class PartitionControl {
         && new HashSet<>(newIsr).size() == newIsr.size();
     if (!wellFormed) {
       return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
-          "ISR " + newIsr + " is not a set of replicas " + current.replicas() + " with leader " + senderId + ".");
+          "ISR " + newIsr + " must be a duplicate-free subset of replicas " + current.replicas() + " that includes leader " + senderId + ".");
     }
     boolean recovering = proposal.leaderRecoveryState() == LeaderRecoveryState.RECOVERING;
     if (recovering && (newIsr.size() > 1 || current.leaderRecoveryState() == LeaderRecoveryState.RECOVERED)) {
       return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
-          "A recovering leader is alone in its ISR, and only an unclean election makes one.");
+          "A recovering leader must be the only ISR member, and only an unclean election can start a recovery.");
     }
     for (Member member : proposal.newIsr()) {
       if (!eligible(image, member, senderId)) {
-        return refusal(image, proposal, ErrorCode.INELIGIBLE_REPLICA, "Broker " + member.brokerId() + " of epoch "
-            + member.brokerEpoch() + " is fenced, shutting down, or registered anew.");
+        return refusal(image, proposal, ErrorCode.INELIGIBLE_REPLICA, "Broker " + member.brokerId() + " with epoch "
+            + member.brokerEpoch() + " is fenced, shutting down, or has re-registered.");
       }
     }
     return Optional.empty();
   }
 
-  /** A leader that is shutting down may still let others in, since one of them can then take over its leadership. */
+  /**
+   * Returns whether a broker may be in the ISR. The sender is eligible even while it is shutting down, so that it can
+   * add a member that then takes over its leadership.
+   */
   private static boolean eligible(MetadataImage image, Member member, int senderId) {
     BrokerRegistration broker = image.brokers().get(member.brokerId());
     return broker != null && broker.brokerEpoch() == member.brokerEpoch() && !broker.fenced()

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the active controller does by itself. Every task follows from the image and the sessions, and is due until its
- * records are in the log. Large ones take several entries, with a pause after each, so that the thread gets back to the
- * quorum's heartbeats. One thread.
+ * The active controller's background tasks. Each task is derived from the image and the broker sessions, and remains
+ * due until its records have been appended. A large task takes several entries, with a pause after each so that the
+ * thread can send Raft heartbeats. This class is not thread-safe.
  */
 final class PeriodicTasks {
-  /** An entry of so many records is followed by a pause. */
+  /** An entry with at least this many records is followed by a pause. */
   private static final int LARGE_ENTRY_RECORDS = 500;
-  /** Long enough for the caller to do other work, shorter than a tick. */
+  /** Long enough for the caller to do other work, but shorter than a tick. */
   private static final long REST_MS = 5;
 
   private final ControlSettings settings;
@@ -28,7 +28,7 @@ final class PeriodicTasks {
   private final BrokerControl brokers;
   private final int maxEntryRecords;
   private final ReassignmentTasks replicas;
-  /** The index of an image that has all settings; settings are looked for anew only in a newer one. */
+  /** The index of the last image that had all cluster settings. The check is repeated only for a newer image. */
   private long configsCompleteAt = -1;
   private boolean electionsDue = true;
   private long lastBalanceMs;
@@ -46,7 +46,7 @@ final class PeriodicTasks {
     this.restUntilMs = nowMs;
   }
 
-  /** The next entry that is due, empty when there is none or during a pause. */
+  /** Returns the records of the next task that is due, or empty if no task is due or a pause is in progress. */
   Optional<List<MetadataRecord>> next(MetadataImage image, long nowMs) {
     sessions.look(nowMs);
     if (nowMs < restUntilMs) {
@@ -57,12 +57,15 @@ final class PeriodicTasks {
         .or(() -> balance(image, nowMs));
   }
 
-  /** A broker was unfenced, or settings changed: leaderless partitions may have found their leader. */
+  /**
+   * Schedules an election scan, because an unfenced broker or a changed setting may give leaderless partitions a
+   * leader.
+   */
   void electionsMayBeDue() {
     electionsDue = true;
   }
 
-  /** An entry of any origin is in the log. */
+  /** Notifies the tasks that an entry has been appended, whatever its origin. */
   void appended(MetadataDelta delta, List<MetadataRecord> records, long nowMs) {
     replicas.appended(delta);
     if (records.size() >= LARGE_ENTRY_RECORDS) {
@@ -74,7 +77,10 @@ final class PeriodicTasks {
     }
   }
 
-  /** Settings that the cluster does not have yet, or has with an unusable value. A cluster without any is new. */
+  /**
+   * Returns the records for cluster settings that are missing or have an invalid value. A cluster without any settings
+   * is new and also gets its bootstrap records.
+   */
   private Optional<List<MetadataRecord>> missingConfigs(MetadataImage image) {
     if (image.index() == configsCompleteAt) {
       return Optional.empty();
@@ -98,7 +104,10 @@ final class PeriodicTasks {
     return TopicConfigs.keyOfDefault(key).flatMap(known -> known.problem(value)).isEmpty();
   }
 
-  /** One broker at a time, each against the image after the one before. */
+  /**
+   * Returns the records that fence one broker with an expired session. Brokers are fenced one at a time, so that each
+   * decision sees the result of the previous one.
+   */
   private Optional<List<MetadataRecord>> fencing(MetadataImage image, long nowMs) {
     for (BrokerRegistration broker : image.brokers().values()) {
       if (!broker.fenced() && !sessions.isLive(broker.brokerId(), nowMs)) {
@@ -108,7 +117,7 @@ final class PeriodicTasks {
     return Optional.empty();
   }
 
-  /** Looked for again after each entry, which also covers one that was not appended. */
+  /** Returns the elections that are due. The scan repeats until it finds none, which also covers a failed append. */
   private Optional<List<MetadataRecord>> elections(MetadataImage image) {
     if (!electionsDue) {
       return Optional.empty();

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
-/** Moves leaderships back to the preferred replicas when too many are elsewhere, as after restarts. Pure. */
+/**
+ * Automatic leader rebalancing: moves leaderships back to the preferred replicas when the imbalance exceeds a
+ * threshold, for example after restarts. This class is stateless.
+ */
 final class PreferredLeaderBalancer {
   private static final int MAX_MOVES = 1_000;
 
@@ -21,11 +24,10 @@ final class PreferredLeaderBalancer {
   }
 
   /**
-   * The moves due now.
+   * Returns the preferred leader elections that are due.
    *
-   * @param image the image to decide from
-   * @param imbalancePercent share of a broker's preferred leaderships that may be elsewhere
-   * @param settled brokers unfenced for long enough to lead again
+   * @param imbalancePercent the percentage of a broker's preferred partitions that other brokers may lead
+   * @param settled matches the brokers that have been unfenced for long enough to get their leaderships back
    */
   static List<MetadataRecord> moves(MetadataImage image, int imbalancePercent, IntPredicate settled) {
     Set<Integer> due = dueBrokers(image, imbalancePercent);
@@ -41,7 +43,7 @@ final class PreferredLeaderBalancer {
     return moves;
   }
 
-  /** Brokers that lack more than the allowed share of their preferred leaderships. */
+  /** Returns the brokers whose leader imbalance exceeds the allowed percentage. */
   private static Set<Integer> dueBrokers(MetadataImage image, int imbalancePercent) {
     Map<Integer, Balance> balances = new HashMap<>();
     for (TopicImage topic : image.topics()) {

@@ -9,11 +9,12 @@ import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import java.util.List;
 
 /**
- * Gives out blocks of producer ids. The next free id is part of the metadata, and the block is told only once the entry
- * that moves it on is committed: whatever fails in between, ids may stay unused, and none is given twice. Stateless.
+ * Allocates blocks of producer ids. The next free id is stored in the metadata, and a broker receives its block only
+ * after the entry that advances that id is committed. A failure may therefore waste ids, but no id is allocated twice.
+ * This class is stateless.
  */
 final class ProducerIdControl {
-  /** Ids in a block. */
+  /** The number of ids in a block. */
   static final int BLOCK = 1_000;
 
   private ProducerIdControl() {

@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Begins or cancels reassignments of partitions to other brokers. Each partition is decided on its own. */
+/**
+ * Handles requests to start or cancel partition reassignments. Each partition is accepted or rejected independently.
+ */
 final class ReassignPartitions {
   private ReassignPartitions() {
   }
@@ -46,7 +48,7 @@ final class ReassignPartitions {
       judgement.get().ifPresent(change -> {
         entry.offer(change);
         if (entry.isFull()) {
-          throw new OttlaException(ErrorCode.BUSY, "More partitions than go into one entry; ask again for this one.");
+          throw new OttlaException(ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
         }
       });
       return new Answer(target.topic(), target.partition(), null, null);
@@ -59,7 +61,7 @@ final class ReassignPartitions {
     TopicImage topic = TopicControl.require(image, target.topic());
     PartitionState state = topic.partition(target.partition())
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + target.partition()
-            + " of topic '" + target.topic() + "' does not exist; it has " + topic.partitions().size() + "."));
+            + " of topic '" + target.topic() + "' does not exist; it has " + topic.partitions().size() + " partitions."));
     Reassignment reassignment = new Reassignment(state, ElectionRules.of(image, topic));
     List<Integer> replicas = target.replicas();
     if (replicas == null) {
@@ -72,10 +74,13 @@ final class ReassignPartitions {
     counts.add(List.of(replicas.stream().filter(id -> !state.replicas().contains(id)).toList()),
         ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     return start(image, topic, target.partition(), state, replicas).map(Optional::of)
-        .orElseThrow(() -> unsafe(target, state, "Wait until replicas that stay are in sync."));
+        .orElseThrow(() -> unsafe(target, state, "Wait until the remaining replicas are in sync."));
   }
 
-  /** The change that begins it; empty when that would drop the only replicas that hold everything committed. */
+  /**
+   * Returns the change that starts a reassignment, or empty if it would remove the only replicas that hold all
+   * committed records.
+   */
   static Optional<PartitionChange> start(MetadataImage image, TopicImage topic, int number, PartitionState state,
       List<Integer> replicas) {
     return new Reassignment(state, ElectionRules.of(image, topic)).begun(replicas,
@@ -90,12 +95,12 @@ final class ReassignPartitions {
           "Partition " + target.partition() + " of topic '" + target.topic() + "' is not being reassigned.");
     }
     return reassignment.cancelled()
-        .orElseThrow(() -> unsafe(target, state, "Wait until other replicas are in sync, or let it complete."));
+        .orElseThrow(() -> unsafe(target, state, "Wait until other replicas are in sync, or let the reassignment complete."));
   }
 
   private static OttlaException unsafe(Target target, PartitionState state, String remedy) {
     return new OttlaException(ErrorCode.WOULD_LOSE_DATA,
-        "Only brokers that would be removed now are known to hold everything in partition " + target.partition()
+        "The change would remove the only brokers known to hold all committed records of partition " + target.partition()
             + " of topic '" + target.topic() + "' (in sync: " + state.isr() + ", being added: " + state.adding() + "). "
             + remedy);
   }
@@ -103,16 +108,16 @@ final class ReassignPartitions {
   private static void check(MetadataImage image, List<Integer> replicas) {
     if (replicas.isEmpty() || new HashSet<>(replicas).size() != replicas.size()) {
       throw new OttlaException(ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-          "Replicas " + replicas + " must name at least one broker, and none twice.");
+          "Replicas " + replicas + " must contain at least one broker and no duplicates.");
     }
     for (int id : replicas) {
       if (image.broker(id).isEmpty()) {
         throw new OttlaException(ErrorCode.INVALID_REPLICA_ASSIGNMENT, "Broker " + id
-            + " is not registered; registered are " + image.brokers().keySet() + ".");
+            + " is not registered; the registered brokers are " + image.brokers().keySet() + ".");
       }
       if (image.isDecommissioning(id)) {
         throw new OttlaException(ErrorCode.INVALID_REPLICA_ASSIGNMENT, "Broker " + id
-            + " is being decommissioned; name another, or cancel that first.");
+            + " is being decommissioned; choose another broker, or cancel the decommissioning first.");
       }
     }
   }

@@ -12,11 +12,13 @@ import java.util.UUID;
 import java.util.function.IntFunction;
 
 /**
- * What changing the replicas of a partition does to its state. While it runs, the replicas are those of the target in
- * its order and then those to be removed; the original ones are those not being added. Pure.
+ * The state transitions of a partition reassignment: start, completion and cancellation. All methods are pure
+ * functions. During a reassignment, the replica list is the target replicas in order, followed by the replicas being
+ * removed. The original replicas are all those that are not being added.
  *
- * <p> A replica may only go when those that stay are known to hold everything committed: an ISR member does, and below
- * min ISR an ELR member does. Removing one begins a new leadership, so that nothing it still says about itself counts.
+ * <p>A replica is removed only if a remaining replica is known to hold all committed records, which is true of an ISR
+ * member and, below min ISR, of an ELR member. Removing a replica increments the leader epoch, so that its in-flight
+ * requests are ignored.
  */
 final class Reassignment {
   private final PartitionState state;
@@ -28,8 +30,8 @@ final class Reassignment {
   }
 
   /**
-   * The state once the running reassignment is complete: the ISR contains all that is added, and enough of those that
-   * stay. Empty while it may not be completed.
+   * Returns the state after completing the reassignment, or empty if it cannot be completed yet. Completion requires
+   * that the ISR contains all added replicas and enough target replicas to meet min ISR.
    */
   Optional<ElectionResult> completed() {
     List<Integer> target = state.target();
@@ -43,12 +45,12 @@ final class Reassignment {
   }
 
   /**
-   * Begins a reassignment, replacing the one that is under way, which counts from the original replicas. Complete at
-   * once when there is nothing to wait for.
+   * Returns the state after starting a reassignment. It replaces any reassignment in progress and is computed relative
+   * to the original replicas. If no replica needs to catch up, the reassignment completes immediately.
    *
-   * @param target new replicas, the preferred leader first
-   * @param directories where a broker keeps a new replica
-   * @return empty when that would drop the only replicas that hold everything committed
+   * @param target the new replicas, preferred leader first
+   * @param directories returns the log directory for a new replica on the given broker
+   * @return empty if the change would remove the only replicas that hold all committed records
    */
   Optional<ElectionResult> begun(List<Integer> target, IntFunction<UUID> directories) {
     List<Integer> original = state.original();
@@ -66,7 +68,10 @@ final class Reassignment {
         .map(complete -> new ElectionResult(complete.state(), true, false)).orElse(begun));
   }
 
-  /** Back to the original replicas; empty when that would drop the only replicas that hold everything committed. */
+  /**
+   * Returns the state after reverting to the original replicas, or empty if that would remove the only replicas that
+   * hold all committed records.
+   */
   Optional<ElectionResult> cancelled() {
     List<Integer> original = state.original();
     return dropped(original, List.of(), List.of(), directories(original));
@@ -88,7 +93,7 @@ final class Reassignment {
     return reduced(replicas, adding, removing, directories(replicas));
   }
 
-  /** The same partition with other replicas; removed ones leave ISR, ELR and leadership. */
+  /** Returns the state with a new replica list. Removed replicas leave the ISR and the ELR, and lose the leadership. */
   private ElectionResult reduced(List<Integer> replicas, List<Integer> adding, List<Integer> removing,
       List<UUID> directories) {
     boolean leaderStays = replicas.contains(state.leader());

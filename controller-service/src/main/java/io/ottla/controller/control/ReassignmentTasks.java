@@ -9,9 +9,9 @@ import io.ottla.common.metadata.TopicImage;
 import java.util.List;
 
 /**
- * What the active controller does about replicas that move: completes reassignments, and moves replicas away from
- * brokers that are being decommissioned. Both are looked for only after activation, and after entries that could have
- * made one due. One thread.
+ * The active controller's background tasks for reassignments: completing them, and starting new ones to drain brokers
+ * that are being decommissioned. Each task scans the image only after activation, or after an entry that could have
+ * created work for it. This class is not thread-safe.
  */
 final class ReassignmentTasks {
   private final int maxEntryRecords;
@@ -22,7 +22,7 @@ final class ReassignmentTasks {
     this.maxEntryRecords = maxEntryRecords;
   }
 
-  /** An entry is in the log. */
+  /** Schedules new scans if the appended entry may have created work. */
   void appended(MetadataDelta delta) {
     if (delta.isEmpty()) {
       return;
@@ -33,7 +33,10 @@ final class ReassignmentTasks {
         || delta.changedPartitions().values().stream().anyMatch(PartitionState::reassigning);
   }
 
-  /** Reassignments that can be completed now, as many as fit an entry; looked for again after each entry. */
+  /**
+   * Returns the records that complete finished reassignments, up to one entry's worth. The scan repeats until it finds
+   * none.
+   */
   List<MetadataRecord> completions(MetadataImage image) {
     if (!completionsMayBeDue) {
       return List.of();
@@ -61,7 +64,7 @@ final class ReassignmentTasks {
     }
   }
 
-  /** What is due for brokers being decommissioned. */
+  /** Returns the records of the next decommissioning step, if one is due. */
   List<MetadataRecord> drain(MetadataImage image) {
     if (!drainMayBeDue) {
       return List.of();

@@ -9,26 +9,25 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker process asks to be registered.
+ * The registration request of a broker process.
  *
- * @param clusterId the cluster its directories belong to, null on unused ones
- * @param brokerId node id
- * @param incarnationId random per process start
- * @param directoryIds ids of its log directories
- * @param endpoints addresses to publish
- * @param rack rack, or null
- * @param features feature levels it supports
- * @param previousBrokerEpoch last epoch its directories belonged to, -1 for none
- * @param restartClass what it can prove about its logs
- * @param durability its durability mode, which must be the cluster's
+ * @param clusterId the cluster that the broker's log directories belong to, or null if they have never been used
+ * @param incarnationId a random id generated at each process start
+ * @param directoryIds the ids of the log directories
+ * @param endpoints the advertised listeners
+ * @param rack the rack, or null
+ * @param features the feature levels that the broker supports
+ * @param previousBrokerEpoch the last broker epoch in which the directories were used, or -1 for none
+ * @param restartClass the guarantee that the broker can give about its logs after the restart
+ * @param durability the broker's durability mode, which must equal the cluster's
  */
 public record RegisterBrokerCommand(@Nullable String clusterId, int brokerId, UUID incarnationId,
     List<UUID> directoryIds, List<Endpoint> endpoints, @Nullable String rack, SortedMap<String, FeatureRange> features,
     long previousBrokerEpoch, RestartClass restartClass, String durability) {
   /**
-   * The reply.
+   * The response to a registration.
    *
-   * @param brokerEpoch epoch of the registration: the index of its entry
+   * @param brokerEpoch the new broker epoch, which is the index of the registration's log entry
    */
   public record Registered(long brokerEpoch) {}
 }

@@ -14,9 +14,11 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Chooses brokers in place of those that leave for good, each at its predecessor's place in the assignment, so that
- * preferred leaderships follow the same goals: another rack than the other replicas, then fewest replicas of the topic,
- * then fewest of all. Counts what it has given out. Used for one entry and thrown away; one thread.
+ * Chooses replacements for the replicas of brokers that are being decommissioned. It prefers a rack that the other
+ * replicas do not use, then the broker with the fewest replicas of the topic, then the broker with the fewest replicas
+ * overall. The counts include this instance's earlier choices. A replacement takes the old broker's position in the
+ * assignment, so that preferred leaderships are spread in the same way. An instance is used for one entry and is not
+ * thread-safe.
  */
 final class Replacements {
   private final MetadataImage image;
@@ -32,7 +34,7 @@ final class Replacements {
         .forEach((broker, share) -> replicas.merge(broker, share.replicas(), Integer::sum)));
   }
 
-  /** The replicas with others in place of those that leave; empty when there are not enough brokers in service. */
+  /** Returns the replica list with the leaving brokers replaced, or empty if there are too few active brokers. */
   Optional<List<Integer>> replace(TopicImage topic, List<Integer> target, Set<Integer> leaving) {
     List<Integer> replaced = new ArrayList<>(target);
     Map<Integer, Integer> given = givenByTopic.computeIfAbsent(topic.id(), id -> new HashMap<>());

@@ -16,10 +16,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places the replicas of a new topic: leaders striped over a rack-interleaved order of brokers; the first follower in
- * another rack, on the broker that follows this leader least often, so that a lost leader's partitions spread over all
- * others; further followers in unused racks on the least loaded broker. Load within the topic counts first, load of the
- * whole broker second, chance last. Used for one topic and thrown away; one thread.
+ * Rack-aware replica placement for new partitions, similar to Kafka's {@code StripedReplicaPlacer}. Leaders are striped
+ * over the brokers in rack-alternating order. The first follower goes to another rack, on the broker that is least
+ * often this leader's first follower, so that a failed leader's partitions spread over all other brokers. Further
+ * followers go to the least loaded broker in an unused rack.
+ *
+ * <p>Brokers are compared by their load within the topic, then by their total load; ties are broken randomly. An
+ * instance is used for one topic and is not thread-safe.
  */
 final class ReplicaPlacer {
   private static final int FOLLOWER_SLACK = 1;
@@ -34,19 +37,21 @@ final class ReplicaPlacer {
   }
 
   /**
-   * Whether a broker may get replicas: it does not leave for good. One that is away for a while fills them when it is
-   * back.
+   * Returns whether a broker may be assigned replicas, which is true unless it is being decommissioned. A broker that
+   * is temporarily offline catches up when it returns.
    */
   static boolean mayTakeReplicas(MetadataImage image, BrokerRegistration broker) {
     return !image.isDecommissioning(broker.brokerId());
   }
 
-  /** A placer over the brokers of an image that do not leave for good, knowing what each already carries. */
+  /** Creates a placer for a new topic, initialized with the current load of each eligible broker. */
   static ReplicaPlacer of(MetadataImage image, RandomSource random) {
     return new ReplicaPlacer(interleaved(candidates(image).values()), random);
   }
 
-  /** As the other form, for further partitions of a topic: they go on where its placement has ended. */
+  /**
+   * Creates a placer that adds partitions to an existing topic and takes the topic's current placement into account.
+   */
   static ReplicaPlacer growing(MetadataImage image, TopicImage topic, RandomSource random) {
     Map<Integer, Candidate> candidates = candidates(image);
     ReplicaPlacer placer = new ReplicaPlacer(interleaved(candidates.values()), random);
@@ -91,10 +96,10 @@ final class ReplicaPlacer {
   }
 
   /**
-   * Assignments of all partitions, preferred leader first.
+   * Returns the replica list of each new partition, preferred leader first.
    *
-   * @param partitions number of partitions, at least 1
-   * @param replicationFactor replicas per partition, at most the number of candidates
+   * @param partitions the number of partitions, at least 1
+   * @param replicationFactor the number of replicas per partition, at most the number of candidate brokers
    */
   List<List<Integer>> place(int partitions, int replicationFactor) {
     long active = brokers.stream().filter(broker -> !broker.away).count();
@@ -148,7 +153,7 @@ final class ReplicaPlacer {
             b -> b.allReplicas, b -> rackReplicas.getOrDefault(b.rack, 0)));
   }
 
-  /** The candidate smallest by the given keys in their order; among equals, chance decides. */
+  /** Returns the smallest eligible candidate, comparing by the given keys in order. Ties are broken randomly. */
   private Candidate pick(List<Candidate> from, Predicate<Candidate> eligible, List<ToLongFunction<Candidate>> keys) {
     Comparator<Candidate> order = Comparator.comparingLong(keys.getFirst());
     for (ToLongFunction<Candidate> key : keys.subList(1, keys.size())) {
@@ -177,7 +182,7 @@ final class ReplicaPlacer {
     chosen.add(broker);
   }
 
-  /** Each topic starts dealing leaders at another broker. */
+  /** Rotates the broker order by a random amount, so that topics do not all start their leaders on the same broker. */
   private void rotate(List<Candidate> usable) {
     int start = random.nextInt(usable.size());
     for (int i = 0; i < usable.size(); i++) {
@@ -185,7 +190,7 @@ final class ReplicaPlacer {
     }
   }
 
-  /** Brokers ordered so that neighbours are in different racks as long as possible. */
+  /** Returns the brokers in an order that alternates between racks for as long as possible. */
   private static List<Candidate> interleaved(Collection<Candidate> candidates) {
     Map<String, List<Candidate>> byRack = new TreeMap<>();
     for (Candidate candidate : candidates) {
@@ -202,7 +207,7 @@ final class ReplicaPlacer {
     return order;
   }
 
-  /** A broker with its load: within the topic, and in all. Brokers without a rack share one. */
+  /** A broker with its load within the topic and its total load. All brokers without a rack count as one rack. */
   private static final class Candidate {
     private final int id;
     private final String rack;

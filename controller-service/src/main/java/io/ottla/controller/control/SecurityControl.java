@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Decides about users, API keys, access control entries and quotas. */
+/** Validates changes to users, API keys, ACLs and quotas, and generates their records. */
 final class SecurityControl {
   private final MetadataImage image;
   private final SecurityImage security;
@@ -45,14 +45,14 @@ final class SecurityControl {
 
   static Decision<AlterTopicConfigsResponse> alter(MetadataImage image, AlterSecurityRequest request) {
     if (image.level() < MetadataLevel.SECURITY) {
-      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, "Users, API keys, access control entries and quotas need "
-          + MetadataLevel.FEATURE + " " + MetadataLevel.SECURITY + ", and the cluster has " + image.level()
-          + ". Raise it: ottla features upgrade.");
+      throw new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, "Users, API keys, ACLs and quotas require "
+          + MetadataLevel.FEATURE + " " + MetadataLevel.SECURITY + ", but the cluster has " + image.level()
+          + ". To raise the level, run: ottla features upgrade.");
     }
     return new SecurityControl(image).alter(request);
   }
 
-  /** Records that let a user do everything. */
+  /** Returns the records that create a user with all permissions on all resources. */
   static List<MetadataRecord> administrator(User user) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new UserRecord(user));
@@ -111,7 +111,7 @@ final class SecurityControl {
         }
         User user = new User(change.name(), verifier, !Boolean.FALSE.equals(change.enabled()));
         if (known != null && !known.equals(user)) {
-          throw new OttlaException(ErrorCode.USER_EXISTS, "User " + change.name() + " exists already.");
+          throw new OttlaException(ErrorCode.USER_EXISTS, "User " + change.name() + " already exists.");
         }
         addUnlessEqual(known, user, new UserRecord(user));
       }
@@ -137,21 +137,23 @@ final class SecurityControl {
     }
   }
 
-  /** What the records lead to, by the code that applies them. */
+  /**
+   * Applies the records to a copy of the image, and checks the result for size limits and a remaining administrator.
+   */
   private void checkOutcome() {
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "That is too much at once: " + size.describe() + ".");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "The change is too large: it takes " + size.describe() + ".");
     }
     SecurityImage outcome = MetadataDelta.apply(image, image.index() + 1, image.term(), records).security();
     SecuritySize.check(security, outcome);
     SecurityRules.checkSize("users", outcome.users().size());
     SecurityRules.checkSize("API keys", outcome.keys().size());
     SecurityRules.checkSize("access control entries", outcome.acls().size());
-    SecurityRules.checkSize("owners of quotas", outcome.quotas().size());
+    SecurityRules.checkSize("quota entities", outcome.quotas().size());
     if (SecurityRules.hasAdministrator(security) && !SecurityRules.hasAdministrator(outcome)) {
       throw new OttlaException(ErrorCode.LAST_ADMINISTRATOR,
-          "Nobody could change the cluster any more: make another administrator first.");
+          "The change would leave no principal that may alter the cluster. Create another administrator first.");
     }
   }
 

@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** What users, access control entries and quotas can be. Refusals have the number that those of Kafka have. */
+/** The validation rules for users, ACLs and quotas. Violations are reported with the same error code as in Kafka. */
 final class SecurityRules {
-  /** Every node holds all of them, and every request is judged by them. */
+  /** A limit is needed because every node keeps all of these items and checks every request against them. */
   private static final int MAX_OF_EACH = 10_000;
-  /** Names stand in URLs, and before the colon of a login. */
+  /** User names must be valid in URL paths, and before the colon in HTTP Basic credentials. */
   private static final String USER_NAME = "(?!\\.{1,2}$)[\\p{L}\\p{N}._@+=-]{1,255}";
   private static final String PRINCIPAL = "(User|Group):[^\\p{Cntrl}]{1,255}";
   private static final String RESOURCE = "[^\\p{Cntrl}]{1,255}";
@@ -46,38 +46,38 @@ final class SecurityRules {
 
   static void checkUserName(String name) {
     require(name.matches(USER_NAME),
-        "A user's name has 1 to 255 letters, digits or characters of ._@+=- and is not a dot or two.");
+        "A user name must consist of 1 to 255 letters, digits or the characters ._@+=- and must not be '.' or '..'.");
   }
 
   static void check(Acl acl) {
-    require(acl.name().matches(RESOURCE), "A resource's name has 1 to 255 characters.");
-    require(acl.principal().matches(PRINCIPAL), "A principal is User:NAME, Group:NAME, or User:* for all.");
+    require(acl.name().matches(RESOURCE), "A resource name must have 1 to 255 characters, none of them control characters.");
+    require(acl.principal().matches(PRINCIPAL), "A principal must be User:NAME, Group:NAME, or User:* for all users.");
     require(acl.host().length() <= MAX_ADDRESS && acl.host().matches(HOST),
-        "A host is an address, or * for all; names are not looked up.");
+        "A host must be an IP address, or * for all hosts; host names are not resolved.");
     require(acl.type() != ResourceType.CLUSTER
         || (acl.name().equals(Acl.CLUSTER_NAME) && acl.pattern() == PatternType.LITERAL),
-        "The cluster's resource is called " + Acl.CLUSTER_NAME + ", with the pattern LITERAL.");
+        "The cluster resource must have the name " + Acl.CLUSTER_NAME + " and the pattern type LITERAL.");
     Set<AclOperation> known = OPERATIONS.getOrDefault(acl.type(), Set.of());
     require(acl.operation() == AclOperation.ALL || known.contains(acl.operation()),
-        acl.operation() + " cannot be done to a " + acl.type() + "; ALL or one of " + known + " can.");
+        acl.operation() + " is not a valid operation for resource type " + acl.type() + "; use ALL or one of " + known + ".");
   }
 
   static void check(QuotaChange quota) {
     QuotaEntity entity = quota.entity();
     require(entity.user() != null && entity.clientId() == null && entity.ip() == null,
-        "Quotas are for users, each one's own or the default of all; not for client ids or addresses.");
-    require(QUOTAS.contains(quota.key()), "A quota is one of " + QUOTAS.stream().sorted().toList() + ".");
+        "Quotas can be set for a user or as the default for all users, but not for client ids or IP addresses.");
+    require(QUOTAS.contains(quota.key()), "The quota key must be one of " + QUOTAS.stream().sorted().toList() + ".");
     Double value = quota.value();
-    require(value == null || (value > 0 && value < Double.POSITIVE_INFINITY), "A quota is more than 0.");
+    require(value == null || (value > 0 && value < Double.POSITIVE_INFINITY), "A quota must be a finite number greater than 0.");
   }
 
   static void checkSize(String what, int size) {
-    require(size <= MAX_OF_EACH, "The cluster has room for " + MAX_OF_EACH + " " + what + ".");
+    require(size <= MAX_OF_EACH, "The cluster supports at most " + MAX_OF_EACH + " " + what + ".");
   }
 
   /**
-   * Whether somebody may change the cluster: a user who can log in, or a group. Who belongs to a group is known
-   * elsewhere, and so are users who log in elsewhere.
+   * Returns whether an enabled user or a group may alter the cluster. A group always counts, because its members and
+   * any externally authenticated users are not known to the controller.
    */
   static boolean hasAdministrator(SecurityImage security) {
     List<Acl> changes = security.acls().stream().filter(acl -> acl.type() == ResourceType.CLUSTER

@@ -5,8 +5,8 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.security.SecurityImage;
 
 /**
- * Limits the text in users, API keys, ACLs and quotas together. Every node keeps all of it in memory and in its
- * snapshots.
+ * Limits the total length of the text in users, API keys, ACLs and quotas, because every node keeps all of it in memory
+ * and in its snapshots.
  */
 final class SecuritySize {
   /** Enough for 10,000 entries of each kind with names of ordinary length. */

@@ -22,9 +22,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Decides about changes of a topic's settings: all of them happen in one entry, or nothing. */
+/** Validates changes to a topic's settings and generates their records. A request is applied atomically. */
 final class TopicConfigControl {
-  /** Without these values the topic of consumer groups forgets them, or takes their records no more. */
+  /** Settings that are fixed for the offsets topic. Changing them could delete group state or reject group records. */
   private static final List<String> KEEPS_GROUPS = List.of(TopicConfigs.CLEANUP_POLICY,
       TopicConfigs.MAX_MESSAGE_BYTES);
 
@@ -42,7 +42,7 @@ final class TopicConfigControl {
     TopicImage found = TopicControl.require(image, request.topic());
     if (image.isInternal(found) && names.stream().anyMatch(KEEPS_GROUPS::contains)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + request.topic()
-          + "' keeps consumer groups, which would be lost with another " + String.join(" or ", KEEPS_GROUPS) + ".");
+          + "' stores consumer groups, which could be lost if " + String.join(" or ", KEEPS_GROUPS) + " were changed.");
     }
     ConfigResource resource = ConfigResource.topic(request.topic());
     SortedMap<String, String> stored = image.configs(resource);
@@ -70,7 +70,7 @@ final class TopicConfigControl {
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "The change takes " + size.describe() + ". Change fewer settings at once.");
+          "The change takes " + size.describe() + ". Change fewer settings per request.");
     }
     return records.isEmpty() || request.validateOnly()
         ? Decision.accept(List.of(), new AlterTopicConfigsResponse(image.index()), image.index())
@@ -98,8 +98,8 @@ final class TopicConfigControl {
   }
 
   /**
-   * ELR membership rests on the old min ISR, so the ELR is cleared. Where the ISR is empty nothing commits meanwhile,
-   * and the ELR is needed to find a leader.
+   * Clears the topic's ELRs, because they are valid only for the old min ISR. A partition with an empty ISR keeps its
+   * ELR: it commits no records, and it needs the ELR to elect a leader.
    */
   private static void clearElrs(TopicImage topic, List<MetadataRecord> records) {
     for (int number = 0; number < topic.partitions().size(); number++) {

@@ -32,15 +32,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Decides about topics: creation, further partitions, deletion. Pure but for the random source. */
+/**
+ * Validates requests to create topics, add partitions and delete topics, and generates their records. The methods are
+ * pure functions, except for their use of the random source.
+ */
 final class TopicControl {
   private static final String DEFAULT_REPLICATION = "3";
   private static final String DEFAULT_PARTITIONS = "1";
   private static final String OFFSETS_TOPIC = "__consumer_offsets";
   private static final String DEFAULT_OFFSETS_PARTITIONS = "50";
   /**
-   * Compacted, in segments that a new coordinator reads quickly, with room for any record of a group whatever the
-   * cluster's default is.
+   * The offsets topic's settings: compacted, with small segments so that a new coordinator loads it quickly, and with a
+   * batch size limit that fits any group record regardless of the cluster's default.
    */
   private static final Map<String, String> OFFSETS_CONFIGS = Map.of(TopicConfigs.CLEANUP_POLICY, TopicConfigs.COMPACT,
       TopicConfigs.SEGMENT_BYTES, "104857600", TopicConfigs.MAX_MESSAGE_BYTES, "1048588");
@@ -51,7 +54,9 @@ final class TopicControl {
     this.random = random;
   }
 
-  /** @param removedUpTo no topic has been deleted after this index */
+  /**
+   * @param removedUpTo an index after which no topic has been deleted
+   */
   Decision<CreateTopicResponse> create(MetadataImage image, long removedUpTo, CreateTopicRequest request) {
     UUID chosen = request.topicId();
     if (chosen != null && !request.validateOnly()) {
@@ -61,17 +66,17 @@ final class TopicControl {
       }
       if (request.chosenAtIndex() < removedUpTo) {
         throw new OttlaException(ErrorCode.STALE_TOPIC_ID, "Topic id " + chosen + " was chosen at index "
-            + request.chosenAtIndex() + ", and a topic was deleted up to " + removedUpTo + "; choose another.");
+            + request.chosenAtIndex() + ", but a topic may have been deleted as late as index " + removedUpTo + "; retry with a new topic id.");
       }
     }
     return create(image, request, true);
   }
 
-  /** The sender repeats its own creation, whose answer was lost. */
+  /** Handles a retry of a creation that succeeded but whose response was lost. */
   private static Decision<CreateTopicResponse> again(MetadataImage image, TopicImage topic,
       CreateTopicRequest request) {
     if (!topic.name().equals(request.name())) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "Topic id " + topic.id() + " is that of another topic.");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "Topic id " + topic.id() + " belongs to another topic.");
     }
     return existing(image, topic);
   }
@@ -82,7 +87,8 @@ final class TopicControl {
   }
 
   /**
-   * The first to ask for the topic of consumer groups makes it. Where users have taken the usual name it gets another.
+   * Creates the offsets topic on the first request, and otherwise returns the existing topic. If a user topic already
+   * has the default name, a numeric suffix is added.
    */
   Decision<CreateTopicResponse> createOffsetsTopic(MetadataImage image) {
     Optional<TopicImage> there = image.offsetsTopic();
@@ -104,7 +110,10 @@ final class TopicControl {
     return new Decision<>(records, made.result(), made.waitForIndex());
   }
 
-  /** @param limited whether the replica limits of the brokers apply; groups must work on full brokers too */
+  /**
+   * @param limited whether to enforce the brokers' replica limits; false for the offsets topic, because consumer groups
+   *     must work even on full brokers
+   */
   private Decision<CreateTopicResponse> create(MetadataImage image, CreateTopicRequest request, boolean limited) {
     checkName(image, request.name());
     List<List<Integer>> assignments = assignments(image, request);
@@ -123,8 +132,8 @@ final class TopicControl {
   }
 
   /**
-   * Existing partitions stay as they are; new ones get the replication factor of the first, on the brokers with the
-   * least load.
+   * Adds partitions to a topic without changing the existing ones. The new partitions get the replication factor of
+   * partition 0 and are placed on the least loaded brokers.
    */
   Decision<CreatePartitionsResponse> createPartitions(MetadataImage image, CreatePartitionsRequest request) {
     int partitions = request.partitions();
@@ -132,7 +141,7 @@ final class TopicControl {
     int present = found.partitions().size();
     if (partitions <= present) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS, "Topic '" + request.topic() + "' has " + present
-          + " partitions; their number can only grow, so ask for more than that, not " + partitions + ".");
+          + " partitions; the partition count can only be increased, but the request specifies " + partitions + ".");
     }
     checkPartitionCount(partitions);
     int replicationFactor = found.partitions().getFirst().target().size();
@@ -146,7 +155,7 @@ final class TopicControl {
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS,
-          "The new partitions take " + size.describe() + ". Add fewer at once.");
+          "The new partitions take " + size.describe() + ". Add fewer partitions per request.");
     }
     new ReplicaCounts(image).add(assignments, ErrorCode.INVALID_PARTITIONS);
     return request.validateOnly()
@@ -181,14 +190,16 @@ final class TopicControl {
     }
     if (request.partitions() != null || request.replicationFactor() != null) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "Give either assignments or partition count and replication factor, not both.");
+          "Specify either assignments or partition count and replication factor, not both.");
     }
     SortedMap<Integer, List<Integer>> manual = new TreeMap<>(given);
     checkManual(image, manual);
     return List.copyOf(manual.values());
   }
 
-  /** Numbered from 0, one replication factor, registered brokers, no broker twice. */
+  /**
+   * Validates a manual assignment: partitions numbered from 0, equal replica counts, registered brokers, no duplicates.
+   */
   private static void checkManual(MetadataImage image, SortedMap<Integer, List<Integer>> manual) {
     if (manual.isEmpty() || manual.firstKey() != 0 || manual.lastKey() != manual.size() - 1) {
       throw badAssignment("Partitions must be numbered from 0 without gaps.");
@@ -233,14 +244,14 @@ final class TopicControl {
     return ReplicaPlacer.of(image, random).place(partitions, replicationFactor);
   }
 
-  /** What the cluster's setting says, but no more than there are brokers. */
+  /** Returns the replication factor in the given cluster setting, capped at the number of eligible brokers. */
   private static int replicationFactor(MetadataImage image, String setting) {
     int usable = (int) image.brokers().values().stream().filter(broker -> ReplicaPlacer.mayTakeReplicas(image, broker))
         .count();
     return Math.min(clusterNumber(image, setting, DEFAULT_REPLICATION), Math.max(1, usable));
   }
 
-  /** There must be brokers for so many replicas, and one of them must be able to lead. */
+  /** Checks that there are enough brokers for the replication factor, and that at least one of them is active. */
   static void checkBrokers(MetadataImage image, int replicationFactor) {
     if (replicationFactor < 1) {
       throw new OttlaException(ErrorCode.INVALID_REPLICATION_FACTOR, "Replication factor must be larger than 0.");
@@ -248,7 +259,7 @@ final class TopicControl {
     List<BrokerRegistration> usable = image.brokers().values().stream()
         .filter(broker -> ReplicaPlacer.mayTakeReplicas(image, broker)).toList();
     if (usable.stream().noneMatch(BrokerRegistration::active)) {
-      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "No broker is active; try again when one is.");
+      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "No broker is active; retry when a broker is available.");
     }
     if (replicationFactor > usable.size()) {
       throw new OttlaException(ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -256,18 +267,18 @@ final class TopicControl {
     }
   }
 
-  /** The topic of that name. */
+  /** Returns the named topic, or throws UNKNOWN_TOPIC. */
   static TopicImage require(MetadataImage image, String name) {
     return image.topic(name).orElseThrow(
         () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + name + "' does not exist."));
   }
 
-  /** The topic of that name, if it is the users' own. Groups would lose what the cluster keeps in the others. */
+  /** Returns the named topic unless it is internal. Deleting or expanding the offsets topic would lose group state. */
   private static TopicImage requireOwn(MetadataImage image, String name) {
     TopicImage topic = require(image, name);
     if (image.isInternal(topic)) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "Topic '" + name + "' is internal: it keeps consumer groups, and can neither be deleted nor grow.");
+          "Topic '" + name + "' is internal: it stores consumer groups, so it cannot be deleted and its partition count cannot be changed.");
     }
     return topic;
   }
@@ -283,11 +294,11 @@ final class TopicControl {
     if (partitions >= MetadataRecord.MAX_PER_ENTRY) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS,
           "Number of partitions must be smaller than " + MetadataRecord.MAX_PER_ENTRY
-              + ": a topic is created whole, in one entry of the metadata log. Spread the data over several topics.");
+              + ": a topic is created atomically, in one entry of the metadata log. Spread the data over several topics.");
     }
   }
 
-  /** The settings as they are to be stored. */
+  /** Validates a new topic's settings and returns them in canonical form. */
   private static SortedMap<String, String> checkedConfigs(MetadataImage image, SortedMap<String, String> given,
       int replicationFactor) {
     SortedMap<String, String> configs = new TreeMap<>();
@@ -309,7 +320,7 @@ final class TopicControl {
     UUID topicId = chosen == null ? unusedId(image) : chosen;
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new TopicRecord(topicId, request.name()));
-    // Partitions on the same brokers begin in the same state, which is kept once.
+    // Partitions with the same replicas have the same initial state, so they share one instance.
     Map<List<Integer>, PartitionState> states = new HashMap<>();
     for (int number = 0; number < assignments.size(); number++) {
       records.add(new PartitionRecord(topicId, number,
@@ -319,7 +330,7 @@ final class TopicControl {
     return records;
   }
 
-  /** The ISR starts with the active replicas only. */
+  /** Returns the initial state of a partition, whose ISR contains only the active replicas. */
   static PartitionState created(MetadataImage image, List<Integer> replicas) {
     List<UUID> directories = replicas.stream()
         .map(id -> image.broker(id).map(BrokerRegistration::directoryForNewReplica)
@@ -336,19 +347,21 @@ final class TopicControl {
     return id;
   }
 
-  /** A topic is created whole or not at all, so it must fit one entry (section 2.1). */
+  /** Checks that the topic's records fit into one entry, because topic creation is atomic. */
   private static void checkSize(String name, List<MetadataRecord> records, int replicationFactor) {
     EntrySize size = EntrySize.of(records);
     if (!size.fits()) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS, "Topic '" + name + "' with replication factor "
           + replicationFactor + " takes " + size.records() + " records of " + size.bytes()
-          + " bytes; a topic is created whole, "
+          + " bytes; a topic is created atomically, "
           + "in one entry of at most " + MetadataRecord.MAX_PER_ENTRY + " records and " + MetadataRecord.MAX_ENTRY_BYTES
           + " bytes. Create it with fewer partitions or replicas, or spread the data over several topics.");
     }
   }
 
-  /** The existing topic whose name differs from this one only in '.' and '_', which metric names cannot tell apart. */
+  /**
+   * Returns an existing topic whose name differs only in '.' versus '_', which are indistinguishable in metric names.
+   */
   private static Optional<String> collision(MetadataImage image, String name) {
     String folded = withUnderscores(name);
     boolean foldable = folded.indexOf('_') >= 0;

@@ -1,4 +1,4 @@
-/** What the active controller decides: pure functions from an image and a request to records and a reply. */
+/** The active controller's metadata logic: pure functions from an image and a request to records and a response. */
 @NullMarked
 package io.ottla.controller.control;
 

@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** JSON shapes of the calls by which a quorum forms. */
+/** The JSON requests and responses of cluster bootstrap, in which the initial voters form the quorum. */
 public final class FormationWire {
   private FormationWire() {
   }
 
   /**
-   * {@code GET /raft/v1/identity}.
+   * The response to {@code GET /raft/v1/identity}.
    *
-   * @param formatted whether the controller belongs to a cluster already
-   * @param metadataLevels levels that it supports; null from versions before there were any
+   * @param formatted whether the controller already belongs to a cluster
+   * @param metadataLevels the levels that the controller supports; null if its version predates metadata levels
    */
   public record Identity(int nodeId, UUID directoryId, boolean formatted, String stage, long ballot,
       @Nullable String configuredClusterId, List<QuorumMember> initialVoters, @Nullable String clusterId,
       @Nullable List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
-    /** What a controller says about itself. */
+    /** Converts a controller's identity to its wire form. */
     public static Identity of(PeerIdentity identity) {
       VoterSet voters = identity.voters();
       return new Identity(identity.nodeId(), identity.directoryId(), identity.stage() == FormationStage.FORMED,
@@ -37,51 +37,53 @@ public final class FormationWire {
           identity.clusterId(), voters == null ? null : members(voters.voters()), identity.levels());
     }
 
-    /** As the core's value; throws when something is missing or wrong. */
+    /** Converts this message to a {@link PeerIdentity}. Throws if a field is missing or invalid. */
     public PeerIdentity toPeerIdentity() throws IOException {
       try {
         return new PeerIdentity(nodeId, directoryId, FormationStage.valueOf(stage), ballot, configuredClusterId,
             initialVoters, clusterId, voters == null ? null : voterSet(voters),
             metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels);
       } catch (IllegalArgumentException | NullPointerException e) {
-        throw new IOException("not a controller's identity: " + e.getMessage(), e);
+        throw new IOException("invalid controller identity: " + e.getMessage(), e);
       }
     }
   }
 
   /**
-   * {@code POST /raft/v1/formation/prepare} and {@code /commit}.
+   * The request body of {@code POST /raft/v1/formation/prepare} and {@code /commit}: a proposed initial quorum.
    *
-   * @param metadataLevels levels that the coordinator supports; null from versions before there were any
+   * @param metadataLevels the levels that the bootstrap coordinator supports; null if its version predates metadata
+   *     levels
    */
   public record Quorum(long ballot, String clusterId, List<VoterWire> voters, @Nullable FeatureRange metadataLevels) {
-    /** The proposal as JSON. */
+    /** Converts a proposal to its wire form. */
     public static Quorum of(Proposal proposal) {
       return new Quorum(proposal.ballot(), proposal.clusterId(), members(proposal.voters().voters()),
           MetadataLevel.SUPPORTED);
     }
 
     /**
-     * Whether the coordinator has compared levels: one from before there were any would form a quorum of two versions.
+     * Returns whether the coordinator supports exactly the given levels. The receiver must check this, because a
+     * coordinator that predates metadata levels does not compare them and would form a quorum of mixed versions.
      */
     public boolean hasLevelsOf(FeatureRange own) {
       return own.equals(metadataLevels == null ? MetadataLevel.BEFORE_LEVELS : metadataLevels);
     }
 
-    /** As the core's value; throws when something is missing or wrong. */
+    /** Converts this message to a {@link Proposal}. Throws if a field is missing or invalid. */
     public Proposal toProposal() throws IOException {
       if (clusterId == null || clusterId.isEmpty() || voters == null || ballot < 1) {
-        throw new IOException("not a proposed quorum: a field is missing");
+        throw new IOException("invalid quorum proposal: a field is missing");
       }
       try {
         return new Proposal(ballot, clusterId, voterSet(voters));
       } catch (IllegalArgumentException | NullPointerException e) {
-        throw new IOException("not a proposed quorum: " + e.getMessage(), e);
+        throw new IOException("invalid quorum proposal: " + e.getMessage(), e);
       }
     }
   }
 
-  /** Answer to a commit. */
+  /** The response to {@code POST /raft/v1/formation/commit}. */
   public record Committed(boolean formed) {}
 
   public static List<VoterWire> members(List<Voter> voters) {

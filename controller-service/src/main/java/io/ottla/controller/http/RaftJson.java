@@ -27,21 +27,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftJson {
   private static final ObjectMapper MAPPER = WireJson.mapper().copy()
-      .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES); // a term that is missing is not term 0
+      .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES); // a missing term must not be read as term 0
 
-  /** The fields of all requests; each kind of request has only some of them. */
+  /** The union of the fields of all request types. Each type uses only some of them. */
   private record Request(String clusterId, int fromId, UUID fromDirectoryId, int toId, UUID toDirectoryId, long term,
       long requestId, @Nullable Long proposedTerm, @Nullable Long lastLogIndex, @Nullable Long lastLogTerm,
       @Nullable Long prevIndex, @Nullable Long prevTerm, @Nullable List<Entry> entries, @Nullable Long leaderCommit,
       @Nullable Boolean transfer, @Nullable Chunk snapshot, @Nullable String host, @Nullable Integer port) {}
 
-  /** A chunk of a snapshot; its bytes follow the header raw. */
+  /** The metadata of a snapshot chunk. The chunk's raw bytes follow the JSON header. */
   private record Chunk(long lastIndex, long lastTerm, long position, long totalBytes) {}
 
-  /** An entry; the payload is base64. */
+  /** A log entry, with its payload encoded as base64. */
   private record Entry(long index, long term, String type, byte[] payload) {}
 
-  /** The fields of all replies. */
+  /** The union of the fields of all reply types. */
   private record Reply(String clusterId, int fromId, UUID fromDirectoryId, int toId, UUID toDirectoryId, long term,
       long requestId, @Nullable Boolean granted, @Nullable String result, @Nullable Boolean success,
       @Nullable Long matchIndex, @Nullable Long conflictTerm, @Nullable Long conflictIndex,
@@ -52,8 +52,8 @@ public final class RaftJson {
   }
 
   /**
-   * Writes and reads a message of each kind that an election needs: the first of a process takes many times as long as
-   * the others, and a failover would wait for it.
+   * Warms up the codec by writing and reading each message type that an election needs. The first use in a process is
+   * many times slower than later uses and would otherwise delay a failover.
    */
   public static void warmUp() {
     ReplicaKey self = new ReplicaKey(1, new UUID(0, 1));
@@ -72,11 +72,11 @@ public final class RaftJson {
       readReply(vote, write(new RaftMessage.VoteReply(reply, VoteResult.GRANTED)));
       readReply(append, write(new RaftMessage.AppendReply(reply, true, 1, 0, 0)));
     } catch (IOException e) {
-      throw new IllegalStateException("what this node writes it cannot read", e);
+      throw new IllegalStateException("the warm-up could not read a message that it had written", e);
     }
   }
 
-  /** The body of a request. A snapshot chunk is the payload of a {@link BinaryFrame}. */
+  /** Encodes a request. A snapshot chunk is sent as the payload of a {@link BinaryFrame}. */
   public static byte[] write(RaftMessage.Request request) {
     ObjectNode out = json(request.envelope());
     byte[] json = WireJson.write(switch (request) {
@@ -98,7 +98,7 @@ public final class RaftJson {
         : json;
   }
 
-  /** The body of a reply. */
+  /** Encodes a reply. */
   public static byte[] write(RaftMessage.Reply reply) {
     ObjectNode out = json(reply.envelope());
     return WireJson.write(switch (reply) {
@@ -174,7 +174,7 @@ public final class RaftJson {
     });
   }
 
-  /** The reply to a request of ours; one that does not fit the request is refused. */
+  /** Decodes the reply to the given request. Throws if the reply's envelope does not match the request. */
   public static RaftMessage.Reply readReply(RaftMessage.Request to, byte[] body) throws IOException {
     RaftMessage.Reply reply = read(body, Reply.class, in -> reply(to, in));
     Envelope asked = to.envelope();
@@ -243,7 +243,7 @@ public final class RaftJson {
     try {
       return toMessage.apply(fields);
     } catch (IllegalArgumentException e) {
-      throw new IOException("not a message of the quorum: " + e.getMessage(), e);
+      throw new IOException("invalid Raft message: " + e.getMessage(), e);
     }
   }
 }

@@ -2,7 +2,7 @@ package io.ottla.controller.http;
 
 import io.ottla.controller.raft.RaftMessage;
 
-/** Paths of the calls between controllers. */
+/** The HTTP paths of the controller quorum's endpoints. */
 public final class RaftPaths {
   public static final String PRE_VOTE = "/raft/v1/pre-vote";
   public static final String VOTE = "/raft/v1/vote";
@@ -24,7 +24,7 @@ public final class RaftPaths {
   private RaftPaths() {
   }
 
-  /** Where a request goes. */
+  /** Returns the path for a Raft request. */
   public static String of(RaftMessage.Request request) {
     return switch (request) {
       case RaftMessage.PreVoteRequest _ -> PRE_VOTE;

@@ -1,4 +1,4 @@
-/** The controllers' calls as JSON: how core values look on the wire, and back, with everything checked. */
+/** The JSON wire format of the messages between controllers, with validation of all incoming fields. */
 @NullMarked
 package io.ottla.controller.http;
 

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaves out the gauges that have no value at the moment, as on controllers that do not lead: a series of "not a
- * number" would make every sum over the controllers one too.
+ * A Prometheus registry that omits gauges whose current value is NaN, such as leader-only gauges on a follower. A
+ * single NaN series would turn every sum across the controllers into NaN.
  */
 public final class DefinedValuesRegistry extends PrometheusRegistry {
   @Override

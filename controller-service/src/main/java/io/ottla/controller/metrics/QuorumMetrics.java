@@ -25,8 +25,8 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gauges of the quorum's state and timers of what is slow. Figures only the active controller knows are absent
- * elsewhere.
+ * The controller's metrics: gauges for the quorum state and timers for slow operations. Values that only the active
+ * controller knows are not exported by the other controllers.
  */
 public final class QuorumMetrics implements RuntimeObserver {
   private static final Duration[] BUCKETS = {Duration.ofMillis(1), Duration.ofMillis(2), Duration.ofMillis(5),
@@ -34,10 +34,10 @@ public final class QuorumMetrics implements RuntimeObserver {
       Duration.ofMillis(250), Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofMillis(2_500),
       Duration.ofSeconds(5), Duration.ofSeconds(10)};
 
-  /** Where the gauges look. */
+  /** Supplies the controller status that the gauges read. */
   @FunctionalInterface
   public interface StatusSource {
-    /** The latest status, null while the controller does not run. */
+    /** Returns the latest status, or null if the controller is not running. */
     @Nullable
     ControllerStatus get();
   }
@@ -56,44 +56,44 @@ public final class QuorumMetrics implements RuntimeObserver {
   private final PartitionCounter partitions = new PartitionCounter(_ -> true);
   private final Counter uncleanElections;
 
-  /** Registers the counters at zero. */
+  /** Registers the timers and counters, so that they are exported with a value of zero from the start. */
   public QuorumMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.force = timer("ottla.raft.force", "Time of one force of the metadata log");
-    this.commit = timer("ottla.raft.commit", "Time from a proposal to its application on the leader");
-    this.snapshotTimer = timer("ottla.raft.snapshot", "Time to write one snapshot of the metadata");
-    this.queue = timer("ottla.controller.queue", "Time that a request to a controller waits for its turn");
+    this.force = timer("ottla.raft.force", "Time to flush (fsync) the metadata log");
+    this.commit = timer("ottla.raft.commit", "Time from proposing an entry until the leader has applied it");
+    this.snapshotTimer = timer("ottla.raft.snapshot", "Time to write a metadata snapshot");
+    this.queue = timer("ottla.controller.queue", "Time that a request waits in the controller's queue");
     this.process = timer("ottla.controller.process",
-        "Time to decide a request to a controller, until the change is in its log");
+        "Time to process a controller request, until its change is appended to the log");
     this.won = elections("won");
     this.lost = elections("lost");
     this.preVoteRefused = elections("prevote_refused");
     this.uncleanElections = Counter.builder("ottla.controller.unclean.elections")
-        .description("Partition leaders elected that may lack committed records").register(registry);
+        .description("Unclean leader elections, in which the new leader may lack committed records").register(registry);
   }
 
   /** Registers the gauges, which read the status at each scrape. */
   public void bind(StatusSource status) {
     for (Role role : Role.values()) {
       Gauge.builder("ottla.raft.role", () -> read(status, one -> one.quorum().role() == role ? 1 : 0))
-          .tag("role", role.name().toLowerCase(Locale.ROOT)).description("1 for the role this controller has")
+          .tag("role", role.name().toLowerCase(Locale.ROOT)).description("1 for this controller's current Raft role, 0 for the other roles")
           .register(registry);
     }
-    gauge("ottla.raft.term", "Raft term; it grows with elections", status, one -> one.quorum().term());
-    gauge("ottla.raft.commit.index", "Last entry of the metadata log known to be committed", status,
+    gauge("ottla.raft.term", "Current Raft term, which increases with each election", status, one -> one.quorum().term());
+    gauge("ottla.raft.commit.index", "Index of the last metadata log entry known to be committed", status,
         one -> one.quorum().commitIndex());
-    gauge("ottla.raft.applied.index", "Last entry of the metadata log applied here", status,
+    gauge("ottla.raft.applied.index", "Index of the last metadata log entry that this controller has applied", status,
         ControllerStatus::appliedIndex);
-    gauge("ottla.raft.log.end.index", "Last entry of the metadata log that is here", status,
+    gauge("ottla.raft.log.end.index", "Index of the last entry in this controller's metadata log", status,
         one -> one.quorum().lastIndex());
-    gauge("ottla.raft.log.start.index", "First entry of the metadata log that is here", status,
+    gauge("ottla.raft.log.start.index", "Index of the first entry in this controller's metadata log", status,
         one -> one.quorum().firstIndex());
-    gauge("ottla.raft.voters", "Voters of the quorum", status, one -> one.quorum().voters().size());
-    gauge("ottla.raft.snapshot.index", "Last entry in the newest snapshot of the metadata", status,
+    gauge("ottla.raft.voters", "Number of voters in the quorum", status, one -> one.quorum().voters().size());
+    gauge("ottla.raft.snapshot.index", "Index of the last entry in the latest metadata snapshot", status,
         one -> snapshot(one, s -> s.id().lastIndex()));
-    gauge("ottla.raft.snapshot.bytes", "Size of the newest snapshot of the metadata", status,
+    gauge("ottla.raft.snapshot.bytes", "Size of the latest metadata snapshot", status,
         one -> snapshot(one, Snapshot::sizeInBytes));
-    gauge("ottla.raft.leader", "Node id of the leader that this controller follows, -1 when it knows none", status,
+    gauge("ottla.raft.leader", "Node id of the quorum leader known to this controller, or -1 if unknown", status,
         one -> leaderId(one.quorum()));
     gauge("ottla.controller.active", "1 on the active controller, 0 on the others", status,
         one -> one.active() ? 1 : 0);
@@ -105,7 +105,7 @@ public final class QuorumMetrics implements RuntimeObserver {
       Gauge.builder("ottla.controller.partitions",
           () -> read(status, one -> one.active() ? partitions.count(one.image(), condition) : Double.NaN))
           .tag("state", condition.name().toLowerCase(Locale.ROOT))
-          .description("Partitions of the cluster, on the active controller").register(registry);
+          .description("Number of partitions by state; reported by the active controller").register(registry);
     }
   }
 
@@ -126,18 +126,18 @@ public final class QuorumMetrics implements RuntimeObserver {
   }
 
   /**
-   * Registered once for each disk ever seen; while this controller does not lead, or has no such peer, there is no
-   * value.
+   * Registers a peer's gauges, once for each node id and directory id ever seen. The gauges have no value while this
+   * controller is not the leader or no longer has that peer.
    */
   private void peer(ReplicaKey key) {
     if (!seenPeers.add(key)) {
       return;
     }
-    peerGauge("ottla.raft.peer.ack.age.seconds", "Time since a controller last answered the leader", key,
+    peerGauge("ottla.raft.peer.ack.age.seconds", "Time since a controller last responded to the leader", key,
         peer -> peer.sinceContactMs() / 1_000.0);
-    peerGauge("ottla.raft.peer.match.index", "Last entry that a controller has in common with the leader", key,
+    peerGauge("ottla.raft.peer.match.index", "Highest index up to which a controller's log matches the leader's", key,
         QuorumReport.Peer::matchIndex);
-    peerGauge("ottla.raft.peer.voter", "1 for a controller that votes, 0 for one that only follows", key,
+    peerGauge("ottla.raft.peer.voter", "1 for a voter, 0 for an observer", key,
         peer -> peer.voter() ? 1 : 0);
   }
 
@@ -162,7 +162,7 @@ public final class QuorumMetrics implements RuntimeObserver {
         () -> read(status, one -> one.active()
             ? one.image().brokers().values().stream().filter(test).count()
             : Double.NaN))
-        .tag("state", state).description("Registered brokers, on the active controller").register(registry);
+        .tag("state", state).description("Number of registered brokers by state; reported by the active controller").register(registry);
   }
 
   private void gauge(String name, String description, StatusSource status,
@@ -181,7 +181,7 @@ public final class QuorumMetrics implements RuntimeObserver {
 
   private Counter elections(String result) {
     return Counter.builder("ottla.raft.elections").tag("result", result)
-        .description("Elections this controller stood in; prevote_refused: it found that it could not win")
+        .description("Elections started by this controller, by result; prevote_refused means that the pre-vote failed")
         .register(registry);
   }
 

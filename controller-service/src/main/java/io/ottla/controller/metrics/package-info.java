@@ -1,4 +1,4 @@
-/** What a controller counts, under the names of the operations manual. */
+/** The controller's metrics, under the names documented in the operations manual. */
 @NullMarked
 package io.ottla.controller.metrics;
 

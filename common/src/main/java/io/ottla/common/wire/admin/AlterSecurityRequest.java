@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The request body of {@code POST /cluster/v1/security}. Changes users, API keys, ACLs and quotas atomically. Removing
- * an item that does not exist, or creating an item that already exists, is a no-op.
+ * an item that does not exist, or creating an item that already exists with the same values, is a no-op.
  *
  * @param users the users to create, update or delete
  * @param newKeys the API keys to create

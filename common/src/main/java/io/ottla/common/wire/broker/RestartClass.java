@@ -7,7 +7,8 @@ public enum RestartClass {
   /** The broker crashed, but no acknowledged record can be missing. */
   CRASH_DURABLE,
   /**
-   * Acknowledged records may be missing, because of a new disk, corruption, or a durability mode that does not flush.
+   * Acknowledged records may be missing, because of a new disk, corruption, or a durability mode that acknowledges
+   * records before it flushes them.
    */
   LOSSY
 }

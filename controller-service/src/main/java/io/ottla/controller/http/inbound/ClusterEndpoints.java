@@ -35,7 +35,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What brokers ask of controllers. Only the active one decides; any serves committed metadata. */
+/**
+ * The controller endpoints that brokers call. Only the active controller handles commands, but any controller serves
+ * committed metadata.
+ */
 final class ClusterEndpoints {
   private static final int MAX_BODY_BYTES = 16 * 1024 * 1024;
   private static final int MAX_PAGE_BYTES = 16 * 1024 * 1024;
@@ -86,7 +89,7 @@ final class ClusterEndpoints {
       int brokerId) {
     String own = controller.identity().clusterId();
     if (!own.equals(clusterId)) {
-      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID, "this is cluster " + own + ", not " + clusterId);
+      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID, "this controller belongs to cluster " + own + ", not " + clusterId);
     }
     caller.require(own, Role.BROKER, brokerId);
   }
@@ -97,11 +100,11 @@ final class ClusterEndpoints {
     }
   }
 
-  /** What all controllers support, each asked now: they are not registered in the metadata. */
+  /** Queries every controller for its supported levels, because controllers do not register them in the metadata. */
   private List<Node> controllers(Controller controller) {
     ControllerStatus status = controller.status();
     if (status == null || !status.active()) {
-      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active one");
+      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active controller");
     }
     List<Voter> all = new ArrayList<>(status.quorum().voters().voters());
     all.addAll(status.quorum().observers());
@@ -127,7 +130,7 @@ final class ClusterEndpoints {
         .await(controller.heartbeat(Commands.heartbeat(request), arrivedMs));
     ControllerStatus status = controller.status();
     long term = status == null ? 0 : status.quorum().term();
-    // Confirmed by a majority, so that a controller that was deposed or is cut off extends no lease.
+    // Confirm leadership with a majority, so that a deposed or partitioned controller cannot extend a broker's lease.
     long committed = ControllerRoutes.await(controller.read()).index();
     return new HeartbeatResponse(beat.fenced(), beat.shouldShutdown(), beat.caughtUp(), term, committed,
         beat.clocks());
@@ -155,7 +158,7 @@ final class ClusterEndpoints {
         page.endIndex(), page.logStartIndex(), ControllerRoutes.leader(controller), entries);
   }
 
-  /** The entry's own bytes, not parsed and written again. */
+  /** Wraps an entry's stored JSON so that it is sent verbatim, without being parsed and serialized again. */
   private static POJONode raw(byte[] json) {
     return new POJONode(new RawValue(new String(json, StandardCharsets.UTF_8)));
   }

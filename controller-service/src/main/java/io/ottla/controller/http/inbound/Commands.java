@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Wire records to commands and replies back. A missing field is refused as INVALID_REQUEST. */
+/**
+ * Converts wire requests to controller commands, and command results to wire responses. A request with a missing field
+ * is rejected with INVALID_REQUEST.
+ */
 final class Commands {
   private Commands() {
   }
@@ -52,7 +55,7 @@ final class Commands {
         request.clockMs());
   }
 
-  /** What an older or a frugal sender leaves out is empty. */
+  /** Treats an omitted list as empty. A sender may omit a list because it is empty or because the sender is older. */
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return list == null ? List.of() : list;
   }

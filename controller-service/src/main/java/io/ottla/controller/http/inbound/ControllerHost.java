@@ -8,22 +8,28 @@ import io.ottla.controller.runtime.NodeState;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The node behind the endpoints, which exist before it has recovered. Any thread. */
+/**
+ * The endpoints' view of the controller node. The endpoints are served even before the node has recovered its log.
+ * Implementations must be thread-safe.
+ */
 public interface ControllerHost {
-  /** The node's id, from its settings. */
+  /** Returns the configured node id. */
   int nodeId();
 
-  /** Where it is on its way. */
+  /** Returns the node's current lifecycle state. */
   NodeState state();
 
-  /** Formation, from the start on; null in quarantine, when not even the identity is known for certain. */
+  /**
+   * Returns the cluster bootstrap runner, which exists from start-up. Returns null if the node was quarantined at
+   * start-up, because even its identity is then uncertain.
+   */
   @Nullable
   FormationRunner formation();
 
-  /** What another controller says about itself, if it answers within a bounded time. */
+  /** Queries another controller for its identity. Returns empty if that controller does not respond in time. */
   Optional<PeerIdentity> identity(Voter peer);
 
-  /** The controller once it runs, else null. */
+  /** Returns the controller, or null if it is not running. */
   @Nullable
   Controller controller();
 }

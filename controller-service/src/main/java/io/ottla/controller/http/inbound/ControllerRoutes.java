@@ -62,7 +62,9 @@ public final class ControllerRoutes {
     });
   }
 
-  /** Adds a route that needs a running controller. A NOT_CONTROLLER response names the active one, if it is known. */
+  /**
+   * Adds a route that needs a running controller. A NOT_CONTROLLER response includes the active controller, if known.
+   */
   void add(String method, String path, Handler<HttpServletRequest> handler) {
     always(method, path, (in, out) -> {
       Controller controller = host.controller();
@@ -85,23 +87,23 @@ public final class ControllerRoutes {
     add("POST", path, (in, controller) -> handler.handle(InternalExchange.json(in, maxBytes, type), controller));
   }
 
-  /** Where the active controller is, as far as this one knows. */
+  /** Returns the address of the active controller, or null if this controller does not know it. */
   static @Nullable LeaderAddress leader(Controller controller) {
     ControllerStatus status = controller.status();
     return status == null ? null : status.leaderAddress().orElse(null);
   }
 
-  /** Waits for a decision; one that does not come in time is of unknown outcome. */
+  /** Waits for a command's result. On timeout, throws INDETERMINATE, because the command may still take effect. */
   static <T> T await(CompletableFuture<T> decision) throws InterruptedException {
     try {
       return decision.get(DECISION_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new OttlaException(ErrorCode.INDETERMINATE, "not committed in time; it may or may not take effect");
+      throw new OttlaException(ErrorCode.INDETERMINATE, "the request was not committed in time; it may or may not take effect");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof OttlaException refusal) {
         throw refusal;
       }
-      throw new IllegalStateException("a decision failed", e.getCause());
+      throw new IllegalStateException("the controller failed to process a request", e.getCause());
     }
   }
 }

@@ -25,9 +25,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Reads, decides and answers a heartbeat and a topic creation in memory, on metadata that is thrown away. A follower
- * gets no such calls, and the first of a process take many times as long as the others: brokers would wait for that in
- * a failover.
+ * Warms up the active controller's code paths by decoding, handling and responding to a heartbeat and a topic creation
+ * on throwaway in-memory metadata. A follower receives no such requests, and the first request in a process is many
+ * times slower than later ones, which would delay brokers during a failover.
  */
 public final class LeaderWarmUp {
   private static final String NAME = "warm-up";
@@ -45,12 +45,12 @@ public final class LeaderWarmUp {
   private LeaderWarmUp() {
   }
 
-  /** Plays it through; gives the metadata that it led to. */
+  /** Runs the warm-up and returns the resulting metadata. */
   public static MetadataImage run() {
     try {
       return new LeaderWarmUp().lead();
     } catch (IOException e) {
-      throw new IllegalStateException("what this node writes it cannot read", e);
+      throw new IllegalStateException("the warm-up could not read a message that it had written", e);
     }
   }
 
@@ -91,7 +91,7 @@ public final class LeaderWarmUp {
       commit(decision.records());
     }
     return decision.value()
-        .orElseThrow(() -> new IllegalStateException("the warm-up was refused: " + decision.result()));
+        .orElseThrow(() -> new IllegalStateException("a warm-up command was rejected: " + decision.result()));
   }
 
   private void commit(List<MetadataRecord> records) {

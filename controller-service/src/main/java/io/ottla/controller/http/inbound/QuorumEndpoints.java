@@ -27,8 +27,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators and brokers ask about the quorum itself: members, leadership, snapshots, and reads with their
- * consistency stated.
+ * The endpoints with which operators and brokers manage and query the quorum: voter changes, leadership transfer,
+ * snapshots, and reads with an explicit consistency level.
  */
 final class QuorumEndpoints {
   private static final int MAX_BODY_BYTES = 64 * 1024;
@@ -57,8 +57,8 @@ final class QuorumEndpoints {
   }
 
   /**
-   * The observer to be added. Observers show themselves a few times a second, so a leader that is new may not know it
-   * yet.
+   * Returns the observer to add as a voter, waiting for it if necessary. Observers announce themselves a few times per
+   * second, so a newly elected leader may not know the observer yet.
    */
   private static Voter observer(Controller controller, VoterChangeRequest request) throws InterruptedException {
     long maxWaitMs = VoterChoice.maxWaitMs(controller.timings());
@@ -84,8 +84,8 @@ final class QuorumEndpoints {
   }
 
   /**
-   * Done only when the voter that was asked for leads: the core hands over to one at a time, and another may have been
-   * on its way.
+   * Transfers leadership, and succeeds only if the requested voter becomes leader. The Raft core runs one transfer at a
+   * time, so a transfer to a different voter may already have been in progress.
    */
   private Object transfer(TransferRequest request, Controller controller) throws InterruptedException {
     QuorumReport before = active(controller);
@@ -107,8 +107,7 @@ final class QuorumEndpoints {
 
   private static TransferResponse moved(ReplicaKey leader, long term, @Nullable Integer wanted) {
     if (wanted != null && leader.nodeId() != wanted) {
-      throw new OttlaException(ErrorCode.BUSY, "controller " + leader.nodeId() + " leads now, in term " + term
-          + ", and not controller " + wanted + "; try again");
+      throw new OttlaException(ErrorCode.BUSY, "controller " + leader.nodeId() + " became the leader in term " + term + " instead of controller " + wanted + "; retry the transfer");
     }
     return new TransferResponse(leader.nodeId(), term);
   }
@@ -116,9 +115,8 @@ final class QuorumEndpoints {
   private static OttlaException notMoved(@Nullable ReplicaKey leader) {
     return leader == null
         ? new OttlaException(ErrorCode.INDETERMINATE,
-            "this controller has given up leadership, and does not know yet who has it")
-        : new OttlaException(ErrorCode.BUSY, "leadership has not moved, and this controller goes on: the voter chosen"
-            + " did not win, or another hand-over was under way; try again");
+            "this controller has resigned leadership but does not know the new leader yet")
+        : new OttlaException(ErrorCode.BUSY, "this controller is still the leader: the chosen voter did not win the election, or another leadership transfer was in progress; retry the transfer");
   }
 
   private static Object snapshot(Controller controller) throws InterruptedException {
@@ -133,7 +131,7 @@ final class QuorumEndpoints {
     return new ReadIndexResponse(image.term(), image.index());
   }
 
-  /** Proven to be current unless the caller says that it may be old. */
+  /** Lists the topics. The read is linearizable unless the client requests {@code consistency=stale}. */
   private Object topics(@Nullable String consistency, Controller controller) throws InterruptedException {
     boolean stale = "stale".equals(consistency);
     if (!stale && consistency != null && !consistency.equals("linearizable")) {
@@ -151,7 +149,7 @@ final class QuorumEndpoints {
     return status == null ? MetadataImage.EMPTY : status.image();
   }
 
-  /** The state lines of the newest snapshot, for brokers whose next entry is no longer in the log. */
+  /** Streams the metadata of the latest snapshot, for a broker whose next entry is no longer in the log. */
   private void state(HttpServletResponse out) throws IOException {
     Controller controller = host.controller();
     Snapshot snapshot = controller == null ? null : controller.snapshots().newest().orElse(null);
@@ -176,7 +174,7 @@ final class QuorumEndpoints {
   private static QuorumReport active(Controller controller) {
     QuorumReport report = report(controller);
     if (report == null || !report.active()) {
-      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active one");
+      throw new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active controller");
     }
     return report;
   }

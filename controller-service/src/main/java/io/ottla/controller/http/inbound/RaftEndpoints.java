@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What controllers ask each other: votes, appends, formation. */
+/** The endpoints that controllers call on each other: Raft messages and cluster bootstrap. */
 final class RaftEndpoints {
   private static final int MAX_BODY_BYTES = 64 * 1024 * 1024;
   private static final int MAX_FORMATION_BYTES = 1024 * 1024;
@@ -67,14 +67,15 @@ final class RaftEndpoints {
     }
     Envelope sent = request.envelope();
     if (request instanceof RaftMessage.ObserveRequest) {
-      caller.require(sent.clusterId(), Role.CONTROLLER); // followers pass it on to the leader in its sender's name
+      // a follower forwards this request to the leader on the sender's behalf
+      caller.require(sent.clusterId(), Role.CONTROLLER);
     } else {
       caller.require(sent.clusterId(), Role.CONTROLLER, sent.from().nodeId());
     }
     Controller controller = host.controller();
     Optional<RaftMessage.Reply> reply = controller == null ? Optional.empty() : await(controller, request);
     if (reply.isEmpty()) {
-      throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "no answer to this message");
+      throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller did not reply to the Raft message");
     }
     return RaftJson.write(reply.get());
   }
@@ -90,7 +91,9 @@ final class RaftEndpoints {
     }
   }
 
-  /** What this controller is; of a cluster that runs, with the voters of now and not those it was formed with. */
+  /**
+   * Returns this controller's identity. In a running cluster, it contains the current voters, not the initial voters.
+   */
   private FormationWire.Identity identity() {
     PeerIdentity identity = formation().identity();
     Controller controller = host.controller();
@@ -112,7 +115,7 @@ final class RaftEndpoints {
     Proposal proposal = proposal(quorum);
     return quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
         ? formation().onPrepare(proposal).orElseThrow(RaftEndpoints::stopping)
-        : new PrepareAnswer(false, "the coordinator is of another version; begin a cluster with one");
+        : new PrepareAnswer(false, "the coordinator runs a different version; bootstrap the cluster with the same version on all controllers");
   }
 
   private FormationWire.Committed commit(FormationWire.Quorum quorum) throws InterruptedException {

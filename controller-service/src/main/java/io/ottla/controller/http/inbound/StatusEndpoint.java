@@ -18,7 +18,10 @@ import io.ottla.controller.runtime.NodeState;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code GET /raft/v1/status}, with {@code ?digest=true} or {@code ?digestIndex=N} for the digest of the metadata. */
+/**
+ * The {@code GET /raft/v1/status} endpoint. With {@code ?digest=true} or {@code ?digestIndex=N}, the response includes
+ * a digest of the metadata.
+ */
 final class StatusEndpoint {
   private final ControllerHost host;
   private Digest digest = new Digest(MetadataImage.EMPTY, "");
@@ -63,7 +66,7 @@ final class StatusEndpoint {
         quorum.votersIndex(), FormationWire.members(quorum.observers()), followers(quorum));
   }
 
-  /** Hashing a large image takes a while; an unchanged one is hashed once. */
+  /** Returns an image's digest. The latest result is cached, because hashing a large image is slow. */
   private synchronized String digestOf(MetadataImage image) {
     if (digest.image() != image || digest.value().isEmpty()) {
       digest = new Digest(image, image.digest());

@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Finds the disk that an operator means by a node id, from what the leader knows. Refusals are final, so none rests on
- * a voter set that may yet be undone: until it is committed the answer is BUSY.
+ * Resolves the node id in an operator's request to one voter or observer (a node id and directory id), using the
+ * leader's view of the quorum. INVALID_REQUEST is not retriable, so it is never based on an uncommitted voter set,
+ * which could still be rolled back. Such requests fail with BUSY instead.
  */
 final class VoterChoice {
   private static final long MIN_WAIT_MS = 2_000;
@@ -23,18 +24,18 @@ final class VoterChoice {
   private VoterChoice() {
   }
 
-  /** How long an observer may take to show itself to a leader that is new, in milliseconds: a few of its intervals. */
+  /** Returns how long a new leader should wait for an observer to announce itself: a few announcement intervals. */
   static long maxWaitMs(RaftConfig timings) {
     return Math.max(MIN_WAIT_MS, (long) SHOWINGS * timings.observeIntervalMs());
   }
 
   /**
-   * The observer to be added.
+   * Returns the observer to add as a voter.
    *
-   * @param lastLook whether the leader has had the time to hear of its observers
-   * @return empty when it may yet show itself, never at the last look
-   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when it votes already, is
-   *     ambiguous, or has not shown itself
+   * @param lastLook whether the leader has waited long enough to have heard from all observers
+   * @return empty if the observer may still announce itself; never empty if {@code lastLook} is true
+   * @throws OttlaException BUSY while a voter change is pending; INVALID_REQUEST if the controller is already a voter,
+   *     is ambiguous, or has not announced itself
    */
   static Optional<Voter> toAdd(QuorumReport report, VoterChangeRequest request, boolean lastLook) {
     refuseWhilePending(report);
@@ -43,46 +44,47 @@ final class VoterChoice {
       return Optional.of(one(found, request, ""));
     }
     List<Voter> voting = named(report.voters().voters(), request);
-    // One directory that votes may be that which is to be replaced. Beside two of them, a third is not what an operator
-    // would leave unnamed.
+    // If one directory of this node is a voter, it may be the disk that is being replaced, so keep waiting for the new
+    // one. If two are voters, an operator who meant a third directory would have specified it.
     if (request.directoryId() != null ? !voting.isEmpty() : voting.size() > 1 || (lastLook && !voting.isEmpty())) {
       throw votesAlready(voting, request);
     }
     return lastLook
         ? Optional.of(one(found, request,
-            "follows this leader as observer; start it with an empty directory and wait until `quorum status` lists "
+            "follows this leader as an observer; start it with an empty directory and wait until `quorum status` lists "
                 + "it"))
         : Optional.empty();
   }
 
-  /** The tool looks for "is a voter already". */
+  /** The CLI matches the text "is a voter already" in this message. */
   private static OttlaException votesAlready(List<Voter> voting, VoterChangeRequest request) {
     String said = "controller " + request.nodeId() + " is a voter already, with "
         + (voting.size() == 1 ? "directory " : "directories ") + directories(voting);
     if (voting.size() > 1) {
-      said += "; remove the one that was replaced, or name the one to be added";
+      said += "; remove the directory that was replaced, or specify the directory to add";
     } else if (request.directoryId() == null) {
-      said += "; no other directory of it has shown itself to this leader";
+      said += "; it has not announced another directory to this leader";
     }
     return new OttlaException(ErrorCode.INVALID_REQUEST, said);
   }
 
   /**
-   * The voter to be removed.
+   * Returns the voter to remove.
    *
-   * @throws OttlaException BUSY while a change of the voters is pending; INVALID_REQUEST when there is none, or more
-   *     than one
+   * @throws OttlaException BUSY while a voter change is pending; INVALID_REQUEST if no voter or several voters match
    */
   static Voter toRemove(QuorumReport report, VoterChangeRequest request) {
     refuseWhilePending(report);
-    return one(named(report.voters().voters(), request), request, "votes");
+    return one(named(report.voters().voters(), request), request, "is a voter");
   }
 
   /**
-   * The voter that is to lead. While a disk is being replaced two of one controller vote, of which one is gone for
-   * good: the one that answered last is taken, and of equals the one that has more of the log.
+   * Returns the target of a leadership transfer. While a disk is being replaced, one node id has two voters, one of
+   * which is permanently gone. This method chooses the voter that responded most recently, and on a tie the one with
+   * the higher match index.
    *
-   * @throws OttlaException INVALID_REQUEST when no other voter has that node id, BUSY when that may yet be undone
+   * @throws OttlaException INVALID_REQUEST if no other voter has the node id, or BUSY instead while a voter change is
+   *     pending
    */
   static ReplicaKey toLead(QuorumReport report, int nodeId) {
     Optional<ReplicaKey> target = report.peers().stream()
@@ -92,14 +94,14 @@ final class VoterChoice {
         .map(QuorumReport.Peer::key);
     if (target.isEmpty()) {
       refuseWhilePending(report);
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "controller " + nodeId + " is not another voter");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "controller " + nodeId + " is not a voter, or is already the leader");
     }
     return target.get();
   }
 
   private static void refuseWhilePending(QuorumReport report) {
     if (report.votersPending()) {
-      throw new OttlaException(ErrorCode.BUSY, "a change of the voters is not committed yet; try again");
+      throw new OttlaException(ErrorCode.BUSY, "a previous voter change is not committed yet; retry the request");
     }
   }
 
@@ -115,7 +117,7 @@ final class VoterChoice {
     String disk = request.directoryId() == null ? "" : " with directory " + request.directoryId();
     throw new OttlaException(ErrorCode.INVALID_REQUEST, found.isEmpty()
         ? "no controller " + request.nodeId() + disk + " " + what
-        : "controller " + request.nodeId() + " has several directories; name one: " + directories(found));
+        : "controller " + request.nodeId() + " has several directories; specify one: " + directories(found));
   }
 
   private static String directories(List<Voter> of) {

@@ -1,4 +1,4 @@
-/** What a controller answers on the internal listener. */
+/** The controller's endpoints on the internal listener. */
 @NullMarked
 package io.ottla.controller.http.inbound;
 

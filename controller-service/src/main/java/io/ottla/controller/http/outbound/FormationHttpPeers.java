@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
-/** Formation's calls over HTTP. Any thread that may block. */
+/** The HTTP client for cluster bootstrap requests to other controllers. It is thread-safe, and its methods block. */
 public final class FormationHttpPeers implements FormationPeers, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FormationHttpPeers.class);
 
@@ -34,9 +34,9 @@ public final class FormationHttpPeers implements FormationPeers, AutoCloseable {
   private final Map<QuorumMember, PeerClient> clients = new ConcurrentHashMap<>();
 
   /**
-   * @param timeout of each call; a prepare includes a few forces at the peer
-   * @param faults what is done to calls in tests
-   * @param credentials of this node
+   * @param timeout the timeout of each request; it must allow for the few flushes that a prepare causes on the peer
+   * @param faults the faults to inject into requests in tests
+   * @param credentials this node's credentials
    */
   public FormationHttpPeers(Duration timeout, NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;

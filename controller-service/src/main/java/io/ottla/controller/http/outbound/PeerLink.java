@@ -13,9 +13,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.http.MediaType;
 
 /**
- * The connections to one peer for one class of traffic. After three messages in a row without an answer they are thrown
- * away and made anew: a half-open connection would otherwise swallow one after the other. One that is still being made
- * is waited for: with TLS that can take longer than messages wait. Any thread.
+ * A connection pool to one peer for one class of traffic. After three consecutive requests time out without a response,
+ * the pool is closed and re-created, because a half-open connection would otherwise keep losing requests. Timeouts
+ * while a connection is still being established do not count, because a TLS handshake can take longer than the request
+ * timeout. This class is thread-safe.
  */
 final class PeerLink implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -39,7 +40,7 @@ final class PeerLink implements AutoCloseable {
         .whenComplete((response, failure) -> after(used, failure));
   }
 
-  /** Opens a connection before it is needed, by a call whose answer is ignored. */
+  /** Opens a connection in advance by sending a request whose response is ignored. */
   void open(String path, Duration timeout) {
     current().get(path, timeout).whenComplete(
         (_, failure) -> LOG.debug("event=peer_link_opened reachable={}", failure == null));

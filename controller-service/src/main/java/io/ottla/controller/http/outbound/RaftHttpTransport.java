@@ -31,19 +31,25 @@ import org.springframework.http.MediaType;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Quorum messages over HTTP. Entries and snapshots travel on connections of their own, so that heartbeats and votes
- * never wait behind them. Whatever goes wrong, the message is lost and nothing else happens.
+ * The HTTP transport for Raft messages. Log entries and snapshots use separate connections, so that they never delay
+ * heartbeats and votes. Any failure is reported as a lost message and has no other effect.
  */
 public final class RaftHttpTransport implements RaftTransport {
   private static final Logger LOG = LoggerFactory.getLogger(RaftHttpTransport.class);
   private static final int URGENT_CONNECTIONS = 8;
   private static final int BULK_CONNECTIONS = 8;
   private static final int SNAPSHOT_CONNECTIONS = 1;
-  /** Of entries and snapshots: the core gives them up by itself, by size, so this only ends what hangs. */
+  /**
+   * The timeout for entries and snapshots. The Raft core has its own size-based timeouts, so this one only aborts hung
+   * requests.
+   */
   private static final Duration BULK_TIMEOUT = Duration.ofSeconds(5);
-  /** Shorter than connections are kept without being used. */
+  /** The keep-alive interval, which is shorter than the idle timeout of connections. */
   private static final int KEEP_OPEN_S = 30;
-  /** Longer than an election and the new leader's first commit, shorter than a process needs to start. */
+  /**
+   * How long messages to a suspected leader are dropped: longer than an election plus the new leader's first commit,
+   * but shorter than a process restart.
+   */
   static final long GONE_MS = 250;
   private static final MediaType BINARY = MediaType.parseMediaType(BinaryFrame.MEDIA_TYPE);
 
@@ -62,8 +68,8 @@ public final class RaftHttpTransport implements RaftTransport {
   private record Gone(ReplicaKey peer, long untilMs) {}
 
   /**
-   * A peer's connections by class of traffic; those for votes and entries are opened at once, for snapshots when first
-   * used.
+   * A peer's connections, by class of traffic. The connections for votes and entries are opened eagerly, and the
+   * connection for snapshots on first use.
    */
   private record Peer(InetSocketAddress address, PeerLink urgent, PeerLink bulk, PeerLink snapshots) {
     void close() {
@@ -74,11 +80,11 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * @param self this node, to which nothing is sent
-   * @param configured addresses by node id that take precedence over those that voters are known by
-   * @param timeout after which a message counts as lost
-   * @param faults what is done to messages in tests
-   * @param credentials of this node
+   * @param self this node, to which no messages are sent
+   * @param configured the configured addresses by node id, which take precedence over the addresses in the voter set
+   * @param timeout the time after which a message counts as lost
+   * @param faults the faults to inject into messages in tests
+   * @param credentials this node's credentials
    */
   public RaftHttpTransport(ReplicaKey self, Map<Integer, InetSocketAddress> configured, Duration timeout,
       MonotonicClock clock, NodeFaults faults, NodeCredentials credentials) {
@@ -109,7 +115,7 @@ public final class RaftHttpTransport implements RaftTransport {
     before.values().stream().filter(peer -> !after.containsValue(peer)).forEach(Peer::close);
   }
 
-  /** Where requests to a voter go. */
+  /** Returns the address to which a voter's requests are sent. */
   public InetSocketAddress address(Voter voter) {
     InetSocketAddress fixed = configured.get(voter.key().nodeId());
     return fixed == null ? InetSocketAddress.createUnresolved(voter.host(), voter.port()) : fixed;
@@ -121,7 +127,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * A follower sends nothing until it campaigns; connecting only then would prolong the failover, most of all with TLS.
+   * Opens a peer's connections in advance. A follower sends nothing until it starts an election, and connecting only
+   * then would prolong the failover, especially with TLS.
    */
   private Peer opened(Peer peer) {
     peer.urgent().open(RaftPaths.IDENTITY, timeout);
@@ -137,8 +144,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * The leader's address refuses connections: for a moment messages to it are lost untried. A refused connection costs
-   * several times as much as a message, on the threads that the election waits for.
+   * Briefly drops all messages to a leader whose address refuses connections, without trying to send them. A refused
+   * connection costs several times as much as a message, on the threads that the election depends on.
    */
   public void peerGone(ReplicaKey leader) {
     gone = new Gone(leader, clock.millis() + GONE_MS);
@@ -171,12 +178,12 @@ public final class RaftHttpTransport implements RaftTransport {
     }
   }
 
-  /** Large bodies are written on a thread of their own: the Raft thread has heartbeats to send. */
+  /** Encodes and sends a large request on a separate thread, so that the Raft thread can keep sending heartbeats. */
   private void bulk(AnswerHandler answer, Runnable post) {
     try {
       encoder.execute(post);
     } catch (RejectedExecutionException e) {
-      answer.onLost(); // closing
+      answer.onLost(); // the transport is closing
     }
   }
 
@@ -210,8 +217,8 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   /**
-   * Once, until it answers well or something else is wrong: a peer is spoken to many times a second, and a replaced
-   * disk stays so for minutes.
+   * Logs a warning about a peer, and suppresses repeats until the peer replies successfully or a different problem
+   * occurs. Messages are sent many times per second, and a problem such as a replaced disk lasts for minutes.
    */
   private void complain(RaftMessage.Request request, String event, String reason) {
     ReplicaKey peer = request.envelope().to();

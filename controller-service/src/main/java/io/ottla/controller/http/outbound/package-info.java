@@ -1,4 +1,4 @@
-/** What a controller asks of the other controllers. */
+/** The HTTP clients with which a controller sends requests to other controllers. */
 @NullMarked
 package io.ottla.controller.http.outbound;
 
