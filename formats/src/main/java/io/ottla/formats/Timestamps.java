@@ -10,14 +10,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A point in time as people and programs write it: milliseconds since 1970, ISO 8601, and what {@code date}, mail,
- * JavaScript, Python and spreadsheets print. No zone is UTC. Whatever could be two things is refused.
+ * Parses timestamps in common formats: milliseconds since the epoch, ISO 8601, and the output of {@code date}, email,
+ * JavaScript, Python and spreadsheets. A time without a zone is interpreted as UTC. Ambiguous input is rejected.
  */
 public final class Timestamps {
   private static final String TIME =
       "(?<hour>\\d{1,2})(?::?(?<minute>\\d{2})(?::?(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)?)?"
           + "(?:\\s*(?<half>[ap]m))?";
-  /** A plus arrives as a blank when a URL does not escape it. Behind the offset, some repeat the zone's name. */
+  /** An unescaped plus sign in a URL arrives as a space. Some formats repeat the zone's name after the offset. */
   private static final String ZONE =
       "\\s*(?:z|utc|gmt)?(?:\\s*(?<sign>[+\\s\\u2212-])(?<zoneHour>\\d{2}):?(?<zoneMinute>\\d{2})?)?"
           + "(?:\\s*\\(.*\\)|\\[.*\\])?";
@@ -35,10 +35,10 @@ public final class Timestamps {
   private static final int MAX_LENGTH = 100;
   private static final Pattern NUMBER = Pattern.compile("(?<whole>-?\\d+)(?:\\.(?<fraction>\\d*))?");
   private static final Pattern DAY_OR_MONTH_FIRST = Pattern.compile("\\d{1,2}/\\d{1,2}/\\d{2,4}.*");
-  /** Numbers of ten digits are seconds from 2001 to 2286, or milliseconds of early 1970. */
+  /** A ten-digit number is ambiguous: seconds between 2001 and 2286, or milliseconds in early 1970. */
   private static final long FIRST_SECONDS = 1_000_000_000L;
   private static final long AFTER_SECONDS = 10_000_000_000L;
-  /** Milliseconds until the year 33658; beyond are micro- and nanoseconds. */
+  /** This many milliseconds reach the year 33658. Larger numbers are probably microseconds or nanoseconds. */
   private static final long AFTER_MILLIS = 1_000_000_000_000_000L;
 
   private Timestamps() {
@@ -49,9 +49,9 @@ public final class Timestamps {
   }
 
   /**
-   * Milliseconds since 1970, 0 or more.
+   * Parses a timestamp and returns non-negative milliseconds since the epoch.
    *
-   * @throws IllegalArgumentException with the cause and a way out, for people
+   * @throws IllegalArgumentException with a user-facing message that gives the cause and a correction
    */
   public static long parse(String text) {
     String trimmed = text.strip();
@@ -67,9 +67,9 @@ public final class Timestamps {
   }
 
   /**
-   * Milliseconds that are given as a number.
+   * Validates a number of milliseconds since the epoch and returns it.
    *
-   * @throws IllegalArgumentException when it could as well be seconds
+   * @throws IllegalArgumentException if the number could also be seconds
    */
   public static long requireMillis(long number) {
     if (number >= FIRST_SECONDS && number < AFTER_SECONDS) {
@@ -89,7 +89,7 @@ public final class Timestamps {
       throw unknown(text);
     }
     if (fraction != null && whole >= FIRST_SECONDS && whole < AFTER_SECONDS) {
-      // only seconds are written with a fraction
+      // A ten-digit number with a fraction can only be seconds.
       return whole * 1000 + Long.parseLong((fraction + "000").substring(0, 3));
     }
     if (whole >= AFTER_MILLIS) {

@@ -1,6 +1,6 @@
 /**
- * From what people send to keys and values, and back, the same for the brokers' REST API and the command line. Pure:
- * bytes in, bytes out.
+ * Conversions between user input and record keys and values, shared by the brokers' REST API and the CLI. This package
+ * does no I/O.
  */
 @NullMarked
 package io.ottla.formats;

@@ -93,7 +93,7 @@ final class FakeBroker implements AutoCloseable {
             new EndpointWire("INTERNAL", host, socket.getLocalPort())),
         null, -1, RestartClass.LOSSY, "sync",
         MetadataLevel.FEATURES);
-    Reply<RegisterBrokerResponse> reply = new Reply.Unknown<>("not asked");
+    Reply<RegisterBrokerResponse> reply = new Reply.Unknown<>("not sent");
     for (int attempt = 0; attempt < REGISTER_ATTEMPTS; attempt++) {
       reply = controllers.post("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_LIMIT);
       if (reply instanceof Reply.Done<RegisterBrokerResponse> done) {

@@ -18,25 +18,35 @@ import org.springframework.boot.context.properties.bind.Name;
 /** The TLS, authentication and authorization settings of the client listeners. */
 public record ClientSecurity(
     @Name("ssl.bundle.client")
-    @Doc("The name of the Spring Boot SSL bundle (`spring.ssl.bundle.pem.NAME.*`) that enables TLS for clients. If unset, clients use plain HTTP.")
+    @Doc("The name of the Spring Boot SSL bundle (`spring.ssl.bundle.pem.NAME.*`) that enables TLS for clients. If "
+        + "unset, clients use plain HTTP.")
     @Nullable String sslBundle,
     @Name("listener.security.protocol.map") @DefaultValue
-    @Doc("The client listeners that use plain HTTP even though `ssl.bundle.client` is set, as `NAME:PLAINTEXT,...`; for example, behind a proxy that terminates TLS.")
+    @Doc("The client listeners that use plain HTTP even though `ssl.bundle.client` is set, as `NAME:PLAINTEXT,...`; "
+        + "for example, behind a proxy that terminates TLS.")
     List<String> protocols,
     @Name("authentication.mechanisms") @DefaultValue
-    @Doc("The enabled authentication mechanisms, one or more of `basic` (user name and password), `bearer` (tokens from an OIDC issuer) and `mtls` (client certificates that the bundle's trust store trusts). If empty, authentication is disabled.")
+    @Doc("The enabled authentication mechanisms, one or more of `basic` (user name and password), `bearer` (tokens "
+        + "from an OIDC issuer) and `mtls` (client certificates that the bundle's trust store trusts). If empty, "
+        + "authentication is disabled.")
     Set<Mechanism> mechanisms,
     @Name("ssl.principal.mapping.rules") @DefaultValue("DEFAULT")
-    @Doc("Rules that map a client certificate's distinguished name to a user name, in Kafka's syntax: `RULE:pattern/replacement/[LU],...`. `DEFAULT` uses the whole distinguished name. The first matching rule applies. If no rule matches, authentication fails.")
+    @Doc("Rules that map a client certificate's distinguished name to a user name, in Kafka's syntax: "
+        + "`RULE:pattern/replacement/[LU],...`. `DEFAULT` uses the whole distinguished name. The first matching rule "
+        + "applies. If no rule matches, authentication fails.")
     String certificateRules,
     @Name("allow.anonymous")
-    @Doc("Whether clients without credentials are accepted as `User:ANONYMOUS`. Defaults to `true` if `authentication.mechanisms` is empty, and to `false` otherwise.")
+    @Doc("Whether clients without credentials are accepted as `User:ANONYMOUS`. Defaults to `true` if "
+        + "`authentication.mechanisms` is empty, and to `false` otherwise.")
     @Nullable Boolean anonymous,
     @Name("authorizer") @DefaultValue("none")
-    @Doc("How requests are authorized: `acl` enforces the cluster's access control lists (ACLs), and `none` allows every operation. Must be the same on all nodes, because the node that executes a forwarded request authorizes it again.")
+    @Doc("How requests are authorized: `acl` enforces the cluster's access control lists (ACLs), and `none` allows "
+        + "every operation. Must be the same on all nodes, because the node that executes a forwarded request "
+        + "authorizes it again.")
     Authorizer authorizer,
     @Name("super.users") @DefaultValue("")
-    @Doc("The principals that may perform every operation regardless of ACLs, as `User:name;Group:name;...`. Must be the same on all nodes.")
+    @Doc("The principals that may perform every operation regardless of ACLs, as `User:name;Group:name;...`. Must be "
+        + "the same on all nodes.")
     String superUsers,
     @Name("allow.everyone.if.no.acl.found") @DefaultValue("false")
     @Doc("Whether every principal may access a resource that no ACL covers. Must be the same on all nodes.")

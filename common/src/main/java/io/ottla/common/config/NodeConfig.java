@@ -42,19 +42,27 @@ public record NodeConfig(
     @PositiveOrZero(message = "must be a whole number from 0 to 2147483647")
     @Doc("The id of this node, from 0 to 2147483647. Must be unique across controllers and brokers.") Integer nodeId,
     @Name("cluster.id")
-    @Doc("The id of the cluster. If unset, an id is generated at cluster bootstrap. Afterwards, the value is checked against the id in the data directory.")
+    @Doc("The id of the cluster. If unset, an id is generated at cluster bootstrap. Afterwards, the value is checked "
+        + "against the id in the data directory.")
     @Nullable String clusterId,
     @Name("controller.quorum.initial.voters") @DefaultValue
-    @Doc("The controllers that bootstrap the cluster, as `id@host:port,...` with their INTERNAL addresses. After bootstrap, the list is used to locate these controllers. A controller that is not in the list, or whose list is empty, joins the existing cluster.")
+    @Doc("The controllers that bootstrap the cluster, as `id@host:port,...` with their INTERNAL addresses. After "
+        + "bootstrap, the list is used to locate these controllers. A controller that is not in the list, or whose "
+        + "list is empty, joins the existing cluster.")
     List<QuorumMember> initialVoters,
     @Name("controller.quorum.bootstrap.servers") @DefaultValue
-    @Doc("The INTERNAL addresses of controllers, as `host:port,...`. Defaults to the initial voters. A controller with an empty directory does not bootstrap a cluster until all of these controllers have responded, and joins their cluster if they have one.")
+    @Doc("The INTERNAL addresses of controllers, as `host:port,...`. Defaults to the initial voters. A controller "
+        + "with an empty directory does not bootstrap a cluster until all of these controllers have responded, and "
+        + "joins their cluster if they have one.")
     List<HostAndPort> bootstrap,
     @Name("listeners") @DefaultValue
-    @Doc("The addresses to bind: `CLIENT://host:port` (brokers only) and `INTERNAL://host:port`. Defaults to ports 8082 and 9090 on all interfaces. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client listeners that use the dialect of that REST proxy.")
+    @Doc("The addresses to bind: `CLIENT://host:port` (brokers only) and `INTERNAL://host:port`. Defaults to ports "
+        + "8082 and 9090 on all interfaces. `STRIMZI://host:port`, `REDPANDA://...` and `CONFLUENT://...` add client "
+        + "listeners that use the dialect of that REST proxy.")
     List<Listener> listeners,
     @Name("advertised.listeners") @DefaultValue
-    @Doc("The addresses that are advertised to clients and other nodes. Defaults to `listeners`, with this host's name instead of 0.0.0.0.")
+    @Doc("The addresses that are advertised to clients and other nodes. Defaults to `listeners`, with this host's "
+        + "name instead of 0.0.0.0.")
     List<Listener> advertised,
     @Name("management.server.port") @DefaultValue("9091") @PositiveOrZero(message = NOT_A_PORT)
     @Max(value = 65_535, message = NOT_A_PORT)
@@ -62,12 +70,14 @@ public record NodeConfig(
     @Name("management.server.address") @DefaultValue("0.0.0.0")
     @Doc("The address that the management server binds to.") String managementHost,
     @Name("log.dirs") @DefaultValue
-    @Doc("A comma-separated list of directories for the partition logs, each on a separate disk. Defaults to `log.dir`.")
+    @Doc("A comma-separated list of directories for the partition logs, each on a separate disk. Defaults to "
+        + "`log.dir`.")
     List<Path> logDirs,
     @Name("log.dir") @DefaultValue("data")
     @Doc("The directory for the partition logs, used if `log.dirs` is empty.") Path logDir,
     @Name("metadata.log.dir")
-    @Doc("The directory for a controller's metadata log. Defaults to the `metadata` subdirectory of the first log directory.")
+    @Doc("The directory for a controller's metadata log. Defaults to the `metadata` subdirectory of the first log "
+        + "directory.")
     @Nullable Path metadataDir,
     @Valid @Name("") @DefaultValue MetadataLog metadataLog,
     @Valid @Name("") @DefaultValue BrokerSettings broker,
@@ -83,18 +93,22 @@ public record NodeConfig(
         + "REST API manual.")
     @Nullable Dialect dialect,
     @Name("http.cors.allowed.origins") @DefaultValue
-    @Doc("The origins whose web pages may call the REST API (CORS), as `https://shop.example,...`. An entry such as `STRIMZI=https://...` applies to one listener only. If empty, no cross-origin requests are allowed.")
+    @Doc("The origins whose web pages may call the REST API (CORS), as `https://shop.example,...`. An entry such as "
+        + "`STRIMZI=https://...` applies to one listener only. If empty, no cross-origin requests are allowed.")
     List<AllowedOrigin> allowedOrigins,
     @Name("consumer.auto.offset.reset") @DefaultValue("latest")
     @Pattern(regexp = "latest|earliest|none", message = "must be latest, earliest or none")
-    @Doc("Where a consumer starts reading if its group has no committed offset: `latest`, `earliest` or `none`. Applies to consumers that do not specify a value when they are created.")
+    @Doc("Where a consumer starts reading if its group has no committed offset: `latest`, `earliest` or `none`. "
+        + "Applies to consumers that do not specify a value when they are created.")
     String offsetReset,
     @Valid @Name("") @DefaultValue Secrets secrets,
     @Name("bootstrap.admin.password.file")
-    @Doc("A file with the password of `admin`, the initial user of a new cluster, which may perform every operation. Must be the same on all controllers. Has no effect on an existing cluster.")
+    @Doc("A file with the password of `admin`, the initial user of a new cluster, which may perform every operation. "
+        + "Must be the same on all controllers. Has no effect on an existing cluster.")
     @Nullable Path adminPasswordFile,
     @Name("faults.enabled") @DefaultValue("false")
-    @Doc("For tests only. Whether the internal listener accepts fault injection requests, which make this node drop or delay writes and network requests. Requires `--spring.profiles.active=test`.")
+    @Doc("For tests only. Whether the internal listener accepts fault injection requests, which make this node drop "
+        + "or delay writes and network requests. Requires `--spring.profiles.active=test`.")
     boolean faults,
     @Name(HOST_NAME) @DefaultValue("localhost") String hostName) {
   private static final String NOT_A_PORT = "is not a port";
@@ -109,12 +123,15 @@ public record NodeConfig(
       @Name("metadata.log.segment.bytes") @DefaultValue("8388608") @Positive(message = COUNT)
       @Doc("The size in bytes at which the metadata log rolls to a new segment.") int segmentBytes,
       @Name("metadata.log.max.record.bytes.between.snapshots") @DefaultValue("20971520") @Positive(message = COUNT)
-      @Doc("The number of bytes appended to the metadata log after which a controller writes a snapshot.") int snapshotBytes,
+      @Doc("The number of bytes appended to the metadata log after which a controller writes a snapshot.")
+      int snapshotBytes,
       @Name("metadata.log.max.snapshot.interval.ms") @DefaultValue("3600000") @Positive(message = COUNT)
-      @Doc("The time in milliseconds after which a controller writes a snapshot, if any entry has been committed since the last snapshot.")
+      @Doc("The time in milliseconds after which a controller writes a snapshot, if any entry has been committed "
+          + "since the last snapshot.")
       int snapshotMs,
       @Name("metadata.log.retained.entries") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("The number of metadata log entries that are kept even though a snapshot covers them, so that a slightly lagging controller can catch up from the log.")
+      @Doc("The number of metadata log entries that are kept even though a snapshot covers them, so that a slightly "
+          + "lagging controller can catch up from the log.")
       int retainedEntries) {}
 
   /** Settings of the broker role and of broker sessions. */
@@ -122,7 +139,9 @@ public record NodeConfig(
       @Name("broker.rack")
       @Doc("The rack of this broker, used for replica placement.") @Nullable String rack,
       @Name("durability") @DefaultValue("sync")
-      @Doc("When records are flushed to disk (fsync): `sync` flushes before the acknowledgement, `interval` flushes every `log.flush.interval.ms`, and `os` leaves flushing to the operating system. Must be the same on all nodes.")
+      @Doc("When records are flushed to disk (fsync): `sync` flushes before the acknowledgement, `interval` flushes "
+          + "every `log.flush.interval.ms`, and `os` leaves flushing to the operating system. Must be the same on all "
+          + "nodes.")
       Durability durability,
       @Name("log.flush.interval.ms") @DefaultValue("1000") @Positive(message = COUNT)
       @Doc("The time in milliseconds between flushes if `durability=interval`.") int flushIntervalMs,
@@ -131,9 +150,11 @@ public record NodeConfig(
       @Name("broker.session.timeout.ms") @DefaultValue("3000") @Positive(message = COUNT)
       @Doc("The time in milliseconds without a heartbeat after which a broker is fenced.") int sessionMs,
       @Name("replica.lag.time.max.ms") @DefaultValue("10000") @Positive(message = COUNT)
-      @Doc("The time in milliseconds after which a follower that has not caught up is removed from the ISR.") int replicaLagMs,
+      @Doc("The time in milliseconds after which a follower that has not caught up is removed from the ISR.")
+      int replicaLagMs,
       @Name("replica.fetch.wait.max.ms") @DefaultValue("500") @Positive(message = COUNT)
-      @Doc("The maximum time in milliseconds that a leader delays a follower's fetch while there are no new records.") int fetchWaitMs,
+      @Doc("The maximum time in milliseconds that a leader delays a follower's fetch while there are no new records.")
+      int fetchWaitMs,
       @Name("replica.fetch.max.bytes") @DefaultValue("8388608") @Positive(message = COUNT)
       @Doc("The maximum number of bytes per partition in a fetch response to a follower.") int fetchMaxBytes,
       @Name("replica.fetch.response.max.bytes") @DefaultValue("33554432") @Positive(message = COUNT)
@@ -143,10 +164,13 @@ public record NodeConfig(
       @Name("log.index.interval.bytes") @DefaultValue("4096") @Positive(message = COUNT)
       @Doc("The number of bytes of records between two entries of the offset index.") int indexIntervalBytes,
       @Name("message.max.bytes") @DefaultValue("1048588")
-      @Min(value = TopicConfigs.LEAST_MAX_MESSAGE_BYTES, message = "must be at least {value}: no record fits into a smaller batch")
+      @Min(value = TopicConfigs.LEAST_MAX_MESSAGE_BYTES,
+          message = "must be at least {value}: no record fits into a smaller batch")
       @Doc("The maximum size of a record batch, in bytes.") int messageMaxBytes,
       @Name("controlled.shutdown.max.wait.ms") @DefaultValue("30000") @Positive(message = COUNT)
-      @Doc("The maximum time in milliseconds that a broker waits during a controlled shutdown for other brokers to take over its leaderships.") int shutdownMaxWaitMs) {
+      @Doc("The maximum time in milliseconds that a broker waits during a controlled shutdown for other brokers to "
+          + "take over its leaderships.")
+      int shutdownMaxWaitMs) {
 
     @AssertTrue(message = "broker.heartbeat.interval.ms must be at most a third of broker.session.timeout.ms")
     boolean isHeartbeatWithinSession() {
@@ -173,9 +197,11 @@ public record NodeConfig(
       @Name("controller.quorum.election.timeout.max.ms") @DefaultValue("600") @Positive(message = COUNT)
       @Doc("The exclusive upper bound of the randomized election timeout, in milliseconds.") int electionMaxMs,
       @Name("controller.quorum.check.quorum.window.ms") @DefaultValue("500") @Positive(message = COUNT)
-      @Doc("The time in milliseconds without responses from a majority after which a Raft leader steps down.") int checkQuorumMs,
+      @Doc("The time in milliseconds without responses from a majority after which a Raft leader steps down.")
+      int checkQuorumMs,
       @Name("controller.quorum.request.timeout.ms") @DefaultValue("200") @Positive(message = COUNT)
-      @Doc("The timeout in milliseconds for a heartbeat, vote or other short Raft request. Requests with log entries get additional time according to their size.")
+      @Doc("The timeout in milliseconds for a heartbeat, vote or other short Raft request. Requests with log entries "
+          + "get additional time according to their size.")
       int requestTimeoutMs) {
 
     @AssertTrue(message = "controller.quorum.heartbeat.interval.ms must be at most a fifth of "
@@ -205,15 +231,19 @@ public record NodeConfig(
   /** The defaults for topics, and the settings for automatic leader rebalancing. */
   public record TopicDefaults(
       @Name("default.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("The default replication factor for new topics. It is capped at the number of brokers when the topic is created.")
+      @Doc("The default replication factor for new topics. It is capped at the number of brokers when the topic is "
+          + "created.")
       int replicationFactor,
       @Name("min.insync.replicas") @DefaultValue("2") @Positive(message = COUNT)
-      @Doc("The number of in-sync replicas that a write with acks=all requires, unless the topic overrides it. It is capped at the topic's number of replicas.")
+      @Doc("The number of in-sync replicas that a write with acks=all requires, unless the topic overrides it. It is "
+          + "capped at the topic's number of replicas.")
       int minIsr,
       @Name("num.partitions") @DefaultValue("1") @Positive(message = COUNT)
       @Doc("The default number of partitions for new topics.") int partitions,
       @Name("unclean.leader.election.enable") @DefaultValue("false")
-      @Doc("Whether a replica that may lack acknowledged records can be elected leader when no other replica is eligible.") boolean uncleanElection,
+      @Doc("Whether a replica that may lack acknowledged records can be elected leader when no other replica is "
+          + "eligible.")
+      boolean uncleanElection,
       @Name("auto.leader.rebalance.enable") @DefaultValue("true")
       @Doc("Whether leadership returns to the preferred replicas automatically.") boolean leaderRebalance,
       @Name("leader.imbalance.check.interval.seconds") @DefaultValue("60") @Positive(message = COUNT)
@@ -228,33 +258,47 @@ public record NodeConfig(
   /** The settings for consumer groups and the offsets topic. */
   public record GroupDefaults(
       @Name("offsets.topic.num.partitions") @DefaultValue("50") @Positive(message = COUNT)
-      @Doc("The number of partitions of the internal offsets topic, which stores consumer groups. Applies when the topic is created for the first group.")
+      @Doc("The number of partitions of the internal offsets topic, which stores consumer groups. Applies when the "
+          + "topic is created for the first group.")
       int partitions,
       @Name("offsets.topic.replication.factor") @DefaultValue("3") @Positive(message = COUNT)
-      @Doc("The replication factor of the offsets topic. It is capped at the number of brokers when the topic is created.") int replicationFactor,
+      @Doc("The replication factor of the offsets topic. It is capped at the number of brokers when the topic is "
+          + "created.")
+      int replicationFactor,
       @Name("offsets.retention.minutes") @DefaultValue("10080") @Positive(message = COUNT)
-      @Doc("The time in minutes for which the offsets of a consumer group without members are retained.") int retentionMinutes,
+      @Doc("The time in minutes for which the offsets of a consumer group without members are retained.")
+      int retentionMinutes,
       @Name("group.consumer.session.timeout.ms") @DefaultValue("45000") @Positive(message = COUNT)
-      @Doc("The time in milliseconds without a request after which a consumer's partitions are reassigned to other members of its group.") int sessionMs,
+      @Doc("The time in milliseconds without a request after which a consumer's partitions are reassigned to other "
+          + "members of its group.")
+      int sessionMs,
       @Name("consumer.instance.timeout.ms") @DefaultValue("300000") @Positive(message = COUNT)
       @Doc("The time in milliseconds without a request after which a consumer is removed.") int instanceMs) {}
 
   /** The settings for authentication and TLS between nodes. */
   public record Secrets(
       @Name("broker.secret.file")
-      @Doc("A file with the shared secret (at least 32 characters) with which all nodes of a cluster authenticate each other. During a rotation, the file holds a second secret on a separate line. It is reloaded every few seconds. If unset, the internal listener accepts unauthenticated requests.")
+      @Doc("A file with the shared secret (at least 32 characters) with which all nodes of a cluster authenticate "
+          + "each other. During a rotation, the file holds a second secret on a separate line. It is reloaded every "
+          + "few seconds. If unset, the internal listener accepts unauthenticated requests.")
       @Nullable Path brokerFile,
       @Name("controller.secret.file")
-      @Doc("A file with the shared secret with which controllers authenticate each other, in the same format as `broker.secret.file`. Controllers need both secrets. Brokers must not have this secret, so that they cannot vote.")
+      @Doc("A file with the shared secret with which controllers authenticate each other, in the same format as "
+          + "`broker.secret.file`. Controllers need both secrets. Brokers must not have this secret, so that they "
+          + "cannot vote.")
       @Nullable Path controllerFile,
       @Name("secret.optional") @DefaultValue("false")
-      @Doc("Whether this node, which has a secret, also accepts requests from nodes without a secret. Use it while adding secrets to a running cluster.")
+      @Doc("Whether this node, which has a secret, also accepts requests from nodes without a secret. Use it while "
+          + "adding secrets to a running cluster.")
       boolean optional,
       @Name("ssl.bundle.internal")
-      @Doc("The name of the Spring Boot SSL bundle that enables TLS between nodes, in addition to the secrets. The bundle holds this node's certificate and the certificate authorities (CAs) of all nodes. If unset, nodes use plain HTTP.")
+      @Doc("The name of the Spring Boot SSL bundle that enables TLS between nodes, in addition to the secrets. The "
+          + "bundle holds this node's certificate and the certificate authorities (CAs) of all nodes. If unset, nodes "
+          + "use plain HTTP.")
       @Nullable String sslBundle,
       @Name("ssl.internal.optional") @DefaultValue("false")
-      @Doc("Whether this node, which uses TLS, also accepts plaintext requests and uses plaintext for nodes without TLS. Use it while enabling TLS between the nodes of a running cluster.")
+      @Doc("Whether this node, which uses TLS, also accepts plaintext requests and uses plaintext for nodes without "
+          + "TLS. Use it while enabling TLS between the nodes of a running cluster.")
       boolean sslOptional) {}
 
   /** The limits of the REST API. */

@@ -325,7 +325,7 @@ public final class PeerClient implements AutoCloseable {
           ? "no connection to " + baseUrl + " was free in time"
           : baseUrl + " cannot be reached: " + error.getMessage(), error);
     }
-    String what = error instanceof TimeoutException ? "did not respond in time" : "aborted the request: " + error.getMessage();
+    String what = error instanceof TimeoutException ? "did not respond in time" : "did not complete the request: " + error.getMessage();
     return PeerException.unanswered(baseUrl + " " + what, error);
   }
 

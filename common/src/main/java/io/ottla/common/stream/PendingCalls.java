@@ -169,6 +169,6 @@ public final class PendingCalls implements FrameReader.Receiver {
       left = new ArrayList<>(calls.values());
     }
     queue.close();
-    left.forEach(call -> fail(call, queue.isWhole(call.message), "aborted the request", cause));
+    left.forEach(call -> fail(call, queue.isWhole(call.message), "did not respond before the connection was closed", cause));
   }
 }

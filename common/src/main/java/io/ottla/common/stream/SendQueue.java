@@ -7,8 +7,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What waits to be sent on one connection. Small messages go before the parts of large ones, which take turns; of a
- * large one some part is in every buffer, so that it comes to its end. Any thread.
+ * The queue of outgoing messages for one connection. Small messages have priority over large ones, whose frames are
+ * sent round-robin. Every buffer reserves some space for large messages, so that they are not starved. This class is
+ * thread-safe.
  */
 public final class SendQueue {
   private final long maxBytes;
@@ -17,12 +18,14 @@ public final class SendQueue {
   private long bytes;
   private boolean closed;
 
-  /** @param maxBytes how much may wait; a single message may be larger */
+  /**
+   * @param maxBytes the maximum number of queued bytes; a larger message is accepted if the queue is empty
+   */
   public SendQueue(long maxBytes) {
     this.maxBytes = maxBytes;
   }
 
-  /** Adds a message; false when it will never be sent, as too much waits or the connection is over. */
+  /** Adds a message. Returns false if the queue is full or closed, in which case the message is never sent. */
   synchronized boolean offer(Message message) {
     if (closed || (bytes > 0 && bytes + message.length() > maxBytes)) {
       return false;
@@ -32,7 +35,7 @@ public final class SendQueue {
     return true;
   }
 
-  /** Takes a message back; false when something of it may have been sent. */
+  /** Removes a message from the queue. Returns false if part of it may already have been sent. */
   boolean withdraw(Message message) {
     synchronized (this) {
       if (message.isBegun() || !(small.remove(message) || large.remove(message))) {
@@ -44,7 +47,7 @@ public final class SendQueue {
     return true;
   }
 
-  /** Puts the next frames into a buffer that is empty. */
+  /** Writes the next frames into an empty buffer. */
   public void take(ByteBuffer out) {
     List<Message> whole = new ArrayList<>();
     synchronized (this) {
@@ -70,7 +73,9 @@ public final class SendQueue {
     }
   }
 
-  /** Ends it. What waits is not sent any more; a message of which a part is missing will never be acted upon. */
+  /**
+   * Closes the queue and discards the queued messages. The peer never processes a message that was sent only in part.
+   */
   public void close() {
     List<Message> left = new ArrayList<>();
     synchronized (this) {
@@ -84,7 +89,7 @@ public final class SendQueue {
     left.forEach(Message::gone);
   }
 
-  /** Whether all of a message was taken. */
+  /** Returns whether all frames of the message have been taken from the queue. */
   synchronized boolean isWhole(Message message) {
     return message.isWhole();
   }

@@ -11,7 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A peer's call, to be answered once. Any thread. */
+/**
+ * The server-side handle of a peer's request, through which exactly one response is sent. This class is thread-safe.
+ */
 public final class ServedCall {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
 
@@ -20,10 +22,12 @@ public final class ServedCall {
   private final Runnable done;
   private final AtomicBoolean answered = new AtomicBoolean();
 
-  /** Takes an answer to the caller. */
+  /** Delivers a response to the caller. */
   @FunctionalInterface
   interface Way {
-    /** @param done to be run once the answer is on its way, or the caller does not wait for it any more */
+    /**
+     * @param done runs when the response has been sent, or when the caller no longer waits for it
+     */
     void send(int kind, Runnable done, ByteBuffer... body);
   }
 
@@ -33,19 +37,19 @@ public final class ServedCall {
     this.done = done;
   }
 
-  /** Who the caller is by its certificate. */
+  /** Returns the caller's identity according to its certificate. */
   public CertifiedNode caller() {
     return caller;
   }
 
-  /** Work that answers a call, now or later. */
+  /** Work that responds to a request, either immediately or later. */
   @FunctionalInterface
   public interface Work {
-    /** An {@link OttlaException} refuses the call. */
+    /** Runs the work. Throwing an {@link OttlaException} rejects the request. */
     void run() throws IOException, InterruptedException;
   }
 
-  /** Does work for this call, and tells the caller if that fails. */
+  /** Runs work for this request, and sends an error response if the work throws. */
   public void serve(Work work) {
     try {
       work.run();
@@ -59,7 +63,7 @@ public final class ServedCall {
     }
   }
 
-  /** Answers; the buffers are read later and not to be changed. */
+  /** Sends a successful response. The buffers are read later and must not be modified. */
   public void answer(ByteBuffer... body) {
     send(PendingCalls.DONE, body);
   }

@@ -27,7 +27,10 @@ public final class ServerConnection extends UpgradedSocket
       FrameWriter.Output,
       StreamLoop.Reading {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
-  /** Answers that may wait for a peer that does not read; each holds memory of the budget besides. */
+  /**
+   * The maximum bytes of responses queued for a peer that is not reading. Each response also counts against the memory
+   * budget.
+   */
   private static final long MAX_WAITING_BYTES = 256L * 1024 * 1024;
   private static final long IDLE_MS = 300_000;
   /** After this many reads, the loop reads other connections first. */
@@ -45,11 +48,14 @@ public final class ServerConnection extends UpgradedSocket
   private volatile long endMs = Long.MAX_VALUE;
   private volatile boolean isOver;
 
-  /** Made by the container. */
+  /** The servlet container calls this constructor. */
   public ServerConnection() {
   }
 
-  /** @param signed whether the caller had to know a secret; then it is asked for it again */
+  /**
+   * @param signed whether the caller authenticated with a secret; if so, the connection has a limited lifetime, so that
+   *     the caller must authenticate again
+   */
   void serve(StreamServer by, CertifiedNode caller, boolean signed) {
     server = by;
     this.caller = caller;
@@ -97,7 +103,7 @@ public final class ServerConnection extends UpgradedSocket
     } catch (IOException e) {
       LOG.debug("event=stream_ended reason=\"{}\"", e.getMessage());
     } catch (RuntimeException e) {
-      if (!isOver) { // of one peer: the thread reads from the others as well
+      if (!isOver) { // Contain the failure, because this thread also reads from the other peers.
         LOG.error("event=stream_failed", e);
       }
     }
@@ -109,7 +115,7 @@ public final class ServerConnection extends UpgradedSocket
   public byte @Nullable [] begin(int kind, long id, int length) throws IOException {
     StreamServer.Route route = server().route(kind);
     if (route == null || length > route.maxBytes()) {
-      throw new IOException("call of kind " + kind + " with " + length + " bytes");
+      throw new IOException("unknown or oversized request of kind " + kind + " with " + length + " bytes");
     }
     HeldMemory memory = server().open(route.use());
     try {
@@ -120,7 +126,7 @@ public final class ServerConnection extends UpgradedSocket
       }
       incoming.put(id, memory);
       if (isOver) {
-        throw new IOException("closed"); // by another thread, which may have missed this message
+        throw new IOException("closed"); // Another thread closed the connection and may have missed this message.
       }
       return new byte[length];
     } catch (OttlaException busy) {
@@ -163,7 +169,10 @@ public final class ServerConnection extends UpgradedSocket
     }
   }
 
-  /** Whether the socket takes no more; then the container says when it does. */
+  /**
+   * Flushes the socket and returns whether it is full. If it is full, the container calls back when it is writable
+   * again.
+   */
   private boolean isStuck() throws IOException {
     boolean left = !flushSocket();
     if (!left) {

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls one peer on one connection, which is opened by the first call at the latest, and again after it broke. No call
- * is ever repeated. Any thread.
+ * A client that multiplexes requests to one peer over a single connection. The connection is opened by the first
+ * request at the latest, and reopened after a failure. Requests are never retried. This class is thread-safe.
  */
 public final class StreamClient {
-  /** How long a peer that knows no stream is called by HTTP before it is asked again. */
+  /** How long requests to a peer without stream support use HTTP before the upgrade is tried again. */
   private static final long HTTP_MS = 1_000;
 
   private final StreamLoop loop;
@@ -37,35 +37,37 @@ public final class StreamClient {
   }
 
   /**
-   * Sends a call. Completes exceptionally with a {@link PeerException} only, by the thread that reads for all peers:
-   * dependents are short.
+   * Sends a request. The future fails only with a {@link PeerException}. It is completed by the thread that reads from
+   * all peers, so dependent actions must be short.
    *
-   * @param memory what the answer is taken from
+   * @param memory the reservation to which the response is charged
    */
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
     return call(kind, timeout, memory, _ -> body);
   }
 
   /**
-   * The body of a call, made when it is known on which connection it goes: the peer may have been replaced by an older
-   * one.
+   * Encodes a request body once the connection has been chosen, because the peer may have been replaced by an older
+   * version.
    */
   @FunctionalInterface
   public interface Body {
     /**
-     * @param binary whether the peer reads headers as {@link io.ottla.common.wire.replica.BinaryHeaders} writes them,
-     *     beside JSON
+     * @param binary whether the peer accepts headers in the format of
+     *     {@link io.ottla.common.wire.replica.BinaryHeaders} in addition to JSON
      */
     ByteBuffer[] write(boolean binary);
   }
 
-  /** As the other form, for a body that depends on the peer. */
+  /** Sends a request whose body depends on what the peer supports. */
   public CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, Body body) {
     return faults.isEnabled() ? faulty(() -> send(kind, timeout, memory, body), timeout)
         : send(kind, timeout, memory, body);
   }
 
-  /** Begins to open the connection before a call needs it. Nobody learns when that fails: the next call tries again. */
+  /**
+   * Starts opening the connection before a request needs it. A failure is not reported; the next request tries again.
+   */
   public void open() {
     ClientConnection current = connection;
     if ((current == null || !current.takesCalls()) && !loop.isClosed()) {
@@ -73,7 +75,10 @@ public final class StreamClient {
     }
   }
 
-  /** In tests a call, or its answer, can be late or never arrive; the caller's time limit goes on meanwhile. */
+  /**
+   * Applies injected faults, which delay or drop the request or its response. The caller's timeout keeps running during
+   * a delay.
+   */
   private CompletableFuture<PeerResponse> faulty(Supplier<CompletableFuture<PeerResponse>> call, Duration timeout) {
     String peer = host + ":" + port;
     CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
@@ -90,7 +95,7 @@ public final class StreamClient {
     }
     return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionallyCompose(
         failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException
-            ? PeerException.unanswered(peer + " did not answer in time", failure)
+            ? PeerException.unanswered(peer + " did not respond in time", failure)
             : failure));
   }
 

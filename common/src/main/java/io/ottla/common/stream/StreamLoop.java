@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamLoop implements AutoCloseable {
   private static final ScheduledExecutorService WATCHDOG = NodeThreads.timer("ottla-stream-watchdog");
   private static final long TICK_MS = 50;
-  /** Shorter than the server's patience, so that no call meets a connection that the server is about to close. */
+  /** Shorter than the server's idle timeout, so that no request uses a connection that the server is about to close. */
   private static final long IDLE_MS = 60_000;
   private static final int READ_BUFFER_BYTES = 64 * 1024;
 
@@ -38,16 +38,16 @@ public final class StreamLoop implements AutoCloseable {
   private final Set<Reading> connections = ConcurrentHashMap.newKeySet();
   private final EventLoop eventLoop = new EventLoop(this::nowMs, new Threads());
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
-  /** Connections of which there may be more to read. Of the thread. */
+  /** The connections that may have more data to read. Accessed only by the loop's thread. */
   private Set<Reading> unfinished = new HashSet<>();
   private @Nullable HttpCalls http;
   private volatile boolean closed;
 
   /**
-   * Starts the thread.
+   * Creates the loop and starts its thread.
    *
-   * @param faults what is done to calls in tests
-   * @param credentials of this node
+   * @param faults the faults that tests inject into requests
+   * @param credentials this node's credentials
    */
   public StreamLoop(NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;
@@ -81,12 +81,12 @@ public final class StreamLoop implements AutoCloseable {
     }
   }
 
-  /** Runs short tasks on the thread that reads the streams. */
+  /** Returns the event loop, which runs short tasks on the thread that reads the streams. */
   public EventLoop eventLoop() {
     return eventLoop;
   }
 
-  /** For peers without a stream; made when the first of them is met. */
+  /** Returns the HTTP fallback for peers without stream support, which is created on first use. */
   synchronized HttpCalls http() {
     HttpCalls calls = http;
     if (calls == null) {
@@ -112,32 +112,33 @@ public final class StreamLoop implements AutoCloseable {
     ClientConnection connection = new ClientConnection(this, credentials, host, port);
     connections.add(connection);
     selector.wakeup();
-    // resolving a name would pin a virtual thread's carrier
+    // Use a platform thread, because name resolution would pin a virtual thread's carrier.
     NodeThreads.start("ottla-stream-connect", connection::open);
     return connection;
   }
 
-  /** One end of a connection. */
+  /** The client or server end of a connection that the loop reads. */
   interface Reading {
     /**
-     * Takes what has come. Called by the loop's thread, as the next.
+     * Reads the available data. Like {@link #writable}, it is called by the loop's thread.
      *
-     * @return whether there may be more that the socket does not tell of: others are read first
+     * @return whether more data may be available that the selector will not report; the loop then reads other
+     *     connections first and calls this method again
      */
     boolean read(ByteBuffer buffer);
 
-    /** There is room again. */
+    /** Called when the socket is writable again. */
     default void writable() {
     }
 
-    /** Ends what has taken too long; true when the connection is over. */
+    /** Enforces the connection's timeouts. Returns true if the connection has been closed. */
     boolean expire(long nowMs, long idleSinceMs);
 
-    /** Ends the connection. Any thread. */
+    /** Closes the connection. May be called from any thread. */
     void close(@Nullable Throwable cause);
   }
 
-  /** Reads from a peer that has connected to this node, and watches over the connection. */
+  /** Registers an incoming connection, so that the loop reads it and enforces its timeouts. */
   void serve(SocketChannel channel, Reading connection) throws IOException {
     connections.add(connection);
     register(channel, connection);
@@ -197,7 +198,7 @@ public final class StreamLoop implements AutoCloseable {
         read(connection);
       }
     } catch (CancelledKeyException e) {
-      // Closed meanwhile.
+      // The connection was closed concurrently.
     }
   }
 

@@ -19,14 +19,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the calls of peers on connections that began as HTTP requests to the internal server. Routes are added before
- * {@link #addTo}.
+ * Serves requests from peers on stream connections, which are upgraded from HTTP requests to the internal server. All
+ * routes must be added before {@link #addTo} is called.
  */
 public final class StreamServer implements InternalHandler {
 
   static final String PATH = "/replica/v1/stream";
   static final String PROTOCOL = "ottla-stream";
-  /** In the answer to the upgrade: what the server reads beside JSON. */
+  /** The header in the upgrade response that lists the header formats that the server accepts in addition to JSON. */
   static final String HEADERS = "Stream-Headers";
   static final String BINARY = "binary";
   static final int SEND_BUFFER_BYTES = 256 * 1024;
@@ -35,18 +35,18 @@ public final class StreamServer implements InternalHandler {
   private final StreamLoop loop;
   private final Map<Integer, Route> routes = new ConcurrentHashMap<>();
 
-  /** Serves calls of one kind. */
+  /** Handles requests of one kind. */
   @FunctionalInterface
   public interface Handler {
     /**
-     * Answers the call, now or later. An {@link OttlaException} refuses it.
+     * Responds to the request, either immediately or later. Throwing an {@link OttlaException} rejects the request.
      *
-     * @param memory holds the body; closed once the answer is on its way
+     * @param memory the reservation that holds the body; it is closed when the response has been sent
      */
     void handle(ServedCall call, byte[] body, HeldMemory memory) throws IOException, InterruptedException;
   }
 
-  /** What is done with calls of one kind. */
+  /** The handler and the limits for one kind of request. */
   record Route(MemoryUse use, int maxBytes, boolean waits, Handler handler) {
     void serve(ServedCall call, byte[] body, HeldMemory memory) {
       call.serve(() -> handler.handle(call, body, memory));
@@ -54,8 +54,8 @@ public final class StreamServer implements InternalHandler {
   }
 
   /**
-   * @param memory what calls take
-   * @param loop reads from the peers
+   * @param memory the budget to which requests are charged
+   * @param loop the loop that reads from the peers
    */
   public StreamServer(MemoryBudget memory, StreamLoop loop) {
     this.memory = memory;
@@ -66,21 +66,19 @@ public final class StreamServer implements InternalHandler {
     return loop;
   }
 
-  /** Serves calls of a kind, each on a thread of its own. */
+  /** Adds a route whose requests each run on their own thread. */
   public StreamServer route(int kind, MemoryUse use, int maxBytes, Handler handler) {
     routes.put(kind, new Route(use, maxBytes, true, handler));
     return this;
   }
 
-  /**
-   * Serves calls whose handler waits for no other node. Small calls run in the {@link EventLoop}.
-   */
+  /** Adds a route whose handler never waits for another node. Small requests run in the {@link EventLoop}. */
   public StreamServer routeInLoop(int kind, MemoryUse use, int maxBytes, Handler handler) {
     routes.put(kind, new Route(use, maxBytes, false, handler));
     return this;
   }
 
-  /** Lets peers connect, and brokers from before the stream call as they do. */
+  /** Registers the upgrade endpoint, and an HTTP endpoint for each route for brokers whose version has no streams. */
   public void addTo(InternalServer server) {
     server.route("GET", PATH, this);
     routes.forEach((kind, route) -> server.route("POST", ReplicaCalls.httpPath(kind),

@@ -11,7 +11,10 @@ import javax.net.ssl.SSLEngineResult.Status;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
-/** The caller's end of TLS on a socket, which may block or not. One thread at a time reads, and one writes. */
+/**
+ * The client side of a TLS connection over a blocking or non-blocking socket. One reader and one writer may use it
+ * concurrently.
+ */
 final class TlsChannel implements ByteChannel {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
@@ -20,15 +23,15 @@ final class TlsChannel implements ByteChannel {
   private final ByteBuffer received;
   private final ByteBuffer opened;
   private final ByteBuffer sealed;
-  /** How much of what is to be written the sealed bytes stand for. */
+  /** The number of plaintext bytes that the pending encrypted bytes represent. */
   private int covered;
 
   /**
-   * Shakes hands.
+   * Performs the TLS handshake.
    *
-   * @param socket one that blocks as yet
-   * @throws SSLException when the peer does not believe this node, or this node the peer; {@link NotSslRecordException}
-   *     when it talks no TLS
+   * @param socket the socket, which must still be in blocking mode
+   * @throws SSLException if either side does not trust the other; {@link NotSslRecordException} if the peer does not
+   *     use TLS
    */
   TlsChannel(ByteChannel socket, SSLEngine engine) throws IOException {
     this.socket = socket;
@@ -40,7 +43,7 @@ final class TlsChannel implements ByteChannel {
     try {
       shakeHands();
     } catch (SSLException e) {
-      throw received.hasRemaining() && received.get(0) == 'H' ? new NotSslRecordException("it answers in HTTP", e) : e;
+      throw received.hasRemaining() && received.get(0) == 'H' ? new NotSslRecordException("the peer responded in plain HTTP", e) : e;
     }
   }
 
@@ -58,7 +61,10 @@ final class TlsChannel implements ByteChannel {
     }
   }
 
-  /** Opens a record, or takes more from the socket if there is no whole one; less than 1 when nothing more is there. */
+  /**
+   * Decrypts one TLS record, or reads from the socket if no complete record is buffered. Returns less than 1 if no more
+   * data is available.
+   */
   private int open() throws IOException {
     SSLEngineResult result = engine.unwrap(received, opened.clear());
     opened.flip();
@@ -77,7 +83,7 @@ final class TlsChannel implements ByteChannel {
     covered = result.bytesConsumed();
     runTasks(result);
     if (result.getStatus() != Status.OK) {
-      throw new SSLException("the connection takes no more: " + result.getStatus());
+      throw new SSLException("cannot write to the TLS connection: " + result.getStatus());
     }
   }
 
@@ -89,7 +95,7 @@ final class TlsChannel implements ByteChannel {
     }
   }
 
-  /** Fills the buffer as far as something is there; a socket that blocks is waited for until it is full. */
+  /** Reads as much as is available into the buffer. With a blocking socket, it waits until the buffer is full. */
   @Override
   public int read(ByteBuffer into) throws IOException {
     int before = into.position();
@@ -109,8 +115,8 @@ final class TlsChannel implements ByteChannel {
   }
 
   /**
-   * Bytes count as written once all that was made of them is sent. Until then it is to be called again with the same
-   * ones.
+   * Encrypts and writes bytes. They count as written only when all of their ciphertext has been sent; until then, the
+   * caller must pass the same bytes again.
    */
   @Override
   public int write(ByteBuffer from) throws IOException {

@@ -1,6 +1,6 @@
 /**
- * Calls between two brokers as frames over one long-lived connection: a core of queue, reader and calls, and its
- * adapters to sockets.
+ * Multiplexes requests between two brokers as frames over one long-lived connection. The send queue, the frame reader
+ * and the pending requests form the core; the other classes connect them to sockets.
  */
 @NullMarked
 package io.ottla.common.stream;

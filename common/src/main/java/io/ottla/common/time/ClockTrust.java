@@ -1,37 +1,39 @@
 package io.ottla.common.time;
 
 /**
- * How far a broker believes its wall clock. Where the clocks of most brokers contradict it, they are right. And a jump
- * counts only after the clocks have stood by it for a whole period, even if all of them jump; until then the time lies
- * between what was believed and what they say.
+ * Protects a broker against a wrong wall clock by tracking a trusted time. If the clocks of a majority of brokers
+ * disagree with the local clock, the majority wins. A clock jump is accepted only after it has persisted for a whole
+ * period, even if all clocks jump. Until then, the current time is an interval between the trusted time and the time
+ * that the clocks show.
  *
- * <p>Pure and immutable. A clock is kept as its offset from the monotonic one, which changes only when that clock
- * jumps.
+ * <p>This record is immutable and reads no clock. A wall clock is represented by its offset from the monotonic clock,
+ * which changes only when the wall clock jumps.
  *
- * @param believed the offset that is believed, or {@link #NONE}
- * @param lowest smallest offset since the period began; while none is believed, of the times that records were given
- * @param highest largest offset since the period began
- * @param sinceMs monotonic time at which the period began
- * @param others offsets of most brokers' clocks
+ * @param believed the trusted offset, or {@link #NONE}
+ * @param lowest the smallest offset in the current period; while no offset is trusted, the smallest offset of the
+ *     timestamps assigned to records
+ * @param highest the largest offset in the current period
+ * @param sinceMs the monotonic time at which the current period started
+ * @param others the range of the offsets of the majority's clocks
  */
 public record ClockTrust(long believed, long lowest, long highest, long sinceMs, TimeInterval others) {
   /**
-   * Long enough to notice a wrong clock and to set it right, short enough for retention to come in time after a long
-   * stop.
+   * The period is long enough to notice and correct a wrong clock, and short enough for retention to resume promptly
+   * after a long downtime.
    */
   static final long PERIOD_MS = 30 * 60_000;
-  /** Clocks that differ by no more agree. */
+  /** Clocks that differ by at most this much are considered to agree. */
   public static final long NEAR_MS = 10_000;
-  /** Nothing is known of the time yet. */
+  /** No time is trusted yet. */
   private static final long NONE = Long.MIN_VALUE / 2;
   private static final TimeInterval ANY = new TimeInterval(Long.MIN_VALUE, Long.MAX_VALUE);
 
   /**
-   * A process starts.
+   * Returns the initial state for a starting process.
    *
-   * @param knownMs the time that the last one believed when it ended; 0 if there was none: then nothing is old before
-   *     the clocks agree with each other and with the time that records were given, or have been compared for a whole
-   *     period
+   * @param knownMs the time that the previous process trusted when it exited, or 0 if there is none. With 0, nothing
+   *     expires until the clocks agree with each other and with the timestamps assigned to records, or have been
+   *     compared for a whole period
    */
   public static ClockTrust begin(long knownMs, long monotonicMs) {
     return beginPeriod(knownMs == 0 ? NONE : knownMs - monotonicMs, monotonicMs, ANY);
@@ -41,30 +43,31 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
     return new ClockTrust(believed, Long.MAX_VALUE, Long.MIN_VALUE, monotonicMs, others);
   }
 
-  /** Whether a time is believed. */
+  /** Returns whether there is a trusted time. */
   public boolean isKnown() {
     return believed != NONE;
   }
 
   /**
-   * Records were given this time while none was believed. If it is wrong, they look old as soon as the right one is
-   * known.
+   * Records a timestamp that was assigned to records while no time was trusted. If that timestamp is wrong, the records
+   * look old as soon as the correct time is known.
    */
   public ClockTrust given(long ms, long monotonicMs) {
     return new ClockTrust(believed, Math.min(lowest, ms - monotonicMs), highest, sinceMs, others);
   }
 
   /**
-   * The clocks of the brokers were compared; to be called every few seconds.
+   * Returns the state after a comparison of the brokers' clocks. Call it every few seconds.
    *
-   * @param clocks what most of them said at some time between {@code sentMs} and {@code monotonicMs}
+   * @param clocks the time that the majority of clocks showed at some point between {@code sentMs} and
+   *     {@code monotonicMs}
    */
   public ClockTrust compared(TimeInterval clocks, long sentMs, long wallMs, long monotonicMs) {
     TimeInterval now = new TimeInterval(clocks.earliestMs() - monotonicMs, clocks.latestMs() - sentMs);
     long offset = now.nearestTo(wallMs - monotonicMs);
     boolean periodIsOver = monotonicMs - sinceMs >= PERIOD_MS;
     if (believed == NONE) {
-      // Of two clocks that differ, this broker's own may be the wrong one.
+      // If two clocks differ, this broker's own clock may be the wrong one.
       boolean agreed = now.latestMs() - Math.min(now.earliestMs(), lowest) <= NEAR_MS;
       return periodIsOver || agreed
           ? beginPeriod(offset, monotonicMs, now)
@@ -77,18 +80,21 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
         : new ClockTrust(believed, low, high, sinceMs, now);
   }
 
-  /** The time that is believed; 0 if none is. */
+  /** Returns the trusted time, or 0 if there is none. */
   public long believedAt(long monotonicMs) {
     return believed == NONE ? 0 : believed + monotonicMs;
   }
 
-  /** How far a clock is ahead of most brokers', behind them if negative; 0 while they may agree. */
+  /**
+   * Returns how far the wall clock is ahead of the majority's clocks: negative if it is behind, and 0 if they may
+   * agree.
+   */
   public long aheadMs(long wallMs, long monotonicMs) {
     long offset = wallMs - monotonicMs;
     return offset - others.nearestTo(offset);
   }
 
-  /** What time it is. */
+  /** Returns the interval that contains the current time. */
   public TimeInterval at(long wallMs, long monotonicMs) {
     long saidMs = others.nearestTo(wallMs - monotonicMs) + monotonicMs;
     long believedMs = believedAt(monotonicMs);

@@ -1,15 +1,15 @@
 package io.ottla.common.time;
 
 /**
- * Milliseconds that only move forward, from an arbitrary origin. All protocol timers use this clock; wall time never
- * influences a protocol. Any thread.
+ * A monotonic clock in milliseconds with an arbitrary origin. All protocol timers use this clock, so wall-clock time
+ * never affects a protocol. Implementations are thread-safe.
  */
 @FunctionalInterface
 public interface MonotonicClock {
-  /** Milliseconds since an arbitrary, fixed origin of this process. */
+  /** Returns the milliseconds since an arbitrary origin that is fixed for this process. */
   long millis();
 
-  /** The clock of the running JVM. */
+  /** Returns a clock based on {@link System#nanoTime()}. */
   static MonotonicClock system() {
     long origin = System.nanoTime();
     return () -> (System.nanoTime() - origin) / 1_000_000L;

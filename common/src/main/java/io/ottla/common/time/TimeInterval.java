@@ -1,13 +1,13 @@
 package io.ottla.common.time;
 
 /**
- * What can be said of the time: it lies between these two, milliseconds since 1970.
+ * The uncertainty interval for the current time, in milliseconds since the epoch.
  *
- * @param earliestMs so late it is certainly
- * @param latestMs later it is certainly not
+ * @param earliestMs the lower bound: the time is definitely at least this
+ * @param latestMs the upper bound: the time is definitely at most this
  */
 public record TimeInterval(long earliestMs, long latestMs) {
-  /** A clock that is believed. */
+  /** Returns an interval without uncertainty, for a trusted clock. */
   public static TimeInterval exactly(long ms) {
     return new TimeInterval(ms, ms);
   }

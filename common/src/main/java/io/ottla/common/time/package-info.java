@@ -1,4 +1,4 @@
-/** Ports for time: cores are handed milliseconds, adapters ask a clock. */
+/** Clock abstractions. The deterministic cores receive times as arguments, and only their adapters read a clock. */
 @NullMarked
 package io.ottla.common.time;
 

@@ -163,7 +163,10 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return super.getErrorState();
     }
 
-    /** Only a read distinguishes a closed connection from an idle one. A byte that it gets is pushed back. */
+    /**
+     * Only a read can distinguish a closed connection from an idle one. If the read returns a byte, that byte is pushed
+     * back.
+     */
     private boolean isConnected() {
       SocketWrapperBase<?> socket = getSocketWrapper();
       if (socket == null) {
@@ -197,12 +200,12 @@ public final class AnyHostProtocol extends Http11NioProtocol {
       return response.getContentWritten() + bypassedBytes;
     }
 
-    /** Only where the bytes of the body are those on the wire: not with TLS, compression or chunks. */
+    /** Bypasses Tomcat only if the body is sent verbatim, that is, without TLS, compression or chunked encoding. */
     private OutputStream bulkOutput(OutputStream tomcat) throws IOException {
       if (response.getContentLengthLong() < BULK_BYTES) {
-        return tomcat; // head and body leave together
+        return tomcat; // Headers and body are sent together.
       }
-      tomcat.flush(); // Tomcat decides on the encoding when it writes the head
+      tomcat.flush(); // Tomcat chooses the encoding when it writes the headers.
       SocketWrapperBase<?> socket = getSocketWrapper();
       boolean verbatim = !isEncrypted() && response.getContentLengthLong() > 0;
       return verbatim && socket != null && socket.getSocket() instanceof NioChannel channel
@@ -224,7 +227,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
           channel.getIOChannel().shutdownInput();
         }
       } catch (IOException e) {
-        // it is closed already
+        // The socket is already closed.
       }
     }
 

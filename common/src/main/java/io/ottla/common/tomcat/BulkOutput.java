@@ -20,8 +20,8 @@ final class BulkOutput extends FilterOutputStream {
 
   /**
    * @param tomcat the response's own stream
-   * @param socket never blocks
-   * @param bypassed counts the bytes that Tomcat has not seen
+   * @param socket the non-blocking socket
+   * @param bypassed receives the number of bytes written directly to the socket
    */
   BulkOutput(OutputStream tomcat, WritableByteChannel socket, IntConsumer bypassed) {
     super(tomcat);
@@ -45,7 +45,7 @@ final class BulkOutput extends FilterOutputStream {
     try {
       return socket.write(bytes);
     } catch (IOException e) {
-      return 0; // Tomcat meets the same failure next, and ends the connection
+      return 0; // Tomcat's next write fails in the same way and closes the connection.
     }
   }
 }

@@ -24,7 +24,7 @@ final class PlainOrTlsEndpoint extends NioEndpoint {
     NioChannel next = new Channel(new SocketBufferHandler(properties.getAppReadBufSize(),
         properties.getAppWriteBufSize(), properties.getDirectBuffer()), this);
     while (!getNioChannels().push(next)) {
-      getNioChannels().pop(); // left there by a connection that was closed
+      getNioChannels().pop(); // Discard a channel that a closed connection returned to the pool.
     }
     return super.setSocketOptions(socket);
   }

@@ -95,7 +95,7 @@ public abstract class UpgradedSocket implements InternalHttpUpgradeHandler {
     return SocketState.CLOSED;
   }
 
-  /** Otherwise Tomcat would use two threads and four system calls for each incoming message. */
+  /** Returns true, because Tomcat would otherwise use two threads and four system calls for each incoming message. */
   @Override
   public final boolean hasAsyncIO() {
     return true;

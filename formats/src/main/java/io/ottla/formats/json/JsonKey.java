@@ -15,9 +15,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a key that is given as JSON, on every way into the system: equal values are one key, in one partition,
- * whatever their spelling. Strings escape only what they must, numbers are exact by value, members are sorted, nothing
- * stands between tokens.
+ * Canonicalizes a record key that is given as JSON. All ways of producing use this form, so equal JSON values become
+ * the same key in the same partition, regardless of how they are written. In the canonical form, strings use only the
+ * required escapes, numbers are normalized by their exact value, object members are sorted, and there is no white space
+ * between tokens.
  */
 public final class JsonKey {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -27,9 +28,9 @@ public final class JsonKey {
   }
 
   /**
-   * The bytes for one JSON value.
+   * Returns the canonical bytes of one JSON value.
    *
-   * @throws IOException when it is not exactly one, or breaks a limit
+   * @throws IOException if the input is not exactly one JSON value, or exceeds a limit
    */
   public static byte[] of(byte[] json) throws IOException {
     try (JsonParser parser = PARSERS.createParser(json)) {
@@ -44,7 +45,10 @@ public final class JsonKey {
     }
   }
 
-  /** The bytes for the value whose first token the parser stands on; afterwards it stands on the last. */
+  /**
+   * Returns the canonical bytes of the value that starts at the parser's current token, and leaves the parser on the
+   * value's last token.
+   */
   public static byte[] read(JsonParser parser) throws IOException {
     byte[] plain = parser.currentToken() == JsonToken.VALUE_STRING ? plainString(parser) : null;
     if (plain != null) {
@@ -60,13 +64,14 @@ public final class JsonKey {
   }
 
   /**
-   * Whether a valid JSON string in UTF-8, quotes included, is its key's bytes as it stands: one without any escape is.
+   * Returns whether a valid JSON string in UTF-8, including its quotes, is already canonical, which is the case if it
+   * has no escapes.
    */
   public static boolean isAsWritten(byte[] json, int from, int to) {
     return ByteScan.escaped(json, from + 1, to) == to - 1;
   }
 
-  /** A short string of which nothing is escaped, as most keys are; null for any other. */
+  /** The fast path for the most common key, a short ASCII string without escapes. Returns null for any other string. */
   private static byte @Nullable [] plainString(JsonParser parser) throws IOException {
     if (parser.getTextLength() > JsonLimits.SHORT_TEXT) {
       return null;
@@ -87,7 +92,8 @@ public final class JsonKey {
   }
 
   /**
-   * A scalar's bytes, a list, or a map in the order of its names' bytes: members can be sorted only when all are known.
+   * Reads a value into a tree: bytes for a scalar, a list for an array, and a map sorted by the names' bytes for an
+   * object. The tree is needed because members can be sorted only when all of them are known.
    */
   private static Object tree(JsonParser parser) throws IOException {
     if (parser.currentToken() == JsonToken.START_ARRAY) {
@@ -171,7 +177,7 @@ public final class JsonKey {
     out.write('"');
   }
 
-  /** As most writers of JSON escape it. Half a surrogate pair has no UTF-8 and stays an escape. */
+  /** Escapes a character as most JSON writers do. An unpaired surrogate has no UTF-8 encoding and stays escaped. */
   private static void escape(char c, ByteArrayOutputStream out) {
     out.write('\\');
     switch (c) {

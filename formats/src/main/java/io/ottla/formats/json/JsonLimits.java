@@ -5,27 +5,27 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 
 /**
- * How far JSON may go in a key or a value, the same over REST and on the command line. Far above what people send; the
- * parsers reject duplicate names in an object, which the REST API allows only inside values.
+ * The limits for JSON in a key or value, shared by the REST API and the CLI. They are far above typical input. The
+ * parsers reject duplicate member names, which the REST API allows only inside values.
  */
 public final class JsonLimits {
-  /** Deepest nesting of a value. */
+  /** The maximum nesting depth of a value. */
   public static final int MAX_DEPTH = 1000;
-  /** Longest number, in characters. */
+  /** The maximum length of a number, in characters. */
   public static final int MAX_NUMBER_LENGTH = 1000;
-  /** Longest name of a member, in bytes. */
+  /** The maximum length of a member name, in bytes. */
   public static final int MAX_NAME_LENGTH = 50_000;
 
-  /** Up to this many characters a parser has a text in one piece, and gives it without a copy. */
+  /** Up to this many characters, a parser holds a string in one buffer and can return it without a copy. */
   public static final int SHORT_TEXT = 4_000;
 
   private JsonLimits() {
   }
 
   /**
-   * Parsers that enforce the limits on UTF-8.
+   * Returns a factory of UTF-8 parsers that enforce the limits.
    *
-   * @param envelope levels of nesting around the value
+   * @param envelope the number of nesting levels around the value
    */
   public static JsonFactory parsers(int envelope) {
     return JsonFactory.builder()

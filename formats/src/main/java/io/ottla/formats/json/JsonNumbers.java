@@ -2,15 +2,21 @@ package io.ottla.formats.json;
 
 import java.math.BigInteger;
 
-/** One spelling for each number, by its exact value: {@code 1.10} and {@code 11E-1} are {@code 1.1}. */
+/**
+ * Canonicalizes JSON numbers by their exact value. For example, {@code 1.10} and {@code 11E-1} both become {@code 1.1}.
+ */
 final class JsonNumbers {
-  /** Zeros that are written out around the digits; numbers that need more of them keep an exponent. */
+  /**
+   * The maximum number of leading or trailing zeros that are written out. A number that needs more uses an exponent.
+   */
   private static final int MAX_ZEROS = 64;
 
   private JsonNumbers() {
   }
 
-  /** @param number as JSON spells it */
+  /**
+   * @param number a valid JSON number
+   */
   static String canonical(String number) {
     if (isPlainInteger(number)) {
       return number;
@@ -55,7 +61,7 @@ final class JsonNumbers {
     return digits + "E" + exponent;
   }
 
-  /** The common case: an integer that ends with another digit than zero, or has few digits. */
+  /** Detects the common case, an integer that is already canonical because it is short or does not end with a zero. */
   private static boolean isPlainInteger(String number) {
     int length = number.length();
     if (length > MAX_ZEROS && number.charAt(length - 1) == '0') {

@@ -3,29 +3,29 @@ package io.ottla.formats.json;
 import io.ottla.formats.text.ByteScan;
 
 /**
- * Tells whether bytes are JSON without making an object of them: a reader asks that for each key and value that it
- * shows. Stateless; the bytes are valid UTF-8.
+ * The result of an allocation-free JSON syntax check, which runs for every key and value that is returned to a reader.
+ * The input must be valid UTF-8.
  */
 public enum JsonSyntax {
-  /** Exactly one value. */
+  /** The input is exactly one JSON value. */
   VALUE,
-  /** Anything else. */
+  /** The input is not exactly one JSON value. */
   OTHER,
-  /** Nested deeper than this looks; a parser can tell. */
+  /** The input is nested too deeply for this check, so a full parser must decide. */
   DEEP;
 
-  /** One bit for each level. */
+  /** The nesting stack is a long with one bit per level. */
   private static final int MAX_DEPTH = Long.SIZE;
   private static final int WRONG = -1;
 
-  /** Looks at all of the bytes. */
+  /** Checks the whole array. */
   public static JsonSyntax of(byte[] json) {
     return of(json, 0, json.length);
   }
 
-  /** Looks at a part of the bytes. */
+  /** Checks a range of the array. */
   public static JsonSyntax of(byte[] json, int from, int end) {
-    long objects = 0; // whether each level is an object or an array, the innermost in the lowest bit
+    long objects = 0; // One bit per level: 1 for an object, 0 for an array. Bit 0 is the innermost level.
     int depth = 0;
     int at = skipBlanks(json, end, from);
     while (at < end) {
@@ -83,14 +83,14 @@ public enum JsonSyntax {
     return at;
   }
 
-  /** Where the value behind a member's name begins. */
+  /** Skips a member name and its colon, and returns the position of the value, or {@code WRONG}. */
   private static int name(byte[] json, int end, int from) {
     int close = from < end && json[from] == '"' ? string(json, end, from) : WRONG;
     int colon = close == WRONG ? end : skipBlanks(json, end, close);
     return colon < end && json[colon] == ':' ? skipBlanks(json, end, colon + 1) : WRONG;
   }
 
-  /** The end of a value that holds no other. */
+  /** Returns the end of the scalar at {@code from}, or {@code WRONG} if it is invalid. */
   private static int scalar(byte[] json, int end, int from) {
     return switch (json[from]) {
       case '"' -> string(json, end, from);
@@ -152,7 +152,7 @@ public enum JsonSyntax {
     return at;
   }
 
-  /** The end of at least one digit. */
+  /** Returns the end of the digits at {@code from}, or {@code WRONG} if there are none. */
   private static int digits(byte[] json, int end, int from) {
     int at = from;
     while (at < end && json[at] >= '0' && json[at] <= '9') {

@@ -6,23 +6,23 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.ottla.formats.text.Utf8;
 import java.io.IOException;
 
-/** How stored bytes are shown to people so that nothing is lost: as the JSON they are, as text, or as base64. */
+/** The lossless representation in which a stored key or value is displayed: as JSON, as text or as Base64. */
 public enum StoredAs {
-  /** One JSON value on one line; stands as it is. */
+  /** A single JSON value on one line, which is displayed unchanged. */
   JSON,
-  /** Other text in UTF-8: a string, marked as text. */
+  /** Any other UTF-8 text, which is displayed as a string and marked as text. */
   TEXT,
-  /** Anything else: a string of base64, marked so. */
+  /** Any other bytes, which are displayed as a Base64 string and marked as such. */
   BASE64;
 
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
 
-  /** Looks at a key or a value. */
+  /** Classifies a key or value. */
   public static StoredAs of(byte[] stored) {
     return of(stored, 0, stored.length);
   }
 
-  /** Looks at a key or a value that is a part of an array. */
+  /** Classifies a key or value that is a range of an array. */
   public static StoredAs of(byte[] stored, int from, int to) {
     if (Utf8.invalidAt(stored, from, to) >= 0) {
       return BASE64;
@@ -30,14 +30,14 @@ public enum StoredAs {
     return isOneLineOfJson(stored, from, to) ? JSON : TEXT;
   }
 
-  /** What marks a shown key or value in {@code key_encoding} and {@code value_encoding}; JSON carries no mark. */
+  /** Returns the value for {@code key_encoding} or {@code value_encoding}. Callers omit these fields for JSON. */
   public String encoding() {
     return this == BASE64 ? "base64" : this == TEXT ? "text" : "json";
   }
 
   /**
-   * JSON null is excluded, which could not be told from a record without value; so is JSON in blanks, which would be
-   * lost.
+   * Excludes JSON null, which could not be distinguished from a record without a value, and JSON with surrounding white
+   * space, which would be lost.
    */
   private static boolean isOneLineOfJson(byte[] stored, int from, int to) {
     if (from == to || isBlank(stored[from]) || isBlank(stored[to - 1])) {
@@ -61,7 +61,7 @@ public enum StoredAs {
       parser.finishToken();
       return parser.nextToken() == null;
     } catch (IOException | IllegalStateException e) {
-      // not JSON, or more names that collide than the parser puts up with
+      // The bytes are not JSON, or have more hash collisions between names than the parser tolerates.
       return false;
     }
   }

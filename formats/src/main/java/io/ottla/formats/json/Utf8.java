@@ -3,12 +3,12 @@ package io.ottla.formats.json;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Text to bytes without silent replacement. */
+/** Encodes text as UTF-8 without silently replacing invalid characters. */
 public final class Utf8 {
   private Utf8() {
   }
 
-  /** The text's bytes, or null when it holds half a surrogate pair, which no bytes stand for. */
+  /** Returns the UTF-8 bytes of the text, or null if it contains an unpaired surrogate, which cannot be encoded. */
   public static byte @Nullable [] encode(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -21,7 +21,7 @@ public final class Utf8 {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Whether the surrogate at {@code i} begins no pair. */
+  /** Returns whether the surrogate at {@code i} does not start a valid pair. */
   static boolean isHalf(String text, int i) {
     return i + 1 == text.length() || !Character.isSurrogatePair(text.charAt(i), text.charAt(i + 1));
   }

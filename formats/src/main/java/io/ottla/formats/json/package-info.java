@@ -1,4 +1,4 @@
-/** JSON as it is sent, stored and shown: its limits, the bytes of a key, and whether stored bytes are JSON at all. */
+/** JSON in keys and values: its limits, the canonical form of a key, and the detection of JSON in stored bytes. */
 @NullMarked
 package io.ottla.formats.json;
 

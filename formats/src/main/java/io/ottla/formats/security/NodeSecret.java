@@ -20,12 +20,11 @@ public record NodeSecret(SecretKeySpec key) {
   public static List<NodeSecret> parse(String file) {
     List<String> lines = lines(file);
     if (lines.isEmpty() || lines.size() > MAX_SECRETS) {
-      throw new IllegalArgumentException("has " + lines.size() + " secrets; one belongs there, or during a rotation "
-          + "two, each on a line of its own");
+      throw new IllegalArgumentException("has " + lines.size() + " secrets; expected one, or two during a rotation, each on a separate line");
     }
     if (lines.stream().anyMatch(line -> line.length() < MIN_CHARACTERS)) {
       throw new IllegalArgumentException(
-          "has a secret of less than " + MIN_CHARACTERS + " characters; `openssl rand -base64 32` makes a good one");
+          "has a secret of less than " + MIN_CHARACTERS + " characters; generate one with `openssl rand -base64 32`");
     }
     return parseUnvalidated(file);
   }

@@ -8,13 +8,13 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * What is kept of a password: enough to check it, and not to find it. Each call takes a processor for some tenths of a
- * second, as it is meant to.
+ * Hashes passwords with salted PBKDF2 and verifies them against the stored hash (the verifier). By design, each call
+ * uses several tenths of a second of CPU time.
  */
 public final class PasswordVerifier {
-  /** Fewest characters of a password. */
+  /** The minimum number of characters in a password. */
   public static final int MIN_LENGTH = 12;
-  /** Most characters of a password. */
+  /** The maximum number of characters in a password. */
   public static final int MAX_LENGTH = 256;
 
   private static final String SCHEME = "pbkdf2-sha256";
@@ -25,7 +25,7 @@ public final class PasswordVerifier {
   private PasswordVerifier() {
   }
 
-  /** The verifier of a new password. */
+  /** Returns the verifier for a new password, using a random salt. */
   public static String of(String password, SecureRandom random) {
     byte[] salt = new byte[SALT_BYTES];
     random.nextBytes(salt);
@@ -38,7 +38,7 @@ public final class PasswordVerifier {
         + base64.encodeToString(hash(password, salt, rounds));
   }
 
-  /** Whether a password is the one that a verifier was made of. */
+  /** Returns whether the password matches the verifier. */
   public static boolean matches(String verifier, String password) {
     String[] parts = verifier.split("\\$");
     if (parts.length != 4 || !parts[0].equals(SCHEME)) {

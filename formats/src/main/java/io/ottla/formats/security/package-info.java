@@ -1,4 +1,4 @@
-/** Password hashing and request signing, shared by brokers, controllers and the CLI. Pure. */
+/** Password hashing and request signing, shared by brokers, controllers and the CLI. This package does no I/O. */
 @NullMarked
 package io.ottla.formats.security;
 

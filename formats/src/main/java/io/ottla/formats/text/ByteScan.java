@@ -5,8 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Searches that look at eight bytes at a time: every byte of every record passes them. Each returns an index,
- * {@code to} when it finds nothing.
+ * Byte searches that examine eight bytes at a time (SWAR), because they run over every byte of every record. Each
+ * search returns an index, or {@code to} if it finds nothing.
  */
 public final class ByteScan {
   private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -16,7 +16,7 @@ public final class ByteScan {
   private ByteScan() {
   }
 
-  /** The first byte that is not ASCII. */
+  /** Returns the index of the first non-ASCII byte. */
   public static int nonAscii(byte[] bytes, int from, int to) {
     int at = from;
     while (at <= to - Long.BYTES && ((long) WORDS.get(bytes, at) & HIGH_BITS) == 0) {
@@ -28,7 +28,7 @@ public final class ByteScan {
     return at;
   }
 
-  /** The first zero. */
+  /** Returns the index of the first zero byte. */
   public static int zero(byte[] bytes, int from, int to) {
     int at = from;
     while (at <= to - Long.BYTES && below((long) WORDS.get(bytes, at), 1) == 0) {
@@ -40,7 +40,9 @@ public final class ByteScan {
     return at;
   }
 
-  /** The first byte that a JSON string has to escape: a quote, a backslash or a control character. */
+  /**
+   * Returns the index of the first byte that a JSON string must escape: a quote, a backslash or a control character.
+   */
   public static int escaped(byte[] bytes, int from, int to) {
     int at = from;
     for (; at <= to - Long.BYTES; at += Long.BYTES) {
@@ -56,7 +58,7 @@ public final class ByteScan {
     return at;
   }
 
-  /** Marks the lowest byte that is less than the bound; marks above that one mean nothing. */
+  /** Sets the high bit of the lowest byte that is less than {@code bound}. Bits set in higher bytes are meaningless. */
   private static long below(long word, int bound) {
     return (word - bound * ONES) & ~word & HIGH_BITS;
   }

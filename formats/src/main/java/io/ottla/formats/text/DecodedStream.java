@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text in another encoding, read as UTF-8. Everything before a byte that the encoding does not have is delivered
- * first.
+ * Transcodes a stream from another charset to UTF-8. If the input contains an invalid byte sequence, all text before it
+ * is delivered before the error is thrown.
  */
 final class DecodedStream extends InputStream {
   private static final int BYTES = 1 << 13;

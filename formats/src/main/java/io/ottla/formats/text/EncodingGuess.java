@@ -9,11 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names what a text probably is that is not UTF-8, and shows how it reads then, so that a person can tell. Nothing is
- * ever decoded by this guess: Windows-1252 and Mac Roman are both valid for the same bytes.
+ * Guesses the encoding of text that is not UTF-8, and builds an error message with a decoded sample so that the user
+ * can check the guess. The guess is never used to decode the input, because the same bytes can be valid in several
+ * encodings, such as Windows-1252 and Mac Roman.
  */
 final class EncodingGuess {
-  /** The first of equals wins. */
+  /** If candidates have equal scores, the first one wins. */
   private static final List<String> CANDIDATES = List.of("windows-1252", "windows-1250", "windows-1251", "x-MacRoman",
       "IBM850", "KOI8-R", "windows-1253", "windows-1254", "windows-1255", "windows-1256", "windows-31j", "GBK",
       "EUC-KR", "Big5");
@@ -26,17 +27,20 @@ final class EncodingGuess {
 
   private record Reading(String encoding, String sample) {}
 
-  /** Why the bytes are refused whose first wrong one is at {@code invalid}; they begin in {@code firstLine}. */
+  /**
+   * Returns the error for text whose first invalid byte is at {@code invalid}. The text starts at line
+   * {@code firstLine}.
+   */
   static UnreadableText refusal(byte[] text, int invalid, int length, long firstLine) {
     String format = firstLine == 1 ? binaryFormat(text, length) : null;
     if (format != null)
       return new UnreadableText(0, "is " + format + ", not text", null);
     long line = firstLine + lineEnds(text, invalid);
     if (isMostlyUtf8(text, invalid, length))
-      return new UnreadableText(line, "is UTF-8 but for the byte 0x%02X".formatted(text[invalid]), null);
+      return new UnreadableText(line, "is UTF-8 except for the byte 0x%02X".formatted(text[invalid]), null);
     Reading reading = guess(text, invalid, length);
     if (reading == null)
-      return new UnreadableText(line, "is not text in UTF-8 or another encoding that can be told", null);
+      return new UnreadableText(line, "is not text in UTF-8 or any other recognizable encoding", null);
     return new UnreadableText(line,
         "is not UTF-8; it may be " + reading.encoding() + ", then it reads \"" + reading.sample() + "\"",
         reading.encoding());
@@ -51,7 +55,10 @@ final class EncodingGuess {
     return line;
   }
 
-  /** A text that another tool cut or added to: another encoding would garble the rest of it. */
+  /**
+   * Detects UTF-8 text that another tool has truncated or appended to. Suggesting another encoding would garble the
+   * rest of the text.
+   */
   private static boolean isMostlyUtf8(byte[] text, int invalid, int length) {
     int from = Math.max(0, invalid - SAMPLE_BYTES);
     String decoded = new String(text, from, Math.min(length, invalid + SAMPLE_BYTES) - from, StandardCharsets.UTF_8);
@@ -93,7 +100,7 @@ final class EncodingGuess {
     return best;
   }
 
-  /** As much as this encoding can read. */
+  /** Decodes the sample up to the first byte sequence that is invalid in the charset. */
   private static String decoded(byte[] sample, Charset charset) {
     CharBuffer characters = CharBuffer.allocate(sample.length + 1);
     charset.newDecoder().decode(ByteBuffer.wrap(sample), characters, false);
@@ -106,8 +113,8 @@ final class EncodingGuess {
   }
 
   /**
-   * Accented letters stand single inside words, other scripts in whole words; symbols and capitals in the middle of a
-   * word are wrong.
+   * Scores how much the text looks like natural language. Accented Latin letters usually occur singly inside words, and
+   * other scripts form whole words. Symbols and capital letters in the middle of a word lower the score.
    */
   private static int score(String text) {
     int score = 0;

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits a stream at line feeds; a carriage return before one belongs to the line's end. A last line without end
- * counts, U+2028 and the like are characters. One thread reads.
+ * Splits a byte stream into lines at LF or CRLF. A final line without a terminator is returned too. Unicode separators
+ * such as U+2028 do not end a line. This class is not thread-safe.
  */
 public final class Lines {
   private static final int MAX_LINE_BYTES = 64 << 20;
@@ -20,18 +20,20 @@ public final class Lines {
   private long lines;
   private boolean afterCarriageReturn;
 
-  /** @param carriageReturnEnds whether a carriage return without line feed ends a line too, as on old Macs */
+  /**
+   * @param carriageReturnEnds whether a carriage return without a line feed also ends a line, as in classic Mac OS
+   */
   public Lines(InputStream in, boolean carriageReturnEnds) {
     this.in = in;
     this.carriageReturnEnds = carriageReturnEnds;
   }
 
-  /** How many lines were returned: the number of the last one. */
+  /** Returns the number of the line that was returned last, starting at 1. */
   public long lineNumber() {
     return lines;
   }
 
-  /** The next line without its end, or null at the end of the stream. */
+  /** Returns the next line without its terminator, or null at the end of the stream. */
   public byte @Nullable [] next() throws IOException {
     ByteArrayOutputStream line = null;
     while (true) {
@@ -58,7 +60,10 @@ public final class Lines {
     }
   }
 
-  /** The line was returned at its carriage return, without waiting for what comes behind it. */
+  /**
+   * Skips the line feed of a CRLF whose line was already returned at the carriage return, without waiting for the next
+   * byte.
+   */
   private void skipLineFeedOfLastEnd() {
     if (afterCarriageReturn && position < limit) {
       afterCarriageReturn = false;

@@ -17,17 +17,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a text's bytes are to be read: by its byte order mark, else as declared, else as UTF-16 or UTF-32 when its zeros
- * say so, else as UTF-8. What is none of these is refused and never guessed: the refusal names the likely encoding,
- * which the user can then declare.
+ * The detected encoding of a text. In order of precedence, it is determined by a byte order mark, by the declared
+ * charset, or by a pattern of zero bytes that indicates UTF-16 or UTF-32; the default is UTF-8. Text in any other
+ * encoding is rejected instead of guessed. The error names the likely encoding, which the user can then declare.
  *
- * @param mark how many bytes the byte order mark has
+ * @param mark the length of the byte order mark, in bytes
  */
 public record TextEncoding(Charset charset, int mark) {
-  /** How much of a stream is looked at. */
+  /** The number of bytes at the start of a stream that are examined. */
   public static final int HEAD_BYTES = 64 << 10;
 
-  /** A whole text as UTF-8 without mark: the array itself when it is that already. */
+  /** Converts a whole text to UTF-8 without a byte order mark. Returns the same array if no conversion is needed. */
   public static byte[] utf8(byte[] text, @Nullable Charset declared) throws UnreadableText {
     TextEncoding encoding = of(text, Math.min(text.length, HEAD_BYTES), declared);
     if (!encoding.charset.equals(UTF_8))
@@ -39,10 +39,10 @@ public record TextEncoding(Charset charset, int mark) {
   }
 
   /**
-   * The encoding of a text that begins with these bytes. The last character may be cut off.
+   * Detects the encoding from the first bytes of a text, whose last character may be truncated.
    *
-   * @param declared what the user or the sender says it is, or null; a mark in the text is believed more
-   * @throws UnreadableText if these bytes are in none that can be told for certain
+   * @param declared the charset that the user or sender specified, or null; a byte order mark takes precedence
+   * @throws UnreadableText if the encoding cannot be determined with certainty
    */
   public static TextEncoding of(byte[] head, int length, @Nullable Charset declared) throws UnreadableText {
     TextEncoding marked = marked(head, length);
@@ -59,13 +59,16 @@ public record TextEncoding(Charset charset, int mark) {
     return new TextEncoding(UTF_8, 0);
   }
 
-  /** The stream as UTF-8 without mark; {@code text} stands at its first byte. UTF-8 passes through unchecked. */
+  /**
+   * Returns the stream as UTF-8 without a byte order mark. {@code text} must be positioned at its first byte. UTF-8
+   * input is passed through without validation.
+   */
   public InputStream utf8(InputStream text) throws IOException {
     text.skipNBytes(mark);
     return charset.equals(UTF_8) ? text : new DecodedStream(text, charset);
   }
 
-  /** Refuses a line of a longer text unless it is UTF-8. */
+  /** Throws {@link UnreadableText} if the line is not valid UTF-8. */
   public static void requireUtf8(byte[] line, long number) throws UnreadableText {
     int invalid = Utf8.invalidAt(line, 0, line.length);
     if (invalid >= 0)
@@ -73,8 +76,8 @@ public record TextEncoding(Charset charset, int mark) {
   }
 
   /**
-   * The charset that people mean by a name such as {@code utf8}, {@code latin1}, {@code cp1252} or {@code macroman};
-   * empty if unknown.
+   * Returns the charset for a common name such as {@code utf8}, {@code latin1}, {@code cp1252} or {@code macroman}, or
+   * an empty value if the name is unknown.
    */
   public static Optional<Charset> named(String name) {
     for (String candidate : new String[] {name, "x-" + name, "x-mac" + name.replaceFirst("(?i)^mac[ _-]?", "")}) {

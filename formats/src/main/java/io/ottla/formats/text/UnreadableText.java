@@ -3,7 +3,10 @@ package io.ottla.formats.text;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Bytes that are not the text they were taken for. The message says which line and what it probably is. */
+/**
+ * Thrown when bytes are not valid text in the expected encoding. The message gives the line and the probable encoding
+ * or file format.
+ */
 public final class UnreadableText extends IOException {
   private static final long serialVersionUID = 1L;
   private final long line;
@@ -11,8 +14,8 @@ public final class UnreadableText extends IOException {
   private final @Nullable String likelyEncoding;
 
   /**
-   * @param line    from 1, or 0 when it is about the whole
-   * @param finding what is wrong, beginning with "is"
+   * @param line the line number, starting at 1, or 0 if the error concerns the whole input
+   * @param finding the description of the problem, starting with "is"
    */
   UnreadableText(long line, String finding, @Nullable String likelyEncoding) {
     super((line == 0 ? "this " : "line " + line + " ") + finding);
@@ -21,22 +24,22 @@ public final class UnreadableText extends IOException {
     this.likelyEncoding = likelyEncoding;
   }
 
-  /** The encoding to name so that the text can be read; null when it looks like no text at all. */
+  /** Returns the encoding that the user could declare to read the text, or null if there is no suggestion. */
   public @Nullable String likelyEncoding() {
     return likelyEncoding;
   }
 
-  /** The line that is no text, from 1; 0 when all of it is something else. */
+  /** Returns the number of the invalid line, starting at 1, or 0 if the whole input is in another format. */
   public long line() {
     return line;
   }
 
-  /** What is wrong, for a message that names the line itself. */
+  /** Returns the problem without the line number, for callers whose message already names the line. */
   public String reason() {
     return "it " + finding;
   }
 
-  /** The message; it is never missing. */
+  /** Returns the message, which is never null. */
   public String text() {
     return "" + getMessage();
   }

@@ -1,11 +1,13 @@
 package io.ottla.formats.text;
 
-/** Which bytes are UTF-8. */
+/** Validates UTF-8. */
 public final class Utf8 {
   private Utf8() {
   }
 
-  /** The index of the first byte that begins no whole UTF-8 character, or -1. */
+  /**
+   * Returns the index of the first byte that does not start a complete, valid UTF-8 sequence, or -1 if there is none.
+   */
   public static int invalidAt(byte[] bytes, int from, int to) {
     int i = from;
     while (i < to) {
@@ -21,12 +23,12 @@ public final class Utf8 {
     return -1;
   }
 
-  /** Whether all bytes are UTF-8. */
+  /** Returns whether the whole array is valid UTF-8. */
   public static boolean isValid(byte[] bytes) {
     return invalidAt(bytes, 0, bytes.length) < 0;
   }
 
-  /** Where the last character begins that is cut off at {@code to}, or {@code to} when none is. */
+  /** Returns the start of the character that is truncated at {@code to}, or {@code to} if no character is truncated. */
   static int lastWhole(byte[] bytes, int from, int to) {
     for (int i = to - 1; i >= from && i > to - 4; i--) {
       int first = bytes[i] & 0xFF;
@@ -46,7 +48,10 @@ public final class Utf8 {
     return first >= 0xF0 && first <= 0xF4 ? 4 : 0;
   }
 
-  /** Overlong forms, surrogates and what is above U+10FFFF show in the second byte. */
+  /**
+   * Validates the continuation bytes. The second byte reveals overlong forms, surrogates and code points above
+   * U+10FFFF.
+   */
   private static boolean follows(byte[] bytes, int at, int length) {
     int second = bytes[at + 1] & 0xFF;
     int lowest = switch (bytes[at] & 0xFF) {

@@ -9,14 +9,14 @@ import java.nio.charset.Charset;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds UTF-16 and UTF-32 without a mark. Blanks, digits, line ends and Latin letters have their zeros always at the
- * same side there; a UTF-8 text with some NUL characters has them anywhere.
+ * Detects UTF-16 and UTF-32 without a byte order mark. In these encodings, spaces, digits, line breaks and Latin
+ * letters have their zero bytes at fixed positions, whereas NUL characters in UTF-8 text can be anywhere.
  */
 final class WideText {
   private WideText() {
   }
 
-  /** The encoding, or null if the bytes are none of these. */
+  /** Returns the encoding, or null if the bytes are neither UTF-16 nor UTF-32. */
   static @Nullable Charset of(byte[] head, int length) {
     if (ByteScan.zero(head, 0, length) == length)
       return null;
@@ -39,7 +39,7 @@ final class WideText {
       return UTF_32LE;
     if (groups > 0 && zeros[0] >= groups && zeros[1] > groups / 2 && zeros[3] < groups)
       return UTF_32BE;
-    // What can be UTF-8 is, unless zeros are as frequent as only UTF-16 has them.
+    // Treat valid UTF-8 as UTF-8, unless zero bytes are as frequent as only UTF-16 would make them.
     boolean maybeUtf8 = controls == 0 && Utf8.invalidAt(head, 0, Utf8.lastWhole(head, 0, length)) < 0;
     int fewest = maybeUtf8 ? Math.max(2, units * 2 / 5) : 1;
     if (odd >= fewest && even <= odd / 2 && isText(head, units, 1))
@@ -49,7 +49,10 @@ final class WideText {
     return null;
   }
 
-  /** Whether the code units are characters that texts have. {@code high} is where the higher byte of each stands. */
+  /**
+   * Returns whether the UTF-16 code units are plausible text. {@code high} is the index (0 or 1) of the high byte in
+   * each unit.
+   */
   private static boolean isText(byte[] head, int units, int high) {
     boolean lowSurrogateNext = false;
     for (int i = 0; i < units; i++) {
