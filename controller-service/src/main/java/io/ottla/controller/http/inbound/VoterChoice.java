@@ -51,19 +51,22 @@ final class VoterChoice {
     }
     return lastLook
         ? Optional.of(one(found, request,
-            "follows this leader as an observer; start it with an empty directory and wait until `quorum status` lists "
+            "follows this leader as observer; start it with an empty directory and wait until `quorum status` lists "
                 + "it"))
         : Optional.empty();
   }
 
-  /** The CLI matches the text "is a voter already" in this message. */
+  /**
+   * The CLI matches the phrases "is a voter already" and "no other directory of it has shown itself" in this message,
+   * and "follows this leader as observer" in the message of {@link #toAdd}.
+   */
   private static OttlaException votesAlready(List<Voter> voting, VoterChangeRequest request) {
     String said = "controller " + request.nodeId() + " is a voter already, with "
         + (voting.size() == 1 ? "directory " : "directories ") + directories(voting);
     if (voting.size() > 1) {
       said += "; remove the directory that was replaced, or specify the directory to add";
     } else if (request.directoryId() == null) {
-      said += "; it has not announced another directory to this leader";
+      said += "; no other directory of it has shown itself to this leader";
     }
     return new OttlaException(ErrorCode.INVALID_REQUEST, said);
   }
