@@ -1,12 +1,12 @@
 package io.ottla.broker.log;
 
 /**
- * Where an append went.
+ * The offsets and the size of a completed append.
  *
- * @param baseOffset offset of the first record
- * @param nextOffset log end offset after the append
- * @param batches number of batches
- * @param sizeInBytes their bytes
+ * @param baseOffset the offset of the first appended record
+ * @param nextOffset the log end offset after the append
+ * @param batches the number of appended batches
+ * @param sizeInBytes the total size of those batches
  */
 public record AppendResult(long baseOffset, long nextOffset, int batches, int sizeInBytes) {
   public long lastOffset() {

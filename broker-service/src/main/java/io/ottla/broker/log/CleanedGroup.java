@@ -4,7 +4,7 @@ import io.ottla.broker.log.cleaner.Cleaning;
 import io.ottla.broker.log.segment.Segment;
 import java.util.List;
 
-/** Segments of a log and the one that is to take their place; see {@link Cleaning#swap}. */
+/** A group of consecutive segments and the compacted segment that replaces them; see {@link Cleaning#swap}. */
 public final class CleanedGroup {
   private final List<Segment> old;
   private final Segment fresh;
@@ -22,7 +22,7 @@ public final class CleanedGroup {
     return fresh;
   }
 
-  /** Bytes that swapping it in frees. */
+  /** Returns the number of bytes that replacing the old segments frees. */
   public long bytesFreed() {
     return old.stream().mapToLong(Segment::size).sum() - fresh.size();
   }

@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Up to where a log was cleaned. It errs on the low side: what is cleaned again is none the worse. Changed by the
- * appending thread, read by any.
+ * The cleaner checkpoint of a log: the offset up to which the log has been compacted. The value may be too low, which
+ * is safe because compacting a range twice does no harm. Only the appending thread changes the value; any thread may
+ * read it.
  */
 public final class CleanerPoint {
   private static final String FILE = "cleaner-checkpoint";
@@ -26,18 +27,21 @@ public final class CleanerPoint {
     return new CleanerPoint(directory, lines == null ? 0 : Math.min(logEndOffset, Long.parseLong(lines.getFirst())));
   }
 
-  /** First offset that was not cleaned. */
+  /** Returns the first dirty offset, which is the first offset that has not been compacted. */
   public long offset() {
     return offset;
   }
 
-  /** A cleaning has come this far; durable on return. */
+  /** Records that the log is compacted up to {@code newOffset}. The change is durable on return. */
   public void moveTo(long newOffset) throws IOException {
     directory.writeCheckpoint(FILE, ChecksummedText.encode(KIND, List.of(Long.toString(newOffset))));
     offset = newOffset;
   }
 
-  /** What is written from here on is not clean; durable on return. */
+  /**
+   * Lowers the checkpoint to at most {@code newOffset}, so that records written from there on count as dirty. The
+   * change is durable on return.
+   */
   void lower(long newOffset) throws IOException {
     if (newOffset < offset) {
       moveTo(newOffset);

@@ -1,9 +1,9 @@
 package io.ottla.broker.log;
 
 /**
- * A leader epoch and where it starts.
+ * A leader epoch and its start offset.
  *
- * @param epoch the epoch
- * @param startOffset offset of its first record, or the log end at the moment its leader was elected
+ * @param epoch the leader epoch
+ * @param startOffset the offset of the epoch's first record, or the log end offset at the time its leader was elected
  */
 public record EpochEntry(int epoch, long startOffset) {}

@@ -13,14 +13,14 @@ import io.ottla.common.record.BatchFormat;
 import io.ottla.common.record.BatchValidator;
 
 /**
- * Batches that a leader sent, to be appended byte for byte.
+ * Batches that a follower has fetched from the leader and appends unchanged, with the checks that precede the append.
  *
- * @param leaderEpoch epoch of that leader; no batch may have a higher one
+ * @param leaderEpoch the epoch of that leader; no batch may have a higher epoch
  */
 record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
   /**
-   * Whether the first batch begins before an empty log's end and reaches it: the leader's log starts inside that batch
-   * then.
+   * Returns whether the first batch starts before the end offset of an empty log and contains that offset. This happens
+   * when the leader's log start offset lies inside the batch.
    */
   boolean beginBefore(long logEndOffset) {
     int at = bytes.position();
@@ -36,7 +36,11 @@ record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
     return BatchFormat.baseOffset(bytes, bytes.position());
   }
 
-  /** The leader's cleaner may have joined an empty stretch that this log holds the first part of. */
+  /**
+   * If the first batch is an empty placeholder that starts before {@code logEndOffset} and contains it, moves the start
+   * of the batch to that offset. The leader's cleaner may have merged a range of removed offsets whose first part this
+   * log already holds.
+   */
   void trimVacancy(long logEndOffset) {
     int at = bytes.position();
     boolean vacancy = BatchValidator.problem(bytes, at, bytes.limit()) == null && BatchCleaning.isVacancy(bytes, at);
@@ -46,10 +50,11 @@ record FollowerBatches(TopicIdPartition id, ByteBuffer bytes, int leaderEpoch) {
   }
 
   /**
-   * Refuses anything but sound batches that go on exactly at the log end, with epochs that never fall.
+   * Validates the batches. They must be intact and continue exactly at the log end offset, and their leader epochs must
+   * not decrease.
    *
-   * @param lastEpoch epoch of the log's last record
-   * @return the log's epochs after these batches
+   * @param lastEpoch the leader epoch of the log's last record
+   * @return the log's epoch entries after these batches have been appended
    */
   List<EpochEntry> check(long logEndOffset, int lastEpoch, List<EpochEntry> epochs) {
     List<EpochEntry> next = epochs;

@@ -20,24 +20,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit across the logs of a directory: their new batches are copied to one file, and one force of that makes
- * them all durable. A {@link #checkpoint} forces the segments themselves and ends the <i>round</i>; meanwhile the next
- * round goes to the other file. After a power cut {@link JournalReplay} gives the segments back what they lack.
+ * A write-ahead log that provides group commit for all logs in a log directory. New batches are copied to one journal
+ * file, so a single flush makes them all durable. A {@link #checkpoint} flushes the segments themselves and ends the
+ * current <i>round</i> of entries; meanwhile, the next round is written to the second journal file. After a power
+ * failure, {@link JournalReplay} restores the missing batches to the segments.
  *
- * <p>Invariant: bytes of which the journal has a copy do not change in their segment. So a log calls {@link #forget}
- * before it cuts any. Any thread.
+ * <p>Invariant: segment bytes do not change while the journal holds a copy of them. A log therefore calls
+ * {@link #forget} before it truncates a segment. This class is thread-safe.
  */
 public final class Journal {
   static final List<String> FILES = List.of("journal-0", "journal-1");
   /**
-   * Of one round. Beyond it logs are forced one by one, so that the journal takes a bounded part of a disk's room and
-   * bandwidth.
+   * The maximum size of one round. When a round is full, logs are flushed individually, which bounds the journal's
+   * share of disk space and bandwidth.
    */
   static final int MAX_ROUND_BYTES = 32 * 1024 * 1024;
   private static final int WRITE_BYTES = 256 * 1024;
 
   private final ReentrantLock checkpointing = new ReentrantLock();
-  /** Guards the rounds; held while a file is made or entries are written, never while these are forced. */
+  /** Guards the rounds. Held while a file is created or entries are written, but never while entries are flushed. */
   private final ReentrantLock lock = new ReentrantLock();
   private final LogDirectory directory;
   private final int maxRoundBytes;
@@ -45,11 +46,15 @@ public final class Journal {
   /** Whether both files exist and the directory is marked as requiring them. */
   private boolean created;
   private Round current;
-  /** Has logs only during a checkpoint. */
+  /** The preceding round. Its set of logs is empty except during a checkpoint. */
   private Round previous;
   private volatile @Nullable Throwable failure;
 
-  /** @param logs those of which the file may have an entry */
+  /**
+   * One round of entries in a journal file.
+   *
+   * @param logs the logs for which the file may contain an entry
+   */
   private record Round(long number, JournalHalf file, Set<LogSegments> logs) {
     Round(long number, JournalHalf file) {
       this(number, file, new LinkedHashSet<>());
@@ -59,9 +64,9 @@ public final class Journal {
   private record Copied(LogSegments log, LogView upTo) {}
 
   /**
-   * The files must not exist at the first {@link #force}.
+   * Creates a journal. The journal files must not exist when {@link #force} is first called.
    *
-   * @param salts random numbers, one for each round
+   * @param salts supplies a random number for each round
    */
   Journal(LogDirectory directory, int maxRoundBytes, LongSupplier salts) {
     this.directory = directory;
@@ -72,9 +77,9 @@ public final class Journal {
   }
 
   /**
-   * Makes durable what was appended to these logs before the call, with one force.
+   * Makes all earlier appends to the given logs durable with a single flush of the journal.
    *
-   * @return those that it does not take, and that are still to be forced
+   * @return the logs that the journal did not accept, which the caller must flush individually
    */
   List<PartitionLog> force(Collection<PartitionLog> logs) {
     List<PartitionLog> left = new ArrayList<>();
@@ -97,7 +102,7 @@ public final class Journal {
     try {
       file.force(copied.isEmpty() ? 0 : writes);
     } catch (IOException e) {
-      throw failed("cannot force the journal", e);
+      throw failed("cannot flush the journal", e);
     }
     copied.forEach(one -> one.log().journaled(one.upTo()));
     return left;
@@ -118,7 +123,7 @@ public final class Journal {
         continue;
       }
       createFiles();
-      // Before the write, which may fail and yet leave the entry.
+      // Register the log before the write, because a failed write may still leave the entry in the file.
       current.logs().add(log.segments());
       copied.add(new Copied(log.segments(), tail.view()));
       unwritten.add(new JournalEntry(current.number(), log.incarnation(), tail.view().active().baseOffset(),
@@ -134,7 +139,8 @@ public final class Journal {
   }
 
   /**
-   * The mark comes after both files and before any entry, so a file that is missing from a marked directory was lost.
+   * Creates the journal files if necessary. The directory is marked after both files exist and before the first entry
+   * is written, so a file that is missing from a marked directory has been lost.
    */
   private void createFiles() throws IOException {
     if (!created) {
@@ -145,7 +151,10 @@ public final class Journal {
     }
   }
 
-  /** Removes the mark and then the files. No journal is open, and the segments hold everything durably. */
+  /**
+   * Removes the directory's journal mark and then the journal files. The journal must not be open, and all of its
+   * batches must be durable in the segments.
+   */
   static void remove(LogDirectory directory) throws IOException {
     if (directory.isJournalRequired()) {
       try {
@@ -185,8 +194,8 @@ public final class Journal {
   }
 
   /**
-   * Drops the entries that this log has now. It has published its shorter view before, so it gets no new one of what is
-   * to be cut.
+   * Discards the journal's current entries for the given log, by running a checkpoint if there are any. The log must
+   * already have published its truncated view, so that no new entry copies the bytes that it is about to remove.
    */
   void forget(LogSegments log) {
     boolean held;
@@ -201,7 +210,7 @@ public final class Journal {
     }
   }
 
-  /** Forces the segments of which there are entries, then drops these. */
+  /** Flushes the segments that have journal entries, and then discards those entries. */
   void checkpoint() {
     checkpointing.lock();
     try {
@@ -215,16 +224,19 @@ public final class Journal {
         cleared(ended);
       }
     } catch (IOException e) {
-      throw failed("cannot empty the journal", e);
+      throw failed("cannot checkpoint the journal", e);
     } catch (LogFailedException e) {
-      failure = e; // the entries stay for the next start
+      failure = e; // keep the entries for replay at the next startup
       throw e;
     } finally {
       checkpointing.unlock();
     }
   }
 
-  /** Null when it has no entries, and goes on. */
+  /**
+   * Starts a new round and returns the round that ended. If the current round has no entries, keeps it and returns
+   * null.
+   */
   private @Nullable Round endRound() {
     lock.lock();
     try {
@@ -250,8 +262,8 @@ public final class Journal {
   }
 
   /**
-   * Leaves the entries for the next start. Before logs are closed unforced: a checkpoint would take those for out of
-   * service.
+   * Closes the journal and keeps its entries for the next startup. Must be called before logs are closed without a
+   * flush, because a checkpoint treats a closed log as removed and would discard its entries.
    */
   void close() throws IOException {
     checkpointing.lock();
@@ -269,7 +281,7 @@ public final class Journal {
   private void requireUsable() {
     Throwable cause = failure;
     if (cause != null) {
-      throw new LogFailedException("the journal takes nothing any more", cause);
+      throw new LogFailedException("the journal has failed or is closed", cause);
     }
   }
 

@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives segments back what a power cut took and the {@link Journal} has, before their logs are recovered. It may be
- * interrupted and begun again. One use, one thread.
+ * Replays the {@link Journal} before log recovery, to restore the batches that segments lost in a power failure. An
+ * interrupted replay can safely be repeated. An instance is used once, by one thread.
  */
 final class JournalReplay implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
 
   private final List<JournalFile> files = new ArrayList<>();
-  /** By the incarnation of their replica. */
+  /** The journal entries, by replica incarnation. */
   private final Map<UUID, List<Found>> entries = new HashMap<>();
   private final List<String> corruptions = new ArrayList<>();
 
@@ -43,7 +43,8 @@ final class JournalReplay implements AutoCloseable {
    */
   record Outcome(List<String> corruptions, Map<TopicIdPartition, Long> endOffsets) {
     /**
-     * Returns the corruptions of the files, and one for each recovered log that has a gap before one of its entries.
+     * Returns the corruptions of the journal files, plus one for each recovered log that has a gap before one of its
+     * journal entries.
      */
     List<String> corruptionsAfter(List<RecoveryReport> recoveries) {
       List<String> all = new ArrayList<>(corruptions);
@@ -62,10 +63,10 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Replays what the journal has of these replicas.
+   * Replays the journal entries of the given replicas.
    *
-   * @param failedBefore whether the directory failed under an earlier process, so that its logs are not going to be
-   *     recovered
+   * @param failedBefore whether the directory failed during an earlier run of the broker, in which case its logs will
+   *     not be recovered
    */
   static Outcome run(LogDirectory directory, List<PartitionDirectory> replicas, RecoveryPoints recoveryPoints,
       boolean failedBefore) throws IOException {
@@ -81,13 +82,13 @@ final class JournalReplay implements AutoCloseable {
         try {
           replay(replica, all, recoveryPoints.get(replica.metadata().id()), failedBefore);
         } catch (StorageFullException e) {
-          throw new IOException("no room to restore acknowledged records from the journal; free some, and start again",
+          throw new IOException("not enough disk space to restore acknowledged records from the journal; free some space and restart the broker",
               e);
         } catch (IOException e) {
           if (!failedBefore) {
             throw e;
           }
-          // it counts as damaged
+          // The directory has failed before, so the log is treated as corrupt anyway.
           LOG.error("partition={} cannot be restored from the journal", replica.metadata().id(), e);
         }
       }
@@ -96,8 +97,8 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * A directory without the mark can only have entries in format 1. Files in the current format are leftovers there,
-   * and scan as empty.
+   * Opens and scans the journal files. Without the journal mark, only entries in format 1 are valid; files in the
+   * current format are then leftovers, and the scan finds no entries in them.
    */
   private void read(LogDirectory directory) throws IOException {
     boolean required = directory.isJournalRequired();
@@ -117,7 +118,8 @@ final class JournalReplay implements AutoCloseable {
 
   private static void replay(PartitionDirectory replica, List<Found> all, long recoveryPoint, boolean failedBefore)
       throws IOException {
-    // Earlier segments were forced when they were rolled, and may have been cleaned since.
+    // Replay only the newest segment. Earlier segments were flushed when they were rolled, and may have been compacted
+    // since.
     long active = all.stream().mapToLong(Found::segment).max().orElseThrow();
     List<Found> due = all.stream().filter(one -> one.segment() == active && one.nextOffset() > recoveryPoint)
         .sorted(Comparator.comparingLong(Found::round)).toList();
@@ -126,19 +128,20 @@ final class JournalReplay implements AutoCloseable {
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
       TailScan.Unproven from = restore(replica, segment, due);
-      // What a force has failed to write can still be read, and no later one writes it. Recovery copies it only in logs
-      // that it opens.
+      // After a failed fsync, the unwritten data is still readable from the page cache, but no later fsync writes it.
+      // Recovery rewrites such data only in the logs that it opens, so rewrite it here.
       if (from != null && failedBefore) {
         SegmentSwap.copyEnd(replica, segment, from, (int) segment.size());
       }
       segment.force();
     }
-    replica.force(); // the segment may be new
+    replica.force(); // the replay may have created the segment file
   }
 
   /**
-   * Whether the entry belongs to the last segment, or starts a segment whose empty file a power cut has lost. False if
-   * an earlier start has replayed the journal and made a durable copy of the log's end.
+   * Returns whether the entry belongs to the last segment, or starts a segment whose empty file was lost in a power
+   * failure. Returns false if an earlier startup has already replayed the journal and written a durable copy of the
+   * log's tail.
    */
   private static boolean isRestorable(PartitionDirectory replica, Found first) throws IOException {
     List<String> names = replica.list();
@@ -152,8 +155,8 @@ final class JournalReplay implements AutoCloseable {
   }
 
   /**
-   * Returns where the entries begin; null if the segment ends before them. {@link Outcome#corruptionsAfter} reports
-   * such a gap.
+   * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
+   * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
   private static TailScan.@Nullable Unproven restore(PartitionDirectory replica, SegmentFile segment, List<Found> due)
       throws IOException {
@@ -168,7 +171,9 @@ final class JournalReplay implements AutoCloseable {
       ByteBuffer there = ByteBuffer.allocate(batches.remaining());
       segment.read(there, entry.position());
       int same = there.flip().mismatch(batches);
-      if (same >= 0) { // so the segment was not forced since, and nothing behind this was promised but by later entries
+      // A mismatch shows that the segment has not been flushed since this entry was written. Any acknowledged data
+      // after this point is in later entries, so truncating is safe.
+      if (same >= 0) {
         segment.truncate((long) entry.position() + same);
         segment.append(batches.duplicate().position(same));
         restored += batches.remaining() - same;

@@ -9,10 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which leader epoch starts where in one log; entries ascend strictly in epoch and in offset. Every change is durable
- * when the method returns, with one exception: on a full disk, a change at the log end stays in memory, and the log
- * calls {@link #save} before its next append. A crash before that call loses nothing that describes a record. Changes
- * on the log's appending thread only; queries from any thread.
+ * Maps the leader epochs of one log to their start offsets. Entries are strictly increasing in both epoch and offset.
+ *
+ * <p>Every change is durable on return, with one exception: on a full disk, a change at the log end stays in memory,
+ * and the log calls {@link #save} before its next append. A crash before that call loses no entry that describes a
+ * record. Only the log's appending thread may make changes; any thread may query.
  */
 public final class LeaderEpochCache {
   static final String FILE = "leader-epoch-checkpoint";
@@ -20,7 +21,7 @@ public final class LeaderEpochCache {
 
   private final CheckpointDirectory directory;
   private volatile List<EpochEntry> entries;
-  /** Whether the checkpoint lacks a change that found no disk space. */
+  /** Whether a change has not been written to the checkpoint file because the disk was full. */
   private boolean unsaved;
 
   LeaderEpochCache(CheckpointDirectory directory, List<EpochEntry> entries) {
@@ -28,7 +29,10 @@ public final class LeaderEpochCache {
     this.entries = List.copyOf(entries);
   }
 
-  /** The entries of the checkpoint, or null if it is missing or damaged and must be rebuilt from the log. */
+  /**
+   * Returns the entries of the checkpoint file, or null if the file is missing or corrupt and must be rebuilt from the
+   * log.
+   */
   static @Nullable List<EpochEntry> load(CheckpointDirectory directory) throws IOException {
     List<String> lines = ChecksummedText.decode(KIND, directory.readCheckpoint(FILE));
     if (lines == null) {
@@ -47,13 +51,13 @@ public final class LeaderEpochCache {
     return entries;
   }
 
-  /** The newest epoch, -1 if none is known. */
+  /** Returns the newest epoch, or -1 if there is none. */
   int latestEpoch() {
     List<EpochEntry> snapshot = entries;
     return snapshot.isEmpty() ? -1 : snapshot.getLast().epoch();
   }
 
-  /** Epoch of the record at an offset that exists, -1 if no known epoch starts at or below it. */
+  /** Returns the epoch of the record at an existing offset, or -1 if no known epoch starts at or below that offset. */
   public int epochOf(long offset) {
     List<EpochEntry> snapshot = entries;
     for (int i = snapshot.size() - 1; i >= 0; i--) {
@@ -64,7 +68,7 @@ public final class LeaderEpochCache {
     return -1;
   }
 
-  /** Where the largest epoch not above this one ends, in a log of these bounds. */
+  /** Returns the largest epoch that is not above {@code epoch} and its end offset, for a log with the given bounds. */
   EpochEnd endOffsetFor(int epoch, long logStartOffset, long logEndOffset) {
     List<EpochEntry> snapshot = entries;
     long end = logEndOffset;
@@ -78,20 +82,22 @@ public final class LeaderEpochCache {
     return new EpochEnd(epoch, end);
   }
 
-  /** A leader's epoch starts at the log end. An earlier epoch that got no record gives way. */
+  /**
+   * Records that a leader epoch starts at the log end offset. The new entry replaces an earlier epoch without records.
+   */
   void assignLeaderEpoch(int epoch, long logEndOffset) throws IOException {
     if (epoch == latestEpoch()) {
       return;
     }
     if (epoch < latestEpoch()) {
-      throw new IllegalStateException("epoch " + epoch + " starts after " + entries.getLast());
+      throw new IllegalStateException("cannot start leader epoch " + epoch + ": it is lower than the latest entry " + entries.getLast());
     }
     replaceOrDefer(with(entries, epoch, logEndOffset));
   }
 
   /**
-   * What the entries become when records of {@code epoch} are appended at {@code offset}, the log end: later epochs
-   * that start there have no records and are contradicted by these.
+   * Returns the entries that result from appending records of {@code epoch} at {@code offset}, the log end offset.
+   * Later epochs that start at that offset have no records and conflict with the new records, so they are removed.
    */
   static List<EpochEntry> with(List<EpochEntry> entries, int epoch, long offset) {
     if (!entries.isEmpty() && entries.getLast().epoch() == epoch) {
@@ -107,12 +113,15 @@ public final class LeaderEpochCache {
     return next;
   }
 
-  /** Drops every epoch that starts at or beyond {@code logEndOffset}, with records or without. */
+  /** Removes every epoch that starts at or after {@code logEndOffset}, whether or not it has records. */
   void truncateFromEnd(long logEndOffset) throws IOException {
     replaceOrDefer(entries.stream().filter(entry -> entry.startOffset() < logEndOffset).toList());
   }
 
-  /** Drops what lies wholly below the log start; the epoch in force there starts there now. */
+  /**
+   * Removes the epochs that end at or below the log start offset. The epoch that contains the log start offset then
+   * starts at that offset.
+   */
   void truncateFromStart(long logStartOffset) throws IOException {
     List<EpochEntry> next = new ArrayList<>(entries);
     while (next.size() > 1 && next.get(1).startOffset() <= logStartOffset) {
@@ -142,7 +151,7 @@ public final class LeaderEpochCache {
     replace(entries);
   }
 
-  /** Makes these the entries, durably; nothing is written if they are the same. */
+  /** Replaces the entries and writes them durably. Does nothing if the checkpoint file already has these entries. */
   void replace(List<EpochEntry> next) throws IOException {
     if (!unsaved && next.equals(entries)) {
       return;
@@ -156,7 +165,7 @@ public final class LeaderEpochCache {
     directory.writeCheckpoint(FILE, encode(entries));
   }
 
-  /** The file's content. */
+  /** Returns the content of the checkpoint file for the given entries. */
   static byte[] encode(List<EpochEntry> entries) {
     return ChecksummedText.encode(KIND, entries.stream()
         .map(entry -> entry.epoch() + " " + entry.startOffset()).toList());

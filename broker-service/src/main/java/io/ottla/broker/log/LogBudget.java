@@ -11,15 +11,19 @@ import org.jspecify.annotations.Nullable;
  * Each log is entitled to an equal share, whether it leads or follows. Thread-safe.
  */
 public final class LogBudget {
-  /** No limits, and no clock to limit rolls by age. */
+  /** A budget without limits. It has no clock, so it does not limit time-based rolls either. */
   public static final LogBudget UNLIMITED = new LogBudget(Long.MAX_VALUE, Long.MAX_VALUE, null);
   /** Time-based retention needs a few segments in every log, however many logs there are. */
   static final int MIN_SEGMENTS_PER_LOG = 8;
-  /** Every broker writes to a partition as two producers; a smaller share would evict active ones all the time. */
+  /**
+   * Every broker writes to a partition as two producers, so a smaller share would constantly evict active producers.
+   */
   public static final int MIN_PRODUCERS_PER_LOG = 32;
-  /** An estimate for a segment, its two indexes and their three file handles. */
+  /** The estimated heap usage of a segment, its two indexes and their three file handles. */
   private static final int SEGMENT_HEAP_BYTES = 2 * 1024;
-  /** An estimate for a producer with five batches, including its copies in the states that are kept for truncation. */
+  /**
+   * The estimated heap usage of a producer with five batches, including its copies in the states kept for truncation.
+   */
   private static final int PRODUCER_HEAP_BYTES = 1280;
 
   private final long maxSegments;
@@ -51,17 +55,20 @@ public final class LogBudget {
     segments.addAndGet(count);
   }
 
-  /** Whether the broker has reached its limit of segments, and a log with this many has used its share. */
+  /**
+   * Returns whether the broker has reached its segment limit and a log with {@code ofLog} segments has used up its
+   * share.
+   */
   boolean isOutOfSegments(int ofLog) {
     return segments.get() >= maxSegments && ofLog >= share(maxSegments, MIN_SEGMENTS_PER_LOG);
   }
 
-  /** The number of producers that one log may remember. */
+  /** Returns the maximum number of producers for which one log may keep state. */
   public int producersPerLog() {
     return share(maxProducers, MIN_PRODUCERS_PER_LOG);
   }
 
-  /** The number of producers that all logs together may remember. */
+  /** Returns the maximum number of producers for which all logs together may keep state. */
   public long maxProducers() {
     return maxProducers;
   }
@@ -70,7 +77,7 @@ public final class LogBudget {
     return Math.clamp(total / Math.max(1, logs.get()), min, Integer.MAX_VALUE);
   }
 
-  /** The broker's monotonic time; empty without a clock. */
+  /** Returns the broker's monotonic time, or empty if this budget has no clock. */
   OptionalLong nowMs() {
     return clockMs == null ? OptionalLong.empty() : OptionalLong.of(clockMs.getAsLong());
   }

@@ -11,18 +11,18 @@ import io.ottla.common.record.Compression;
 import io.ottla.common.record.LeaderTime;
 
 /**
- * Settings of a log.
+ * The settings of a log.
  *
- * @param segmentBytes a segment is rolled before it grows beyond this
- * @param indexIntervalBytes bytes of batches between two index entries
- * @param limits what a leader accepts
- * @param segmentMs a segment is rolled before it spans more time than this, by its records' timestamps
- * @param segmentIndexBytes a segment is rolled when an index of it is this large
- * @param retention what goes by itself
- * @param compression how batches are to be stored, null for as they come
- * @param compaction how the log is cleaned, null if it is not
- * @param segmentJitterMs by up to how much less time than {@code segmentMs} each segment may span
- * @param flushing when appends are forced that no ack waits for
+ * @param segmentBytes a segment is rolled before it exceeds this size
+ * @param indexIntervalBytes the number of batch bytes between two index entries
+ * @param limits the limits that a leader enforces on appends
+ * @param segmentMs a segment is rolled before the timestamps of its records span more than this time
+ * @param segmentIndexBytes a segment is rolled when one of its indexes reaches this size
+ * @param retention the limits beyond which records are deleted automatically
+ * @param compression the codec for stored batches, or null to keep the producer's codec
+ * @param compaction the compaction settings, or null if the log is not compacted
+ * @param segmentJitterMs the maximum jitter that is subtracted from {@code segmentMs} for each segment
+ * @param flushing the flush policy for appends whose acknowledgment does not require a flush
  * @param budget the limits shared with the broker's other logs; a log keeps the budget that it was opened with
  */
 public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs,
@@ -30,17 +30,17 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     @Nullable Compaction compaction, long segmentJitterMs, Flushing flushing, LogBudget budget) {
   private static final int DEFAULT_INDEX_BYTES = 10 * 1024 * 1024;
 
-  /** A gibibyte per segment, an index entry per 4 KiB. */
+  /** The default settings: segments of 1 GiB, and one index entry per 4 KiB. */
   public static final LogConfig DEFAULT = new LogConfig(1024 * 1024 * 1024, 4096, AppendLimits.DEFAULT);
 
   /**
-   * When appends are forced that no ack waits for.
+   * The flush policy for appends whose acknowledgment does not require a flush.
    *
-   * @param records after so many
-   * @param ms after this time
+   * @param records flush after this number of records
+   * @param ms flush after this time
    */
   public record Flushing(long records, long ms) {
-    /** Whenever the operating system likes. */
+    /** Never flushes explicitly, and leaves write-back to the operating system. */
     public static final Flushing NEVER = new Flushing(Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
@@ -51,7 +51,7 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
     }
   }
 
-  /** Settings without a budget. */
+  /** Creates settings with an unlimited budget. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs, int segmentIndexBytes,
       Retention retention, @Nullable Compression compression, @Nullable Compaction compaction, long segmentJitterMs,
       Flushing flushing) {
@@ -59,38 +59,40 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
         segmentJitterMs, flushing, LogBudget.UNLIMITED);
   }
 
-  /** Segments are rolled by size only, and nothing goes by itself. */
+  /** Creates settings that roll segments by size only and never delete records automatically. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits) {
     this(segmentBytes, indexIntervalBytes, limits, Long.MAX_VALUE, DEFAULT_INDEX_BYTES, Retention.KEEP_ALL, null, null,
         0,
         Flushing.NEVER);
   }
 
-  /** These settings for logs that are opened under the given budget. */
+  /** Returns a copy of these settings with the given budget. */
   public LogConfig within(LogBudget shared) {
     return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
         compaction, segmentJitterMs, flushing, shared);
   }
 
   /**
-   * What producers sent, with the leader's time on records that have none, and compressed as the topic wants it stored.
-   * Expensive, so the caller does it before the append's turn comes. What was sent stays as it is, but for offsets and
-   * epoch: another leader may get it again.
+   * Converts produced batches to the form in which they are stored: records without a timestamp get the leader's time,
+   * and the batches are compressed with the topic's codec. This is expensive, so callers do it before the serialized
+   * part of the append. The producer's buffer stays unchanged, except for the offsets and the epoch that the append
+   * sets, because it may be retried at another leader.
    */
-  @SuppressWarnings("ReferenceEquality") // asks whether it is still the sender's own buffer
+  @SuppressWarnings("ReferenceEquality") // tests whether the result is still the producer's buffer
   public ByteBuffer inStoredForm(ByteBuffer batches, long nowMs) {
     boolean appendTime = limits.times().appendTime();
     ByteBuffer timed = appendTime ? batches : LeaderTime.fill(batches, nowMs);
     ByteBuffer stored = compression == null ? timed : BatchCompression.recompress(timed, compression);
-    // The append stamps its time into the batch itself, so that times ascend with offsets.
+    // The append writes its timestamp into the batch in place, so that timestamps increase with offsets. Give it a copy
+    // of the producer's buffer.
     return appendTime && stored == batches
         ? ByteBuffer.allocate(batches.remaining()).put(batches.duplicate()).flip()
         : stored;
   }
 
   /**
-   * The time that the segment at this offset may span: the jitter is spread by place, so that not all logs roll at
-   * once.
+   * Returns the maximum time span of the segment at {@code baseOffset}. The jitter is derived from the partition and
+   * the offset, so that logs do not all roll at the same time.
    */
   long spanOf(TopicIdPartition partition, long baseOffset) {
     long most = Math.min(segmentJitterMs, segmentMs - 1);

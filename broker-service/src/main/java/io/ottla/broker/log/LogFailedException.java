@@ -4,37 +4,38 @@ import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 
 /**
- * The log's storage failed, or an invariant of it is broken. The log refuses everything from now on: what is durable is
- * unknown.
+ * Thrown when a log's storage has failed or one of its invariants is violated. The log rejects all further operations,
+ * because it no longer knows which data is durable.
  */
 public final class LogFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** How far the trouble reaches. */
+  /** The extent of the failure. */
   public enum Scope {
-    /**
-     * What was stored is not what was written: this replica is to be rebuilt from its leader, others are not concerned.
-     */
+    /** The stored data is corrupt. This replica must be rebuilt from its leader; other replicas are not affected. */
     REPLICA,
-    /** A file could not be read, written or forced: nothing in this log directory can be relied on any more. */
+    /** A file could not be read, written or flushed. The entire log directory is no longer reliable. */
     DIRECTORY
   }
 
   private final Scope scope;
 
-  /** What failed; contents that are not what was written concern their replica alone, anything else the directory. */
+  /**
+   * Derives the scope from the cause: corrupt data affects only its replica, and any other failure affects the
+   * directory.
+   */
   public LogFailedException(String message, Throwable cause) {
     super(message, cause);
     boolean contents = cause instanceof MalformedBatchException || cause instanceof CorruptLogException;
     this.scope = contents ? Scope.REPLICA : Scope.DIRECTORY;
   }
 
-  /** What has to go offline. */
+  /** Returns whether the replica or the entire log directory must go offline. */
   public Scope scope() {
     return scope;
   }
 
-  /** A log's files can be read, but are not what was written: its batches do not follow one another as they must. */
+  /** Thrown when a log's files are readable but corrupt: the batches are not in the required sequence. */
   static final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -8,12 +8,18 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 
-/** Finds whole batches in a view of a log (index, then scan to the exact offset). Stateless, any thread. */
+/**
+ * Locates whole batches in a view of a log, with an index lookup followed by a scan to the exact offset. This class is
+ * stateless and thread-safe.
+ */
 final class LogReader {
   private LogReader() {
   }
 
-  /** See {@link PartitionLog#read}. Throws {@link MalformedBatchException} if what is stored is no batch. */
+  /**
+   * Implements {@link PartitionLog#read}. Throws {@link MalformedBatchException} if the stored data is not a valid
+   * batch.
+   */
   static LogSlice read(LogView view, long startOffset, int maxBytes, long upTo) throws IOException {
     checkRange(view, startOffset);
     long limit = Math.min(upTo, view.logEndOffset());
@@ -41,7 +47,10 @@ final class LogReader {
     }
   }
 
-  /** Takes more batches after the first one, as long as both limits hold. */
+  /**
+   * Extends the slice past its first batch for as long as it stays within {@code maxBytes} and below the offset
+   * {@code limit}.
+   */
   private static LogSlice extend(LogView view, int i, BatchWalk first, int maxBytes, long limit) throws IOException {
     Segment segment = view.segments()[i];
     BatchWalk walk = first;

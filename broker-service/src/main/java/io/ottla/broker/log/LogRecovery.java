@@ -18,26 +18,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a replica's log after any kind of stop. First it only looks: segments must follow one another without a gap,
- * and from the recovery point on every batch is read and verified. A bad batch there is a torn write that was never
- * acknowledged; it and all behind it are cut off. Anything wrong below the recovery point is damage: then nothing is
- * changed, unless the caller asked for a repair, so that the damage is found again by a start that comes before the
- * controller has heard of it.
+ * Recovers a replica's log after a clean or unclean shutdown. Recovery first inspects the log: segments must be
+ * contiguous, and every batch from the recovery point on is read and validated. An invalid batch in that range is a
+ * torn write that was never acknowledged, so the log is truncated before it.
  *
- * <p>A segment other than the last was forced before the next one was used, so the recovery point is never below the
+ * <p>Any defect below the recovery point is corruption. Recovery then leaves the log unchanged unless the caller
+ * requested a repair. If the broker restarts before it has reported the corruption to the controller, it therefore
+ * detects the corruption again.
+ *
+ * <p>Each segment is flushed before the next one is used, so the recovery point is never below the base offset of the
  * last segment.
  */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
   enum OnDamage {
-    /** Change nothing. */
+    /** Leave a corrupt log unchanged. */
     LEAVE,
-    /** Read and verify everything, and cut before the first unsound batch. */
+    /** Validate the entire log, and truncate it before the first invalid batch. */
     CUT
   }
 
-  /** The log is null exactly when damage was found and left. */
+  /** The result of a recovery. The log is null if and only if corruption was found and not repaired. */
   record Outcome(@Nullable PartitionLog log, RecoveryReport report) {}
 
   private final PartitionDirectory directory;
@@ -49,8 +51,8 @@ final class LogRecovery {
   private final boolean deep;
   private long knownDurable;
 
-  // What the inspection found: the sound part ends in the segment `keep` (-1: there is none) at `position`,
-  // `endOffset`.
+  // The result of the inspection: the valid prefix of the log ends in the segment with index `keep` (-1 if there is
+  // none), at byte `position` and offset `endOffset`.
   private int keep = -1;
   private int position;
   private long endOffset;
@@ -75,9 +77,9 @@ final class LogRecovery {
   }
 
   /**
-   * Opens the log, creating its first segment if there is none yet.
+   * Recovers and opens the log, and creates its first segment if there is none yet.
    *
-   * @param knownDurable the recovery point's offset: below it everything was forced
+   * @param knownDurable the recovery point; all records below this offset are known to have been flushed
    */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
       Journal journal, FreeSpaceMargin margin, OnDamage onDamage, Remains remains) throws IOException {
@@ -120,18 +122,18 @@ final class LogRecovery {
   }
 
   /**
-   * Writes what may never have reached the disk to a segment of its own. Where it was, the page cache may show what an
-   * earlier force failed to write, and count it as clean: no force of that file would write it. From when the copy has
-   * its name the next look at the directory puts it in the place of the original.
+   * Copies the tail of the log, which may never have reached the disk, to a new segment. Flushing the original file is
+   * not enough: after a failed fsync, the page cache may still serve the unwritten pages and treat them as clean. Once
+   * the copy has been renamed, the next recovery of the directory replaces the original tail with it.
    *
-   * @return false if there is no room for it
+   * @return false if there is not enough disk space for the copy
    */
   private boolean copy(TailScan.Unproven from) throws IOException {
     recoverEpochs();
     return SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position);
   }
 
-  // ---- looking
+  // ---- inspection
 
   private void inspect(LogReset.@Nullable LogStart start) throws IOException {
     long[] bases = SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX);
@@ -159,7 +161,8 @@ final class LogRecovery {
   }
 
   /**
-   * Index of the segment in which the log starts. Those before it left the log; only their files may still be there.
+   * Returns the index of the segment that contains the log start offset. Earlier segments are no longer part of the
+   * log, although their files may still exist.
    */
   private int firstInUse(long[] bases) {
     int first = 0;
@@ -169,7 +172,9 @@ final class LogRecovery {
     return first;
   }
 
-  /** Checks that a sealed segment reaches up to the next one; its batches are verified when they are read. */
+  /**
+   * Checks that a sealed segment ends where the next one starts. Its batches are validated later, when they are read.
+   */
   private boolean inspectSealed(int i, long nextBase) throws IOException {
     Segment segment = segments.get(i);
     if (deep) {
@@ -199,13 +204,13 @@ final class LogRecovery {
     return true;
   }
 
-  /** The same by reading every batch, since one of them is known to be bad. */
+  /** Like {@link #inspectSealed}, but validates every batch, because the log is known to contain an invalid one. */
   private boolean verifySealed(int i, long nextBase) throws IOException {
     Segment segment = segments.get(i);
     keep = i;
     findSoundEnd(segment);
     if (endOffset != nextBase) {
-      damage = "the segment at " + segment.baseOffset() + " is sound up to " + endOffset + " instead of " + nextBase;
+      damage = "the segment at " + segment.baseOffset() + " is valid up to " + endOffset + " instead of " + nextBase;
       return false;
     }
     segment.recovered(segment.size(), endOffset);
@@ -218,7 +223,8 @@ final class LogRecovery {
   }
 
   /**
-   * Rebuilds the index of a sealed segment from its batch headers, and returns a walk that goes over all of it again.
+   * Rebuilds the offset index of a sealed segment from its batch headers, and returns a new walk over the whole
+   * segment.
    */
   private BatchWalk rebuildIndex(Segment segment) throws IOException {
     segment.rebuildOffsetIndex(config.indexIntervalBytes());
@@ -226,7 +232,7 @@ final class LogRecovery {
     return wholeWalk(segment);
   }
 
-  /** Verifies a damaged sealed segment from its start to know how much of it can be kept. */
+  /** Validates a corrupt sealed segment from its start, to find the end of the prefix that can be kept. */
   private void findSoundEnd(Segment segment) throws IOException {
     segment.index().clear();
     scan(segment, 0, segment.baseOffset());
@@ -234,7 +240,8 @@ final class LogRecovery {
 
   private void inspectLast(Segment segment) throws IOException {
     keep = segments.size() - 1;
-    // What was rolled was forced, and so was what made up the start when it moved.
+    // All records before the last segment were flushed by a roll, and all records below the log start offset were
+    // flushed before that offset advanced.
     knownDurable = Math.max(knownDurable, Math.max(segment.baseOffset(), logStart));
     boolean whole = segment.index().load(segment.size());
     int entries = deep ? 0 : segment.index().countUpToOffset(knownDurable - 1 - segment.baseOffset());
@@ -249,7 +256,7 @@ final class LogRecovery {
         : scan(segment, (int) walk.position(), walk.baseOffset());
     unproven = scan.unproven();
     if (endOffset < knownDurable) {
-      damage = "the log ends at " + endOffset + " although everything below " + knownDurable + " was forced"
+      damage = "the log ends at " + endOffset + " although everything below " + knownDurable + " was flushed"
           + (scan.problem() == null ? "" : ": " + scan.problem());
     }
   }
@@ -276,7 +283,7 @@ final class LogRecovery {
     return bytes;
   }
 
-  // ---- cutting and forcing
+  // ---- truncation and flushing
 
   private void removeLeftovers() throws IOException {
     for (long base : leftovers) {
@@ -293,7 +300,7 @@ final class LogRecovery {
 
   private PartitionLog cutAndForce(long bytesTruncated) throws IOException {
     if (endOffset < logStart) {
-      // Only after damage: nothing that is left can be read.
+      // Only corruption leads here. All remaining records are below the log start offset, so none is readable.
       keep = -1;
       endOffset = logStart;
     }
@@ -311,7 +318,7 @@ final class LogRecovery {
     }
     LeaderEpochCache epochs = recoverEpochs();
     Segment active = segments.getLast();
-    active.file().force(); // what is there may be shorter than on disk
+    active.file().force(); // the file may be shorter in the page cache than on disk
     if (unproven != null) {
       active.forceIndexes();
     }
@@ -324,7 +331,8 @@ final class LogRecovery {
   }
 
   /**
-   * The checkpoint below the part that was scanned, the scan from there on, and an epoch without records at the end.
+   * Rebuilds the leader epoch cache. Uses the checkpoint for offsets below the scanned range and the scan for the rest,
+   * and keeps a checkpointed epoch that starts at the log end offset and has no records yet.
    */
   private LeaderEpochCache recoverEpochs() throws IOException {
     List<EpochEntry> stored = LeaderEpochCache.load(directory);
@@ -345,7 +353,7 @@ final class LogRecovery {
     return cache;
   }
 
-  /** Reads the epochs of all batches below an offset; only when the checkpoint is lost. */
+  /** Reads the leader epochs from all batches below an offset. Needed only if the epoch checkpoint is lost. */
   private List<EpochEntry> epochsBelow(long offset) throws IOException {
     List<EpochEntry> epochs = List.of();
     for (Segment segment : segments) {
@@ -362,7 +370,7 @@ final class LogRecovery {
       try {
         segment.close();
       } catch (IOException e) {
-        LOG.debug("segment={} cannot be closed after its log was given up", segment.baseOffset(), e);
+        LOG.debug("segment={} cannot be closed after its log failed to open", segment.baseOffset(), e);
       }
     }
   }

@@ -10,10 +10,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a log starts, and the only way to change it. Restarting a log empty at a new offset touches many files, so the
- * intention is written down first: a start after a crash finishes what it finds begun. Moving the start forward needs
- * the one file only: segments below it do not belong to the log any more, whether their files are there or not.
- * Stateless.
+ * Reads and writes the log start offset checkpoint; the offset changes only through this class. Resetting a log to be
+ * empty at a new offset touches many files, so the intent is recorded first, and recovery completes a reset that a
+ * crash interrupted. Advancing the log start offset needs only the checkpoint: segments below that offset are no longer
+ * part of the log, even if their files still exist. This class is stateless.
  */
 final class LogReset {
   private static final String FILE = "log-start-checkpoint";
@@ -24,10 +24,12 @@ final class LogReset {
   private LogReset() {
   }
 
-  /** The file's content: the start offset and whether everything else has followed it. */
+  /** The content of the checkpoint: the log start offset, and whether a reset to that offset is still in progress. */
   record LogStart(long offset, boolean resetting) {}
 
-  /** Where the log starts; null if the file is damaged. A log that was never reset starts at 0. */
+  /**
+   * Returns the log start offset, or null if the checkpoint is corrupt. A log without a checkpoint starts at offset 0.
+   */
   static @Nullable LogStart load(PartitionDirectory directory) throws IOException {
     byte[] content = directory.readCheckpoint(FILE);
     if (content == null) {
@@ -37,12 +39,15 @@ final class LogReset {
     return lines == null ? null : new LogStart(Long.parseLong(lines.getFirst()), lines.getLast().equals(RESETTING));
   }
 
-  /** Durable on return. From here on the old records are gone, so the caller lowers the recovery point first. */
+  /**
+   * Durably records the intent to reset the log. From then on the old records count as deleted, so the caller must
+   * lower the recovery point first.
+   */
   static void intend(PartitionDirectory directory, long newStartOffset) throws IOException {
     write(directory, newStartOffset, RESETTING);
   }
 
-  /** Removes all segments, which are closed, and makes the first new one; durable on return. */
+  /** Deletes all segments, which must be closed, and creates the first new segment. The change is durable on return. */
   static Segment finish(PartitionDirectory directory, long newStartOffset) throws IOException {
     for (String name : directory.list()) {
       if (SegmentNames.isOfSegment(name)) {
@@ -55,7 +60,7 @@ final class LogReset {
     return fresh;
   }
 
-  /** Records a higher log start, or the end of a reset. Durable on return. */
+  /** Records a higher log start offset, or the completion of a reset. The change is durable on return. */
   static void startAt(PartitionDirectory directory, long newStartOffset) throws IOException {
     write(directory, newStartOffset, REACHED);
   }

@@ -18,8 +18,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of a log: which of them readers see, how far they are forced, and whether their storage still works.
- * What the batches in them mean, {@link PartitionLog} knows; its thread rule holds here too.
+ * Manages the segments of a log: the view that readers see, the flushed offsets, and whether the storage has failed.
+ * {@link PartitionLog} interprets the batches in the segments, and its threading rules apply here too.
  */
 public final class LogSegments {
   private static final long LIMITED_DELETE_DELAY_MS = 60_000;
@@ -33,16 +33,16 @@ public final class LogSegments {
   /** Guards changes of {@link #view} and of the offsets together; never held across I/O. */
   private final Object stateLock = new Object();
   private volatile LogView view;
-  /** Below it everything is forced, in the segments or in the journal. */
+  /** All records below this offset are flushed, either in the segments or in the journal. */
   private volatile long durableOffset;
-  /** Where that is in the active segment. Under the state lock. */
+  /** The byte position of {@link #durableOffset} in the active segment. Guarded by {@link #stateLock}. */
   private int durableSize;
-  /** Below it the segments themselves are forced. */
+  /** All records below this offset are flushed in the segments themselves. */
   private volatile long recoveryPoint;
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
-  /** Takes over segments that are forced. */
+  /** Takes ownership of the segments in {@code view}, which must already be flushed. */
   LogSegments(PartitionDirectory directory, LogView view, LogConfig config, Journal journal) {
     this.journal = journal;
     this.directory = directory;
@@ -70,7 +70,7 @@ public final class LogSegments {
     config = newConfig;
   }
 
-  /** What readers see now. */
+  /** Returns the view that readers currently see. */
   public LogView view() {
     return view;
   }
@@ -83,14 +83,17 @@ public final class LogSegments {
     return recoveryPoint;
   }
 
-  // ---- reading and forcing: any thread
+  // ---- reading and flushing, on any thread
 
-  /** Something done with one view of the log. */
+  /** A read operation on one view of the log. */
   public interface Reading<T> {
     T in(LogView view) throws IOException;
   }
 
-  /** Does something with a view that no truncation has made wrong meanwhile. What cannot be read fails the log. */
+  /**
+   * Runs a read operation on the current view, and retries it if a concurrent truncation invalidated the view. A read
+   * error marks the log as failed.
+   */
   public <T> T reading(String what, Reading<T> reading) {
     while (true) {
       checkUsable();
@@ -106,12 +109,12 @@ public final class LogSegments {
         if (now.generation() == snapshot.generation() && !removed) {
           throw failed(what, e);
         }
-        // A truncation, or the removal of a retired segment, took away what was being read: look again.
+        // A truncation or the deletion of a retired segment removed the data during the read. Retry.
       }
     }
   }
 
-  /** What is not durable yet; null when the log is closed, has failed, or is being reset. */
+  /** Returns the batches that are not durable yet, or null if the log is closed, has failed, or is being reset. */
   @Nullable
   LogTail tail() {
     synchronized (stateLock) {
@@ -119,7 +122,7 @@ public final class LogSegments {
     }
   }
 
-  /** The journal has made the log durable up to the end of that view. */
+  /** Records that the journal has made the log durable up to the end of the given view. */
   void journaled(LogView upTo) {
     synchronized (stateLock) {
       if (failure == null && view.generation() == upTo.generation()) {
@@ -128,7 +131,10 @@ public final class LogSegments {
     }
   }
 
-  /** After a roll it is at the new segment's start already, so a size from an earlier segment is never taken. */
+  /**
+   * Advances the durable offset. A roll moves that offset to the start of the new segment, so a size that refers to an
+   * earlier segment is never applied.
+   */
   private void raiseDurable(long offset, int activeSize) {
     if (offset > durableOffset) {
       durableOffset = offset;
@@ -137,8 +143,8 @@ public final class LogSegments {
   }
 
   /**
-   * Forces what was appended before the call in its segment, and returns the new durable offset. Appends may go on
-   * meanwhile.
+   * Flushes all earlier appends in the segment file and returns the new durable offset. Appends may continue
+   * concurrently.
    */
   long force() {
     while (!closed) {
@@ -148,15 +154,15 @@ public final class LogSegments {
         return durableOffset;
       }
       try {
-        // Whatever lies in earlier segments was forced when they were rolled.
+        // Earlier segments were flushed when they were rolled.
         target.active().file().force();
       } catch (ClosedChannelException e) {
         if (closed || view.generation() != target.generation()) {
           continue;
         }
-        throw failed("cannot force", e);
+        throw failed("cannot flush", e);
       } catch (IOException e) {
-        throw failed("cannot force", e);
+        throw failed("cannot flush", e);
       }
       synchronized (stateLock) {
         if (view.generation() == target.generation()) {
@@ -170,8 +176,9 @@ public final class LogSegments {
   }
 
   /**
-   * Forces what the journal is about to forget. Of a log that is damaged too: until that is noted on disk, a start
-   * would take it for whole. One that is closed is gone, or has left the journal before.
+   * Flushes the log before the journal discards its entries. A corrupt log is flushed too, because a restart would
+   * treat it as intact until the corruption is recorded on disk. A closed log is skipped: it has been removed, or its
+   * journal entries were discarded earlier.
    */
   void forceForJournal() throws IOException {
     try {
@@ -198,9 +205,9 @@ public final class LogSegments {
     }
   }
 
-  // ---- the changes of a log, one at a time
+  // ---- modifications, serialized by the caller
 
-  /** Begins an append; readers see nothing of it until {@link #publish}. */
+  /** Starts an append. Its batches are invisible to readers until {@link #publish}. */
   Writing write() {
     return new Writing(directory, config, view, limiter, retired.count());
   }
@@ -216,17 +223,20 @@ public final class LogSegments {
     }
   }
 
-  /** The previous end is restored, durably, before anything else is appended; readers never saw more. */
+  /**
+   * Rolls back a failed append by durably truncating the files to their previous end. Readers never saw the removed
+   * bytes.
+   */
   void undo(Writing writing, LogView before, IOException cause) {
     try {
       cutFiles(writing.segments(), before.segments().length - 1, before.activeSize(), before.logEndOffset());
     } catch (IOException e) {
       e.addSuppressed(cause);
-      throw failed("cannot take back a failed append", e);
+      throw failed("cannot roll back a failed append", e);
     }
   }
 
-  /** Begins a new segment, so that the one that was active can be removed or cleaned. */
+  /** Starts a new active segment, so that the previous one can be deleted or compacted. */
   public void roll() {
     LogView before = view;
     Writing writing = write();
@@ -237,11 +247,14 @@ public final class LogSegments {
       undo(writing, before, e);
       throw full(e);
     } catch (IOException e) {
-      throw failed("cannot roll", e);
+      throw failed("cannot roll a new segment", e);
     }
   }
 
-  /** Readers, forces and the journal see a cut before it is made, so none of them works with bytes about to go. */
+  /**
+   * Publishes a truncated view before the files are truncated, so that readers, flushes and the journal no longer use
+   * the bytes that are about to be removed.
+   */
   void publishShorter(LogView shorter) {
     synchronized (stateLock) {
       view = shorter;
@@ -254,18 +267,21 @@ public final class LogSegments {
     leaveJournal();
   }
 
-  /** On return the journal has nothing of this log that is durable already, or that the published view lacks. */
+  /**
+   * Discards this log's journal entries. On return, the journal holds no batch of this log that was already durable or
+   * that is outside the published view.
+   */
   void leaveJournal() {
     try {
       journal.forget(this);
     } catch (LogFailedException e) {
-      throw failed("cannot leave the journal", e);
+      throw failed("cannot discard the log's journal entries", e);
     }
   }
 
   /**
-   * Newest first and each removal forced, so that a crash in between leaves no gap. The cut itself is forced before new
-   * appends.
+   * Deletes the segments after index {@code keep} and truncates that segment. Deletes the newest segment first and
+   * flushes each deletion, so that a crash leaves no gap. The truncation is flushed before any new append.
    */
   void cutFiles(Segment[] segments, int keep, int position, long newEnd) throws IOException {
     for (int k = segments.length - 1; k > keep; k--) {
@@ -275,7 +291,7 @@ public final class LogSegments {
     segments[keep].truncate(position, newEnd, config.indexIntervalBytes());
   }
 
-  /** Drops all segments and makes the first of a new, empty log, which is durable as it is. */
+  /** Deletes all segments and durably creates the first segment of a new, empty log. */
   void restart(long newStartOffset) throws IOException {
     LogView before = view;
     synchronized (stateLock) {
@@ -294,7 +310,7 @@ public final class LogSegments {
     }
   }
 
-  /** Segments that end at or before the new start leave the log. */
+  /** Advances the log start offset and retires the segments that end at or before it. */
   void startAt(long newStartOffset) throws IOException {
     LogView before = view;
     LogView after = before.startingAt(newStartOffset);
@@ -313,9 +329,10 @@ public final class LogSegments {
   }
 
   /**
-   * Puts a cleaned group in the place of its segments, durable on return. Readers in those go on.
+   * Replaces a group of segments with its compacted segment, durably on return. Reads in progress in the old segments
+   * continue.
    *
-   * @return false if the segments are not the log's any more
+   * @return false if the old segments are no longer part of the log
    */
   public boolean replace(CleanedGroup group) throws IOException {
     LogView before = view;
@@ -334,13 +351,16 @@ public final class LogSegments {
     return true;
   }
 
-  // ---- the end of segments and of the log
+  // ---- deletion, closing and failure
 
-  /** Removes the files of segments that left the log long enough ago. Any thread, one at a time. */
+  /**
+   * Deletes the files of retired segments whose delete delay has elapsed. May be called on any thread, but not
+   * concurrently.
+   */
   void removeRetired(long nowMs) {
     checkUsable();
     try {
-      // Over its share, a log keeps retired segments no longer than the default delay.
+      // A log that exceeds its share of segments keeps retired segments no longer than the default delay.
       long delayMs = config.retention().deleteDelayMs();
       retired.removeOld(directory, isOverShare() ? Math.min(delayMs, LIMITED_DELETE_DELAY_MS) : delayMs, nowMs);
     } catch (IOException e) {
@@ -356,7 +376,7 @@ public final class LogSegments {
     return closed;
   }
 
-  /** Closes the files without forcing. */
+  /** Closes the files without flushing them. */
   void close() {
     if (closed) {
       return;
@@ -388,19 +408,19 @@ public final class LogSegments {
   public void checkUsable() {
     Throwable cause = failure;
     if (cause != null) {
-      throw new LogFailedException(id() + " is offline since its storage failed", cause);
+      throw new LogFailedException(id() + " is offline because its storage failed", cause);
     }
     if (closed) {
       throw new IllegalStateException(id() + " is closed");
     }
   }
 
-  /** There is no room; the log is unchanged. */
+  /** Returns the {@code STORAGE_FULL} error for an operation that found no disk space and left the log unchanged. */
   public OttlaException full(StorageFullException e) {
     return new OttlaException(ErrorCode.STORAGE_FULL, id() + ": " + e.getMessage());
   }
 
-  /** The storage failed, and the log with it. */
+  /** Marks the log as failed after a storage error, and returns the exception to throw. */
   public LogFailedException failed(String what, Exception cause) {
     if (closed) {
       throw new IllegalStateException(id() + " is closed", cause);
@@ -410,9 +430,10 @@ public final class LogSegments {
   }
 
   /**
-   * The batches of a log that are not durable yet. All lie in the active segment, since a roll forces.
+   * The batches of a log that are not durable yet. They are all in the active segment, because a roll flushes the old
+   * segment.
    *
-   * @param position where they begin there
+   * @param position the byte position of the first such batch in the active segment
    */
   record LogTail(LogView view, int position) {
     boolean isEmpty() {
@@ -420,8 +441,8 @@ public final class LogSegments {
     }
 
     /**
-     * Null when they are more than that, or cannot be read as they were written: a force of the segment then tells what
-     * is wrong with it.
+     * Reads and validates the batches. Returns null if they exceed {@code maxBytes}, or are unreadable or corrupt. The
+     * caller then flushes the segment instead, which reports a failure of the file.
      */
     @Nullable
     ByteBuffer read(int maxBytes) {

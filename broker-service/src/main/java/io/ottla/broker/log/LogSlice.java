@@ -32,17 +32,17 @@ public final class LogSlice {
     return new LogSlice(null, 0, 0, offset, offset, 0);
   }
 
-  /** The log's cuts when the slice was made. */
+  /** Returns the log's truncation count at the time the slice was created. */
   int generation() {
     return generation;
   }
 
-  /** Offset of the first record in the slice; equals {@link #nextOffset} if the slice is empty. */
+  /** Returns the offset of the first record in the slice, or {@link #nextOffset} if the slice is empty. */
   public long baseOffset() {
     return baseOffset;
   }
 
-  /** Offset after the last record in the slice: where the next read goes on. */
+  /** Returns the offset after the last record in the slice, at which the next read continues. */
   public long nextOffset() {
     return nextOffset;
   }
@@ -55,14 +55,14 @@ public final class LogSlice {
     return size == 0;
   }
 
-  /** The batches in a new heap buffer. Checksums are not verified here; {@link PartitionLog#verified} does that. */
+  /** Reads the batches into a new heap buffer. Does not verify checksums; {@link PartitionLog#verified} does. */
   public ByteBuffer readFully() {
     ByteBuffer target = ByteBuffer.allocate(size);
     readInto(target);
     return target.flip();
   }
 
-  /** Appends the batches to a buffer that has room for them. */
+  /** Appends the batches to {@code target}, which must have enough space remaining. */
   public void readInto(ByteBuffer target) {
     if (file == null) {
       return;

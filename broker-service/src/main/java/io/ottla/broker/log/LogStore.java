@@ -23,19 +23,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All logs of one data directory, and the checkpoints and the journal they share. Safe for concurrent use; each log
- * keeps its own thread rule.
+ * Manages all logs of one log directory, and the checkpoints and the journal that they share. This class is
+ * thread-safe; the threading rules of each log still apply.
  *
- * <p>Order of use: {@link #start} once, then the rest; {@link #closeCleanly} or {@link #close} last. Every I/O error is
- * a {@link LogFailedException}: the directory is to go offline.
+ * <p>Call {@link #start} once before any other method, and {@link #closeCleanly} or {@link #close} last. Every I/O
+ * error is thrown as a {@link LogFailedException}, after which the caller must take the directory offline.
  */
 public final class LogStore implements AutoCloseable {
-  /** The broker's last registration. A start that finds a directory without this file is lossy. */
+  /**
+   * The file that stores the broker's last registration. If a directory lacks this file, the broker starts as lossy: it
+   * may have lost records.
+   */
   public static final String REGISTRATION_FILE = "broker-registration";
   private static final Logger LOG = LoggerFactory.getLogger(LogStore.class);
   private static final String CLEAN_SHUTDOWN_FILE = "clean-shutdown";
   private static final String CLEAN_SHUTDOWN_KIND = "clean-shutdown";
-  /** In a replica's directory: its log is not to be trusted, and why. */
+  /** The marker file in a replica's directory that records that the log is corrupt, and why. */
   private static final String DAMAGED_FILE = "damaged";
   private static final String DAMAGED_KIND = "damaged";
 
@@ -50,15 +53,19 @@ public final class LogStore implements AutoCloseable {
   private final Map<TopicIdPartition, PartitionDirectory> damaged = new ConcurrentSkipListMap<>();
   private volatile int journalCorruptions;
 
-  /** For tests and benchmarks: logs that are forced often, and a journal with predictable salts. */
+  /**
+   * Creates a store for tests and benchmarks, with the tail policy for frequently flushed logs and predictable journal
+   * salts.
+   */
   public LogStore(LogDirectory directory, LogConfig defaults) {
     this(directory, defaults, Remains.COPY, new AtomicLong()::incrementAndGet);
   }
 
   /**
-   * Takes over a directory that is open and not yet scanned.
+   * Takes ownership of a directory that is open but has not been scanned yet.
    *
-   * @param salts random numbers for the journal that clients cannot predict; called on any thread
+   * @param salts supplies random numbers for the journal, which clients must not be able to predict; called on any
+   *     thread
    */
   public LogStore(LogDirectory directory, LogConfig defaults, Remains remains, LongSupplier salts) {
     this.directory = directory;
@@ -75,18 +82,18 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * What the start found.
+   * The result of {@link LogStore#start}.
    *
-   * @param cleanShutdownEpoch broker epoch of the last clean shutdown, if the last shutdown was one
-   * @param recoveries one report per replica, damaged ones included; damaged logs stay closed and untouched until
+   * @param cleanShutdownEpoch the broker epoch at the last shutdown, or empty if that shutdown was unclean
+   * @param recoveries one report per replica, including corrupt replicas, whose logs stay closed and unchanged until
    *     {@link #repair}
-   * @param setAside directories that could not be identified and were kept aside
+   * @param setAside the names of replica directories that could not be identified and were moved aside
    * @param journalCorruptions evidence that the journal has lost flushed records; the logs are open but may end too
    *     early
    */
   public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside,
       List<String> journalCorruptions) {
-    /** Whether acknowledged data may be missing: restart class LOSSY. */
+    /** Returns whether acknowledged data may be missing, in which case the restart class is LOSSY. */
     public boolean isDamaged() {
       return !setAside.isEmpty() || !journalCorruptions.isEmpty()
           || recoveries.stream().anyMatch(RecoveryReport::isDamaged);
@@ -94,27 +101,29 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Reads and removes the clean-shutdown mark, replays the journal, then opens and recovers every log; what was kept is
-   * forced.
+   * Reads and removes the clean-shutdown marker, replays the journal, and then recovers and opens every log. All data
+   * that recovery keeps is flushed.
    */
   public StartReport start() {
     return start(null);
   }
 
   /**
-   * The same for a directory that is not to be trusted as a whole: every log counts as damaged.
+   * Like {@link #start()}, but can treat every log as corrupt, for a directory that is unreliable as a whole.
    *
-   * @param distrust why, or null for a directory like any other
+   * @param distrust the reason why the directory is unreliable, or null to start normally
    */
   public StartReport start(@Nullable String distrust) {
     try {
       if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
-        Journal.remove(directory); // a version that knows none has run since it was written
+        // Journal files next to a clean-shutdown marker are stale: an older version without a journal has run since
+        // they were written.
+        Journal.remove(directory);
       }
       OptionalLong cleanEpoch = takeCleanShutdownMark();
       LogDirectory.Scan scan = directory.scan();
       for (String name : scan.setAside()) {
-        LOG.error("directory={} set aside: it does not say which partition it holds", name);
+        LOG.error("directory={} was moved aside: it has no valid metadata that identifies its partition", name);
       }
       JournalReplay.Outcome replay = JournalReplay.run(directory, scan.partitions(), recoveryPoints, distrust != null);
       List<RecoveryReport> reports = new ArrayList<>();
@@ -124,7 +133,8 @@ public final class LogStore implements AutoCloseable {
       }
       List<String> corruptions = replay.corruptionsAfter(reports);
       recordCorruptions(corruptions);
-      Journal.remove(directory); // new files: what a failed force has left in these is never written again
+      // Use new journal files, because pages that a failed fsync left unwritten in the old files are never written.
+      Journal.remove(directory);
       return new StartReport(cleanEpoch, reports, scan.setAside(), corruptions);
     } catch (IOException e) {
       throw new LogFailedException("cannot open the logs", e);
@@ -132,8 +142,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Deletes the registration before the evidence is removed, so that every start is lossy until the controllers have
-   * accepted one.
+   * Logs the journal corruptions and, if there are any, deletes the registration file before the corrupt journal is
+   * removed. Every startup is then lossy until the controllers have accepted a registration.
    */
   private void recordCorruptions(List<String> corruptions) throws IOException {
     journalCorruptions = corruptions.size();
@@ -147,7 +157,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** How many corruptions of the journal the start found. */
+  /** Returns the number of journal corruptions that were found at startup. */
   public int journalCorruptions() {
     return journalCorruptions;
   }
@@ -158,13 +168,13 @@ public final class LogStore implements AutoCloseable {
     if (lines != null && !lines.isEmpty()) {
       return lines.getFirst();
     }
-    return content == null ? null : "marked as damaged";
+    return content == null ? null : "marked as corrupt";
   }
 
   private RecoveryReport leave(PartitionDirectory partition, String damage) {
     TopicIdPartition id = partition.metadata().id();
     damaged.put(id, partition);
-    LOG.error("partition={} topic={} left closed: {}", id, partition.metadata().topicName(), damage);
+    LOG.error("partition={} topic={} was not opened: {}", id, partition.metadata().topicName(), damage);
     return new RecoveryReport(id, recoveryPoints.get(id), -1, 0, 0, 0, damage);
   }
 
@@ -175,7 +185,7 @@ public final class LogStore implements AutoCloseable {
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
       damaged.put(id, partition);
-      LOG.error("partition={} topic={} damaged: {}", id, partition.metadata().topicName(), report.damage());
+      LOG.error("partition={} topic={} is corrupt: {}", id, partition.metadata().topicName(), report.damage());
     } else {
       damaged.remove(id);
       logs.put(id, outcome.log());
@@ -186,17 +196,17 @@ public final class LogStore implements AutoCloseable {
     return report;
   }
 
-  /** An open log. */
+  /** Returns the partition's log, or empty if the log is not open. */
   public Optional<PartitionLog> log(TopicIdPartition id) {
     return Optional.ofNullable(logs.get(id));
   }
 
-  /** All open logs, ordered by partition. */
+  /** Returns all open logs, ordered by partition. */
   public List<PartitionLog> logs() {
     return List.copyOf(logs.values());
   }
 
-  /** Whether the start found this replica's log damaged and it was not repaired since. */
+  /** Returns whether the replica's log was found to be corrupt and has not been repaired since. */
   public synchronized boolean isDamaged(TopicIdPartition id) {
     return damaged.containsKey(id);
   }
@@ -215,15 +225,16 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Creates empty logs from nothing, in that order; their directories are durable with all they begin with on return.
+   * Creates empty logs in the given order. Their directories and initial files are durable on return.
    *
-   * @throws OttlaException STORAGE_FULL when there is no room for all; nothing of any is left then
+   * @throws OttlaException STORAGE_FULL if there is not enough disk space for all of the logs; none is created in that
+   *     case
    */
   public List<PartitionLog> create(List<NewLog> wanted) {
     List<TopicIdPartition> ids = wanted.stream().map(one -> one.metadata().id()).toList();
     for (TopicIdPartition id : ids) {
       if (logs.containsKey(id) || damaged.containsKey(id)) {
-        throw new IllegalStateException(id + " has a log already");
+        throw new IllegalStateException(id + " already has a log");
       }
     }
     List<PartitionDirectory> directories = List.of();
@@ -247,7 +258,7 @@ public final class LogStore implements AutoCloseable {
       created.forEach(log -> log.segments().close());
       throw new LogFailedException("cannot create " + wanted.size() + " logs", e);
     } catch (RuntimeException e) {
-      removeUnfinished(created, directories); // or the next try would find them in its way
+      removeUnfinished(created, directories); // otherwise a retry would fail because the directories exist
       throw e;
     }
   }
@@ -262,15 +273,16 @@ public final class LogStore implements AutoCloseable {
   }
 
   private static OttlaException noRoom(String what, StorageFullException e) {
-    return new OttlaException(ErrorCode.STORAGE_FULL, "no room " + what + ": " + e.getMessage());
+    return new OttlaException(ErrorCode.STORAGE_FULL, "not enough disk space " + what + ": " + e.getMessage());
   }
 
   /**
-   * Closes a log whose contents turned out not to be what was written, and marks it, so that the next start knows too.
-   * It counts as damaged from now on. Nothing happens if it was given up before: another log may be in its place by
-   * now. Repairs and removals wait for it, or the mark would find no directory, or that of a sound log.
+   * Closes a log that was found to be corrupt, and writes a marker file so that the next startup also treats it as
+   * corrupt. Does nothing if the log is no longer open in this store, because another log may have replaced it. Repairs
+   * and deletions wait for this method; otherwise the marker could be written to a deleted directory or to the
+   * directory of an intact log.
    *
-   * @param reason why, one line for people
+   * @param reason a one-line, human-readable description of the corruption
    */
   public synchronized void giveUp(PartitionLog log, String reason) {
     TopicIdPartition id = log.id();
@@ -287,9 +299,9 @@ public final class LogStore implements AutoCloseable {
       log.segments().directory().writeCheckpoint(DAMAGED_FILE,
           ChecksummedText.encode(DAMAGED_KIND, List.of(reason.replace('\n', ' '))));
     } catch (StorageFullException e) {
-      LOG.warn("partition={} cannot be marked as damaged: {}", id, e.getMessage());
+      LOG.warn("partition={} cannot be marked as corrupt: {}", id, e.getMessage());
     } catch (IOException e) {
-      throw new LogFailedException("cannot mark " + id + " as damaged", e);
+      throw new LogFailedException("cannot mark " + id + " as corrupt", e);
     }
   }
 
@@ -298,13 +310,14 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Cuts a damaged log before its first unsound batch and opens it. Only after the controller has committed that this
-   * replica left ISR and ELR: until then the damage must stay visible to the next start.
+   * Truncates a corrupt log before its first invalid batch and opens it. Call this only after the controller has
+   * committed the replica's removal from the ISR and the ELR. Until then, the corruption must remain detectable after a
+   * restart.
    */
   public synchronized PartitionLog repair(TopicIdPartition id) {
     PartitionDirectory partition = damaged.get(id);
     if (partition == null) {
-      throw new IllegalStateException(id + " is not damaged");
+      throw new IllegalStateException(id + " is not corrupt");
     }
     try {
       open(partition, LogRecovery.OnDamage.CUT);
@@ -315,21 +328,21 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Closes and removes the logs of these replicas, as far as there are any. */
+  /** Closes and deletes the logs of the given replicas. Ignores replicas that have no log. */
   public synchronized void delete(Collection<TopicIdPartition> ids) {
     try {
       List<TopicIdPartition> gone = ids.stream().filter(this::release).toList();
       directory.delete(gone);
       recoveryPoints.forget(gone);
     } catch (StorageFullException e) {
-      // A recovery point too many does no harm: a new log of that name forgets it first.
-      LOG.debug("{} logs keep their recovery points: {}", ids.size(), e.getMessage());
+      // A stale recovery point is harmless, because creating a new log for the partition removes it first.
+      LOG.debug("cannot remove the recovery points of {} deleted logs: {}", ids.size(), e.getMessage());
     } catch (IOException e) {
       throw new LogFailedException("cannot delete " + ids.size() + " logs", e);
     }
   }
 
-  /** Closes a replica's log and keeps its directory under another name. Nothing happens if there is none. */
+  /** Closes a replica's log and keeps its directory under another name. Does nothing if the replica has no log. */
   public synchronized void setAside(TopicIdPartition id) {
     try {
       if (release(id)) {
@@ -337,9 +350,9 @@ public final class LogStore implements AutoCloseable {
         recoveryPoints.forget(List.of(id));
       }
     } catch (StorageFullException e) {
-      LOG.debug("partition={} keeps its recovery point: {}", id, e.getMessage());
+      LOG.debug("partition={} cannot remove its recovery point: {}", id, e.getMessage());
     } catch (IOException e) {
-      throw new LogFailedException("cannot set aside the log of " + id, e);
+      throw new LogFailedException("cannot move aside the log of " + id, e);
     }
   }
 
@@ -352,10 +365,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Makes durable what was appended to these logs before the call, with one force of the journal for all. Appends may
-   * go on meanwhile.
+   * Makes all earlier appends to the given logs durable with a single flush of the journal (group commit). Appends may
+   * continue concurrently.
    *
-   * @return those that the journal does not take, for which {@link PartitionLog#force} is still to be called
+   * @return the logs that the journal did not accept, on which the caller must call {@link PartitionLog#force}
    */
   public List<PartitionLog> forceTogether(Collection<PartitionLog> appended) {
     return journal.force(appended);
@@ -376,7 +389,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** The high watermarks of the last checkpoint, possibly old or empty. */
+  /** Returns the high watermarks from the last checkpoint. The result may be stale or empty. */
   public Map<TopicIdPartition, Long> loadHighWatermarks() {
     try {
       return highWatermarks.load();
@@ -386,9 +399,9 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Replaces the checkpoint of high watermarks.
+   * Replaces the high watermark checkpoint.
    *
-   * @throws OttlaException STORAGE_FULL when there is no room; the old one stays
+   * @throws OttlaException STORAGE_FULL if the disk is full; the old checkpoint is kept
    */
   public void checkpointHighWatermarks(Map<TopicIdPartition, Long> offsets) {
     try {
@@ -401,10 +414,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Forces the segments that rest on the journal, and writes the recovery points if any moved; to be called about every
-   * second.
+   * Flushes the segments whose batches are durable only in the journal, and writes the recovery points if any has
+   * changed. Should be called about once a second.
    *
-   * @throws OttlaException STORAGE_FULL when there is no room; the old ones stay
+   * @throws OttlaException STORAGE_FULL if the disk is full; the old recovery points are kept
    */
   public void checkpointRecoveryPoints() {
     journal.checkpoint();
@@ -418,8 +431,9 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Forces and closes all logs, writes the recovery points, and last the clean-shutdown mark. No log may be in use any
-   * more. There is no mark if a log has failed or is damaged: the next start must look.
+   * Flushes and closes all logs, writes the recovery points, and finally writes the clean-shutdown marker. The logs
+   * must no longer be in use. If a log has failed or is corrupt, no marker is written, so that the next startup checks
+   * the logs.
    */
   public void closeCleanly(long brokerEpoch) {
     boolean clean = damaged.isEmpty();
@@ -431,7 +445,8 @@ public final class LogStore implements AutoCloseable {
     }
     try {
       if (clean || journalEmpty) {
-        Journal.remove(directory); // first: it frees space, and older versions accept the directory again
+        // Remove the journal first: this frees disk space, and lets older versions open the directory again.
+        Journal.remove(directory);
       }
       recoveryPoints.refresh(logs.values());
       if (clean) {
@@ -440,14 +455,14 @@ public final class LogStore implements AutoCloseable {
       }
       directory.close();
     } catch (StorageFullException e) {
-      LOG.warn("no room for the clean-shutdown mark: the next start recovers as after a crash ({})", e.getMessage());
+      LOG.warn("not enough disk space for the clean-shutdown marker; the next startup will run crash recovery ({})", e.getMessage());
       closeDirectory();
     } catch (IOException e) {
       throw new LogFailedException("cannot shut down cleanly", e);
     }
   }
 
-  /** Closes everything without forcing anything; the next start recovers. */
+  /** Closes the journal, the logs and the directory without flushing. The next startup runs crash recovery. */
   @Override
   public void close() {
     closeJournal();
@@ -462,7 +477,7 @@ public final class LogStore implements AutoCloseable {
       journal.checkpoint();
       return true;
     } catch (LogFailedException e) {
-      LOG.warn("the journal keeps its entries for the next start: {}", e.getMessage());
+      LOG.warn("cannot checkpoint the journal; its entries are kept for the next startup: {}", e.getMessage());
       return false;
     }
   }
@@ -471,7 +486,7 @@ public final class LogStore implements AutoCloseable {
     try {
       journal.close();
     } catch (IOException e) {
-      LOG.debug("the journal cannot be closed; what counts in it was forced", e);
+      LOG.debug("cannot close the journal; its acknowledged entries are already flushed", e);
     }
   }
 

@@ -23,13 +23,13 @@ final class LogTruncation {
   private final RecoveryPoint recoveryPoint;
   private final CleanerPoint cleaned;
   /**
-   * Set during a truncation or reset, so that a concurrent checkpoint cannot write back the recovery point that was
-   * just lowered.
+   * An upper bound for the recovery point. Set during a truncation or reset, so that a concurrent checkpoint cannot
+   * overwrite the lowered recovery point with its old value.
    */
   private volatile long recoveryPointLimit = Long.MAX_VALUE;
   /**
-   * Whether a reset is recorded on disk but found no space to finish. The log is empty, and the next append finishes
-   * the reset.
+   * Whether a reset is recorded on disk but could not be completed because the disk was full. The log is empty, and the
+   * next append completes the reset.
    */
   private boolean resetPending;
 
@@ -42,7 +42,7 @@ final class LogTruncation {
     this.cleaned = cleaned;
   }
 
-  /** The offset that a checkpoint may store as the log's recovery point. Any thread. */
+  /** Returns the offset that a checkpoint may store as the log's recovery point. May be called on any thread. */
   long recoveryPoint() {
     long limit = recoveryPointLimit; // read first: the limit is lifted only after the segments' value is lowered
     return Math.min(limit, segments.recoveryPoint());
@@ -85,7 +85,7 @@ final class LogTruncation {
     }
     long newEnd = walk.baseOffset();
     if (newEnd < before.logStartOffset()) {
-      // The log starts inside this batch, so nothing of it is left.
+      // The log start offset is inside this batch, so truncating the batch leaves the log empty.
       resetTo(newEnd);
       return;
     }
@@ -102,8 +102,8 @@ final class LogTruncation {
   }
 
   /**
-   * The steps of a truncation or reset that need disk space. They come first, so that a full disk leaves the log
-   * unchanged.
+   * Lowers the recovery point and the cleaner checkpoint. These steps of a truncation or reset need disk space, so they
+   * come first, and a full disk leaves the log unchanged.
    */
   private void lowerCheckpoints(long newEnd) throws IOException {
     recoveryPointLimit = newEnd;
@@ -114,7 +114,8 @@ final class LogTruncation {
   /** See {@link ReplicaLog#resetTo}. */
   void resetTo(long newStartOffset) {
     segments.checkUsable();
-    // Before the intent: a start that finishes the reset may make a segment of the same name.
+    // Discard the journal entries before recording the intent, because a startup that completes the reset may create a
+    // segment with the same name.
     segments.force();
     segments.leaveJournal();
     try {
@@ -124,7 +125,7 @@ final class LogTruncation {
     } catch (StorageFullException e) {
       throw segments.full(e);
     } catch (IOException e) {
-      throw segments.failed("cannot restart at " + newStartOffset, e);
+      throw segments.failed("cannot reset the log to offset " + newStartOffset, e);
     } finally {
       recoveryPointLimit = Long.MAX_VALUE;
     }
@@ -142,7 +143,7 @@ final class LogTruncation {
       }
       finishReset();
     } catch (StorageFullException e) {
-      LOG.debug("log={} finishes its reset before the next append: {}", segments.id(), e.getMessage());
+      LOG.debug("log={} will complete its reset before the next append: {}", segments.id(), e.getMessage());
     }
   }
 

@@ -14,26 +14,26 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An empty log that is to be made. Its directory begins with all that its first record needs, so that nothing more is
- * to be forced before that.
+ * Describes an empty log to be created. Its directory is created with all files that the first append needs, so that no
+ * further flush is required before that append.
  *
- * @param leaderEpoch the epoch that starts with it, {@link #NO_EPOCH} when only its first record can tell
+ * @param leaderEpoch the leader epoch that starts at offset 0, or {@link #NO_EPOCH} if the first record determines it
  */
 public record NewLog(PartitionMetadata metadata, int leaderEpoch) {
-  /** No epoch starts with the log. */
+  /** Indicates that the new log has no initial leader epoch. */
   public static final int NO_EPOCH = -1;
 
   private List<EpochEntry> epochs() {
     return leaderEpoch == NO_EPOCH ? List.of() : List.of(new EpochEntry(leaderEpoch, 0));
   }
 
-  /** What its directory begins with. */
+  /** Returns the initial content of the log's directory. */
   NewPartition content() {
     return new NewPartition(metadata, List.of(SegmentNames.log(0)),
         leaderEpoch == NO_EPOCH ? Map.of() : Map.of(LeaderEpochCache.FILE, LeaderEpochCache.encode(epochs())));
   }
 
-  /** Opens it in a directory that was made with that content. */
+  /** Opens the log in a directory that was created with {@link #content}. */
   PartitionLog open(PartitionDirectory directory, LogConfig config, RecoveryPoint recoveryPoint, Journal journal,
       FreeSpaceMargin margin) throws IOException {
     LogView view = new LogView(new Segment[] {Segment.first(directory)}, 0, 0, 0, 0);

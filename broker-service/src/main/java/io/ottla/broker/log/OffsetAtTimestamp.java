@@ -1,10 +1,10 @@
 package io.ottla.broker.log;
 
 /**
- * A record found by its time.
+ * The result of an offset lookup by timestamp.
  *
- * @param offset its offset
- * @param timestamp its own timestamp, at or after the one asked for
- * @param leaderEpoch epoch of the leader that appended it
+ * @param offset the offset of the record that was found
+ * @param timestamp the record's timestamp, which is at or after the requested timestamp
+ * @param leaderEpoch the epoch of the leader that appended the record
  */
 public record OffsetAtTimestamp(long offset, long timestamp, int leaderEpoch) {}

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * One offset per replica of a data directory, in one file. Logs do without it: a damaged file reads as an empty one.
- * Stateless but for names.
+ * A checkpoint file with one offset for each replica in a log directory. Logs can be opened without the file, so a
+ * corrupt file is read as empty. This class has no mutable state.
  */
 final class OffsetCheckpoint {
   private final CheckpointDirectory directory;
@@ -41,7 +41,7 @@ final class OffsetCheckpoint {
     directory.writeCheckpoint(file, encode(offsets));
   }
 
-  /** Stores offsets that only speed up the next start. */
+  /** Stores offsets that only speed up the next startup. Does not use the reserved space on a full disk. */
   void storeIfSpace(Map<TopicIdPartition, Long> offsets) throws IOException {
     directory.writeOptionalCheckpoint(file, encode(offsets));
   }

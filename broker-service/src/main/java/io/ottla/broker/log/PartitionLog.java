@@ -47,7 +47,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   private final FreeSpaceMargin margin;
   private final LogTruncation truncation;
 
-  /** Takes over recovered segments, all of them flushed. */
+  /** Takes ownership of recovered segments, which must all be flushed. */
   PartitionLog(LogSegments segments, LeaderEpochCache epochs, ProducerTracker producers, RecoveryPoint recoveryPoint,
       CleanerPoint cleaned, FreeSpaceMargin margin) {
     this.margin = margin;
@@ -71,7 +71,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments;
   }
 
-  /** The offset that a checkpoint may store as this log's recovery point. */
+  /** Returns the offset that a checkpoint may store as this log's recovery point. */
   long recoveryPoint() {
     return truncation.recoveryPoint();
   }
@@ -99,7 +99,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.view().sizeInBytes();
   }
 
-  /** Whether the storage failed; then every other call but the plain accessors throws {@link LogFailedException}. */
+  /**
+   * Returns whether the log's storage has failed. If so, all methods except the simple accessors throw
+   * {@link LogFailedException}.
+   */
   public boolean hasFailed() {
     return segments.hasFailed();
   }
@@ -108,7 +111,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.config();
   }
 
-  /** The new settings apply to later appends. */
+  /** Replaces the log's settings. The new settings apply to subsequent appends. */
   public void updateConfig(LogConfig newConfig) {
     segments.updateConfig(newConfig);
   }
@@ -144,7 +147,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return producers.states().duplicateOf(batch);
   }
 
-  /** What the log knows of its idempotent producers. */
+  /** Returns the state of the log's idempotent producers. */
   public ProducerStates producers() {
     return producers.states();
   }
@@ -162,7 +165,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return write(batches, sent.check(end, lastEpoch, epochs.entries()));
   }
 
-  /** Writes checked and stamped batches, rolling as needed, and publishes them at once. */
+  /**
+   * Writes validated batches whose offsets are already assigned, rolls segments as needed, and makes all of the batches
+   * visible atomically.
+   */
   private AppendResult write(ByteBuffer batches, List<EpochEntry> nextEpochs) {
     if (!batches.hasRemaining()) {
       return new AppendResult(logEndOffset(), logEndOffset(), 0, 0);
@@ -203,7 +209,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return segments.force();
   }
 
-  /** Whether the topic requires a flush because of the number of unflushed records ({@code flush.messages}). */
+  /** Returns whether the number of unflushed records has reached the topic's {@code flush.messages} limit. */
   public boolean hasMuchToForce() {
     return logEndOffset() - durableOffset() >= config().flushing().records();
   }
@@ -211,13 +217,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   // ---- reading
 
   /**
-   * Whole batches from the one that holds {@code startOffset} on, as long as all of their offsets are below
-   * {@code upTo}: about {@code maxBytes}, but at least one batch if there is one. Empty at the end; a short slice does
-   * not mean the end.
+   * Returns whole batches, starting with the batch that contains {@code startOffset}. All offsets in the slice are
+   * below {@code upTo}. The slice holds about {@code maxBytes}, but at least one batch if one is available. An empty
+   * slice indicates the end of the range; a short slice does not.
    *
-   * @param upTo the high watermark for consumers, the log end for followers
-   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED below the log start, OFFSET_OUT_OF_RANGE above the log
-   *     end
+   * @param upTo the high watermark for consumers, or the log end offset for followers
+   * @throws io.ottla.common.error.OttlaException OFFSET_TRIMMED if {@code startOffset} is below the log start offset,
+   *     or OFFSET_OUT_OF_RANGE if it is above the log end offset
    */
   public LogSlice read(long startOffset, int maxBytes, long upTo) {
     return segments.reading("cannot read at offset " + startOffset,
@@ -225,9 +231,10 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * The batches of a slice, for clients and followers: every checksum is verified before. A bad batch fails the log.
+   * Reads the batches of a slice for a client or a follower, and verifies every checksum. An invalid batch marks the
+   * log as failed.
    *
-   * @throws SliceGoneException if the log was cut since the slice was made
+   * @throws SliceGoneException if the log has been truncated since the slice was created
    */
   public ByteBuffer verified(LogSlice slice) {
     ByteBuffer bytes = slice.readFully();
@@ -236,15 +243,15 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       return bytes;
     } catch (MalformedBatchException e) {
       if (!slice.isEmpty() && slice.generation() != segments.view().generation()) {
-        throw new SliceGoneException(slice + " was cut while being read", e);
+        throw new SliceGoneException(slice + " was truncated while being read", e);
       }
-      throw segments.failed("bad batch in " + slice, e);
+      throw segments.failed("invalid batch in " + slice, e);
     }
   }
 
   /**
-   * The first record below {@code upTo}, the high watermark for consumers, whose timestamp is at least
-   * {@code timestamp}; empty if there is none. The timestamps of a log need not ascend.
+   * Returns the first record below {@code upTo} whose timestamp is at least {@code timestamp}, or empty if there is
+   * none. For consumers, {@code upTo} is the high watermark. The timestamps in a log need not be in order.
    */
   public Optional<OffsetAtTimestamp> offsetForTimestamp(long timestamp, long upTo) {
     return segments.reading("cannot look up timestamp " + timestamp,
@@ -252,8 +259,8 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /**
-   * CRC32C over the bytes of the batches from {@code fromOffset}'s on that end at or before {@code toOffset}, for
-   * comparing replicas.
+   * Returns a CRC32C for comparing replicas. It covers the batch that contains {@code fromOffset} and the following
+   * batches, as far as they end at or before {@code toOffset}.
    */
   public long digest(long fromOffset, long toOffset) {
     CRC32C crc = new CRC32C();
@@ -288,12 +295,12 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
         : epochs.latestEpoch();
   }
 
-  /** The newest epoch this log knows of, with or without records; -1 if none. */
+  /** Returns the log's newest leader epoch, even if that epoch has no records, or -1 if there is none. */
   public int latestEpoch() {
     return epochs.latestEpoch();
   }
 
-  /** Epochs and their starts, ascending in both. */
+  /** Returns the leader epochs and their start offsets, in increasing order of both. */
   public List<EpochEntry> epochs() {
     return epochs.entries();
   }
@@ -304,7 +311,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     try {
       epochs.assignLeaderEpoch(epoch, logEndOffset());
     } catch (IOException e) {
-      throw segments.failed("cannot note the start of epoch " + epoch, e);
+      throw segments.failed("cannot record the start of epoch " + epoch, e);
     }
   }
 
@@ -319,7 +326,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     truncation.resetTo(newStartOffset);
   }
 
-  // ---- the log's start
+  // ---- log start offset
 
   @Override
   public long raiseLogStart(long offset, long highWatermark) {
@@ -331,7 +338,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     if (offset <= logStartOffset()) {
       return logStartOffset();
     }
-    // A log that ends below its start is damaged, so what makes up the start must be durable before it.
+    // Flush first, because recovery treats a log that ends below its start offset as corrupt.
     force();
     try {
       LogReset.startAt(segments.directory(), offset);
@@ -345,15 +352,19 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     return offset;
   }
 
-  /** Whether the log start has reached the log end while the active segment still holds the deleted records. */
+  /**
+   * Returns whether the log start offset has reached the log end offset while the active segment still holds the
+   * deleted records.
+   */
   public boolean hasOnlyDeletedRecords() {
     LogView view = segments.view();
     return view.logStartOffset() == view.logEndOffset() && view.activeSize() > 0;
   }
 
   /**
-   * Rolls and removes the active segment if all of its records are deleted. A full disk accepts no append that would
-   * roll it. One of the changes of a log.
+   * Rolls and removes the active segment if all of its records are deleted. This is needed because a full disk rejects
+   * the appends that would otherwise roll the segment. The caller must serialize this call with the other changes to
+   * the log.
    */
   public void dropDeletedRecords() {
     segments.checkUsable();
@@ -372,25 +383,26 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     try {
       epochs.truncateFromStart(logStartOffset);
     } catch (StorageFullException e) {
-      // They do no harm: every answer is limited to the log start. The next move of it drops them too.
-      LOG.debug("log={} keeps epochs below its start: {}", id(), e.getMessage());
+      // The stale epochs are harmless, because lookups never return an offset below the log start offset. They are
+      // removed when that offset next advances.
+      LOG.debug("log={} cannot remove the epochs below its start offset: {}", id(), e.getMessage());
     } catch (IOException e) {
       throw segments.failed("cannot drop epochs below " + logStartOffset, e);
     }
   }
 
   /**
-   * Removes the files of segments that left the log long enough ago, and producer state beyond its share. Any thread,
-   * one at a time.
+   * Deletes the files of retired segments whose delete delay has elapsed, and evicts producer state that exceeds the
+   * log's share. May be called on any thread, but not concurrently.
    *
-   * @param nowMs any clock that does not jump
+   * @param nowMs the current time on any monotonic clock
    */
   public void removeRetired(long nowMs) {
     producers.trim();
     segments.removeRetired(nowMs);
   }
 
-  // ---- end of life
+  // ---- closing
 
   /** Flushes and closes the files. After a failure, closes them without a flush. */
   @Override
@@ -399,13 +411,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       return;
     }
     try {
-      if (!hasFailed() && !truncation.isResetPending()) { // the next start finishes a pending reset
+      if (!hasFailed() && !truncation.isResetPending()) { // the next startup completes a pending reset
         force();
         segments.view().active().forceIndexes();
         producers.close(logEndOffset());
       }
     } catch (IOException e) {
-      throw segments.failed("cannot force the indexes and note the producers", e);
+      throw segments.failed("cannot flush the indexes and write the producer snapshot", e);
     } finally {
       segments.close();
     }

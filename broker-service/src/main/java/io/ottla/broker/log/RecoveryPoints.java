@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The recovery points of a data directory's logs: the file lags behind what is forced, by at most the time between two
- * calls of {@link #refresh}, and never leads it. Safe for concurrent use: the lock is what keeps a refresh from writing
- * back a point that a truncation has just lowered.
+ * The recovery point checkpoint for the logs of one log directory. The stored offsets lag behind the flushed offsets by
+ * at most the interval between two calls of {@link #refresh}, and are never ahead of them. This class is thread-safe;
+ * its lock prevents a refresh from overwriting a recovery point that a truncation has just lowered.
  */
 final class RecoveryPoints {
   private final OffsetCheckpoint checkpoint;
@@ -38,7 +38,10 @@ final class RecoveryPoints {
     }
   }
 
-  /** Forgets replicas whose logs go: new ones with the same ids start from nothing. Durable on return. */
+  /**
+   * Removes the recovery points of the given replicas, so that new logs with the same ids start without one. The change
+   * is durable on return.
+   */
   synchronized void forget(Collection<TopicIdPartition> ids) throws IOException {
     if (ids.stream().anyMatch(stored::containsKey)) {
       Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
@@ -47,7 +50,10 @@ final class RecoveryPoints {
     }
   }
 
-  /** Raises the points to where the segments of these logs are forced. Points of other replicas stay as they are. */
+  /**
+   * Advances the recovery point of each given log to the offset up to which its segments are flushed. The recovery
+   * points of other replicas are unchanged.
+   */
   synchronized void refresh(Collection<PartitionLog> logs) throws IOException {
     Map<TopicIdPartition, Long> next = new TreeMap<>(stored);
     for (PartitionLog log : logs) {

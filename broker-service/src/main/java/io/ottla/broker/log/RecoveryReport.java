@@ -4,18 +4,18 @@ import io.ottla.common.id.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What opening a log found.
+ * The result of recovering one log.
  *
- * @param recoveryPoint everything below it was forced before the log was last closed or lost
- * @param logEndOffset end of the sound part
- * @param bytesScanned bytes of batches whose checksum was verified
- * @param bytesTruncated bytes of a torn tail, none of them ever acknowledged as durable
- * @param indexesRebuilt offset indexes that were missing or doubtful
- * @param damage why acknowledged data may be missing, or null if none is
+ * @param recoveryPoint the offset below which all records were flushed before the last shutdown or crash
+ * @param logEndOffset the end offset of the log's valid prefix
+ * @param bytesScanned the size of the batches whose checksums were verified
+ * @param bytesTruncated the size of the torn tail, no part of which was ever acknowledged as durable
+ * @param indexesRebuilt the number of indexes that were rebuilt because they were missing or inconsistent
+ * @param damage the reason why acknowledged data may be missing, or null if the log is intact
  */
 public record RecoveryReport(TopicIdPartition id, long recoveryPoint, long logEndOffset, long bytesScanned,
     long bytesTruncated, int indexesRebuilt, @Nullable String damage) {
-  /** Whether acknowledged data may be missing: the broker must say so when it registers. */
+  /** Returns whether acknowledged data may be missing. If so, the broker must report this when it registers. */
   public boolean isDamaged() {
     return damage != null;
   }

@@ -1,14 +1,15 @@
 package io.ottla.broker.log;
 
-/** What a start does with records that it can read and of which nothing proves that they were ever forced. */
+/** Determines how recovery handles the tail of a log: records that are readable but not known to have been flushed. */
 public enum Remains {
   /**
-   * Writes them anew, so that they are on disk even if earlier forces failed. It is little where forces are frequent.
+   * Copies the records to a new segment, so that they reach the disk even if an earlier fsync failed. The tail is small
+   * if the log is flushed frequently.
    */
   COPY,
   /**
-   * Forces the file they are in. That proves nothing after a force that failed, and is for logs whose records are
-   * trusted to the page cache.
+   * Flushes the existing file. This does not guarantee durability after a failed fsync, and is intended for logs that
+   * rely on the page cache anyway.
    */
   FORCE
 }

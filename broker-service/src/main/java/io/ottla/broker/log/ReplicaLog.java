@@ -6,28 +6,32 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's log as replication sees it. Called by one thread at a time, under the partition's lock. Storage that
- * fails throws an unchecked exception, after which the replica is unusable.
+ * The operations on a partition's log that replication needs. Methods are called by one thread at a time, under the
+ * partition's lock. A storage failure causes an unchecked exception, after which the replica is unusable.
  */
 public interface ReplicaLog {
-  /** The random id given when this log was created from nothing. */
+  /** Returns the random id that was assigned when this log was created. */
   UUID incarnation();
 
-  /** First readable offset. */
+  /** Returns the first readable offset. */
   long logStartOffset();
 
-  /** Offset of the next record. */
+  /** Returns the offset that the next record will be assigned. */
   long logEndOffset();
 
-  /** Everything below it survives a power cut. Never above the log end offset, and lowered by a truncation. */
+  /**
+   * Returns the offset below which all records survive a power failure. It never exceeds the log end offset, and a
+   * truncation lowers it.
+   */
   long durableOffset();
 
   /**
-   * Epoch of the last record; of the newest known epoch if there is no record; -1 for a log that never held anything.
+   * Returns the leader epoch of the last record. If the log has no records, returns the newest known epoch, or -1 if
+   * there is none.
    */
   int lastEpoch();
 
-  /** Where the largest epoch not above this one ends here. */
+  /** Returns the log's largest leader epoch that is not above {@code epoch}, and the end offset of that epoch. */
   EpochEnd endOffsetForEpoch(int epoch);
 
   /**
@@ -37,60 +41,64 @@ public interface ReplicaLog {
   void startEpoch(int epoch);
 
   /**
-   * Where a batch that an idempotent producer sends is already; null if it is not known to be a repetition. It may not
-   * be committed yet.
+   * Detects a retry by an idempotent producer. Returns the earlier copy of the batch in the log, which may not be
+   * committed yet, or null if the batch is not a known duplicate.
    *
-   * @param batch what a producer sent, not checked yet
+   * @param batch the batch as received from the producer, not yet validated
    */
   @Nullable
   ProducerBatch duplicateOf(ByteBuffer batch);
 
   /**
-   * Appends what producers sent: checks every batch down to its records, gives offsets, epoch and, if the topic wants
-   * it, the time, all stamped into the buffer in place, and writes. All batches or none. A batch of an idempotent
-   * producer must come alone and continue what the producer wrote before; whether it repeats something is to be asked
-   * before.
+   * Appends produced batches atomically. Validates every batch and its records, and then sets the offsets, the leader
+   * epoch and, if the topic uses log append time, the timestamps in the buffer itself. A batch of an idempotent
+   * producer must be the only batch and must continue the producer's sequence. The caller must first check for a retry
+   * with {@link #duplicateOf}.
    *
-   * @param batches whole batches from position to limit; the position stays
-   * @param leaderEpoch must have been started with {@link #startEpoch}
-   * @param nowMs the time for records, to compare timestamps with, or to replace them
-   * @throws io.ottla.common.error.OttlaException when a batch is refused; nothing was appended
+   * @param batches whole batches between the buffer's position and limit; the position is not changed
+   * @param leaderEpoch the leader's epoch, which must have been started with {@link #startEpoch}
+   * @param nowMs the current time, used to validate or replace record timestamps
+   * @throws io.ottla.common.error.OttlaException if a batch is rejected; nothing is appended in that case
    */
   AppendResult appendAsLeader(ByteBuffer batches, int leaderEpoch, long nowMs);
 
   /**
-   * Appends what a leader sent, byte for byte. An empty log takes a first batch that begins before its end and reaches
-   * it, since the leader's log starts inside that batch; the log then starts at the batch, until the caller raises it
-   * again.
+   * Appends batches from the leader unchanged. An empty log also accepts a first batch that starts before the log end
+   * offset and contains it, because the leader's log start offset lies inside that batch. The log then starts at that
+   * batch until the caller raises the log start offset again.
    *
-   * @param leaderEpoch epoch of that leader; no batch may have a higher one
-   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH when the bytes are not sound batches that go on exactly
-   *     at the log end, with epochs that never fall
+   * @param leaderEpoch the epoch of that leader; no batch may have a higher epoch
+   * @throws io.ottla.common.error.OttlaException CORRUPT_BATCH if a batch is invalid, the batches do not continue
+   *     exactly at the log end offset, or their epochs decrease
    */
   AppendResult appendAsFollower(ByteBuffer batches, int leaderEpoch);
 
   /**
-   * Removes all batches with an offset at or above this one, and all epochs that start there or later; durable on
-   * return. A batch that straddles the offset goes as a whole. An offset below the log start resets the log to it.
+   * Removes all batches that contain an offset at or above {@code offset}, and all epochs that start at or after the
+   * new end. A batch that straddles the offset is removed entirely. If the offset is below the log start offset, resets
+   * the log to that offset. The change is durable on return.
    *
-   * @return the log end offset now
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if a checkpoint finds no space; the log is unchanged
+   * @return the new log end offset
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
+   *     unchanged
    */
   long truncateTo(long offset);
 
   /**
-   * Moves the log start forward, durable on return; a lower offset changes nothing. The start may lie inside a batch.
-   * Segments wholly below it leave the log.
+   * Advances the log start offset, durably on return, and retires the segments that lie entirely below it. The new
+   * offset may lie inside a batch. An offset below the current log start offset has no effect.
    *
-   * @param highWatermark the start never passes it
-   * @return the log start offset now
+   * @param highWatermark the high watermark, which {@code offset} must not exceed
+   * @return the resulting log start offset
    */
   long raiseLogStart(long offset, long highWatermark);
 
   /**
-   * Drops everything and starts again, empty, at the offset; durable on return, and finished after a crash in between.
+   * Deletes all records and restarts the log, empty, at the given offset. The reset is durable on return, and recovery
+   * completes it if a crash interrupts it.
    *
-   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if a checkpoint finds no space; the log is unchanged
+   * @throws io.ottla.common.error.OttlaException STORAGE_FULL if there is no disk space for a checkpoint; the log is
+   *     unchanged
    */
   void resetTo(long offset);
 }

@@ -1,19 +1,19 @@
 package io.ottla.broker.log;
 
 /**
- * How long a log keeps its records.
+ * The retention settings of a log.
  *
- * @param maxAgeMs a segment goes when its latest record is older, -1 for never
- * @param maxBytes the oldest segments go while at least this much is left, -1 for no bound
- * @param deleteDelayMs how long files that left the log stay for readers still in them
+ * @param maxAgeMs a segment is deleted when its newest record is older than this; -1 for no time limit
+ * @param maxBytes the oldest segments are deleted as long as at least this many bytes remain; -1 for no size limit
+ * @param deleteDelayMs how long the files of a removed segment are kept for reads in progress
  */
 public record Retention(long maxAgeMs, long maxBytes, long deleteDelayMs) {
-  /** Nothing goes by itself. */
+  /** Retention without a time or size limit. */
   public static final Retention KEEP_ALL = new Retention(-1, -1, 60_000);
 
   public Retention {
     if (maxAgeMs < -1 || maxBytes < -1 || deleteDelayMs < 0) {
-      throw new IllegalArgumentException("retention of " + maxAgeMs + " ms, " + maxBytes + " bytes, delay "
+      throw new IllegalArgumentException("invalid retention settings: " + maxAgeMs + " ms, " + maxBytes + " bytes, delay "
           + deleteDelayMs + " ms");
     }
   }

@@ -6,13 +6,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how often one log rolls, whatever its topic's settings and its records' timestamps ask for, and counts the log
- * and its segments in the {@link LogBudget}. Thread-safe.
+ * Limits how often one log rolls, regardless of its topic's settings and its records' timestamps. Also accounts for the
+ * log and its segments in the {@link LogBudget}. This class is thread-safe.
  */
 final class RollLimiter {
   /**
-   * The size up to which segments grow while the log is over its share. Their number is then bounded by the size of the
-   * disk.
+   * The size to which segments grow while the log exceeds its share of segments. The size of the disk then bounds the
+   * number of segments.
    */
   static final int LIMITED_SEGMENT_BYTES = 1 << 30;
   private static final Logger LOG = LoggerFactory.getLogger(RollLimiter.class);
@@ -32,7 +32,10 @@ final class RollLimiter {
     budget.addSegments(segments);
   }
 
-  /** Records how many segments the log holds, including retired ones, and returns whether that is more than it may. */
+  /**
+   * Records the log's number of segments, including retired segments, and returns whether the log is over its share of
+   * the budget.
+   */
   synchronized boolean isOverShare(int segments) {
     if (!closed && segments != counted) {
       budget.addSegments(segments - counted);
@@ -48,8 +51,8 @@ final class RollLimiter {
   }
 
   /**
-   * Whether {@code spanMs} has passed on the broker's clock since the last roll by age. The first roll after a start is
-   * always allowed.
+   * Returns whether {@code spanMs} has elapsed on the broker's clock since the last time-based roll. The first roll
+   * after startup is always allowed.
    */
   synchronized boolean mayRollByAge(long spanMs) {
     return lastAgeRollMs.isEmpty() || budget.nowMs().orElseThrow() - lastAgeRollMs.getAsLong() >= spanMs;
@@ -59,7 +62,7 @@ final class RollLimiter {
     lastAgeRollMs = budget.nowMs();
   }
 
-  /** Returns the log's share to the budget. */
+  /** Releases the log's share of the budget. */
   synchronized void close() {
     if (!closed) {
       closed = true;

@@ -1,6 +1,9 @@
 package io.ottla.broker.log;
 
-/** A slice's segment was removed or cut while it was being read. Nothing is wrong: the reader asks again. */
+/**
+ * Thrown when a slice's segment is deleted or truncated during a read. This is not a failure; the caller retries the
+ * read.
+ */
 public final class SliceGoneException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

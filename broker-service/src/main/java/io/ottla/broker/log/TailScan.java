@@ -9,7 +9,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the batches of the last segment in full and finds the first one that is not sound. One use, one thread. */
+/**
+ * Reads and validates the batches of the last segment during recovery, up to the first invalid batch. An instance is
+ * used once, by one thread.
+ */
 public final class TailScan {
   private static final int CHUNK_BYTES = 1024 * 1024;
 
@@ -26,16 +29,16 @@ public final class TailScan {
   private @Nullable Unproven unproven;
 
   /**
-   * The sound batches from the first on that reaches beyond what is known to have been forced.
+   * The start of the unflushed tail: the first valid batch that is not known to have been flushed completely.
    *
-   * @param position where that begins in the segment
-   * @param offset its first offset
+   * @param position the byte position of that batch in the segment
+   * @param offset the base offset of that batch
    */
   public record Unproven(int position, long offset) {}
 
   /**
-   * Scans from the batch at {@code position}, whose first offset is {@code nextOffset}; everything below
-   * {@code knownDurable} was forced.
+   * Creates a scan that starts with the batch at {@code position}, whose base offset is {@code nextOffset}. All records
+   * below {@code knownDurable} are known to have been flushed.
    */
   TailScan(Segment segment, int position, long nextOffset, long knownDurable) {
     this.segment = segment;
@@ -45,7 +48,7 @@ public final class TailScan {
     this.nextOffset = nextOffset;
   }
 
-  /** Scans to the end, with index entries on the way. */
+  /** Scans to the end of the file or to the first invalid batch, and adds index entries for the valid batches. */
   void run(int indexIntervalBytes) throws IOException {
     while (position < fileSize && isSound()) {
       int at = position - chunkAt;
@@ -70,16 +73,17 @@ public final class TailScan {
       problem = BatchValidator.problem(chunk, position - chunkAt, chunk.limit());
     }
     if (problem == null && BatchFormat.baseOffset(chunk, position - chunkAt) != nextOffset) {
-      problem = "batch at offset " + BatchFormat.baseOffset(chunk, position - chunkAt) + " stands where " + nextOffset
-          + " should";
+      problem = "batch at offset " + BatchFormat.baseOffset(chunk, position - chunkAt) + " does not start at the expected offset " + nextOffset;
     }
     if (problem == null && BatchFormat.partitionLeaderEpoch(chunk, position - chunkAt) < epoch) {
-      problem = "leader epoch falls from " + epoch;
+      problem = "leader epoch decreases from " + epoch;
     }
     return problem == null;
   }
 
-  /** Makes {@code bytes} from the position on available, or as many as the file has. */
+  /**
+   * Loads {@code bytes} bytes from the current position into the buffer, or the rest of the file if that is shorter.
+   */
   private void fill(int bytes) throws IOException {
     int wanted = Math.min(bytes, fileSize - position);
     if (position - chunkAt + wanted <= chunk.limit()) {
@@ -96,29 +100,33 @@ public final class TailScan {
     chunkAt = position;
   }
 
-  /** Where the sound part ends. */
+  /** Returns the byte position after the last valid batch. */
   int position() {
     return position;
   }
 
-  /** Offset after the last sound batch. */
+  /** Returns the offset after the last valid batch. */
   long nextOffset() {
     return nextOffset;
   }
 
-  /** Why the scan ended before the end of the file, or null if it did not. */
+  /** Returns the reason why the scan stopped before the end of the file, or null if it reached the end. */
   @Nullable
   String problem() {
     return problem;
   }
 
-  /** What may never have reached the disk, null if all is known to have been forced. */
+  /**
+   * Returns the start of the batches that may not have reached the disk, or null if all are known to have been flushed.
+   */
   @Nullable
   Unproven unproven() {
     return unproven;
   }
 
-  /** Where epochs change in the part scanned, its first one included. */
+  /**
+   * Returns the leader epochs in the scanned range with their start offsets, including the epoch of the first batch.
+   */
   List<EpochEntry> epochs() {
     return epochs;
   }

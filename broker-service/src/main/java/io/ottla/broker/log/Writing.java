@@ -11,14 +11,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The segments an append in progress has come to; nothing of it is visible until the log publishes it. One use, the
- * appending thread.
+ * An append in progress. Writes batches to the active segment and rolls new segments as needed; readers see none of
+ * this until the log publishes it. An instance is used once, by the appending thread.
  */
 final class Writing {
   private final PartitionDirectory directory;
   private final LogConfig config;
   private final RollLimiter limiter;
-  /** The number of segments that have left the log but still take memory. */
+  /** The number of retired segments, which are no longer part of the log but still use memory. */
   private final int retired;
   private Segment[] segments;
   private long forcedOffset = -1;
@@ -31,17 +31,20 @@ final class Writing {
     this.segments = before.segments();
   }
 
-  /** All segments, new ones included. */
+  /** Returns all segments of the log, including those that this append has created. */
   Segment[] segments() {
     return segments;
   }
 
-  /** Everything below it was forced by a roll; -1 if there was none. */
+  /** Returns the offset up to which a roll has flushed the log, or -1 if this append has not rolled. */
   long forcedOffset() {
     return forcedOffset;
   }
 
-  /** Writes runs of batches that fit into one segment with one call each; returns the number of batches. */
+  /**
+   * Writes the batches and returns their number. Consecutive batches that fit into the same segment are written with
+   * one call.
+   */
   int writeAll(ByteBuffer batches) throws IOException {
     int count = 0;
     int at = batches.position();
@@ -62,7 +65,10 @@ final class Writing {
     return count;
   }
 
-  /** Where the batches end that still belong to the segment. An empty segment takes any one batch. */
+  /**
+   * Returns the buffer position after the last batch that fits into the active segment. An empty segment always accepts
+   * at least one batch.
+   */
   private int runEnd(Segment active, ByteBuffer batches, int from) throws IOException {
     boolean limited = limiter.isOverShare(segments.length + retired);
     if (!limited && active.size() > 0 && active.hasFullIndex(config.segmentIndexBytes())) {
@@ -80,13 +86,19 @@ final class Writing {
     return runEnd;
   }
 
-  /** Clients choose the timestamps of records, so the span applies only as often as the broker's own clock allows. */
+  /**
+   * Returns the maximum time span of the active segment. Clients choose record timestamps, so the span is unlimited
+   * until the broker's own clock allows another time-based roll.
+   */
   private long allowedSpan(Segment active) {
     long span = config.spanOf(directory.metadata().id(), active.baseOffset());
     return limiter.mayRollByAge(span) ? span : Long.MAX_VALUE;
   }
 
-  /** The full segment is durable, and so is the new one's existence, before the new one is used. */
+  /**
+   * Rolls a new segment. The old segment and the new segment's directory entry are flushed before the new segment is
+   * used.
+   */
   void roll() throws IOException {
     Segment full = segments[segments.length - 1];
     full.completeTimes();
@@ -99,8 +111,9 @@ final class Writing {
   }
 
   /**
-   * A file that stayed behind would lie inside the full segment once a smaller batch fits there, which a start takes
-   * for damage.
+   * Creates a segment, and deletes its files again if the disk is full. Otherwise a smaller batch could still be
+   * appended to the old segment, the leftover file's base offset would lie inside that segment, and recovery would
+   * report corruption.
    */
   private Segment create(long baseOffset) throws IOException {
     try {

@@ -1,6 +1,7 @@
 /**
- * The log of one partition: segments of record batches, their indexes, the leader epochs, and recovery. A pure core:
- * files are behind {@link io.ottla.broker.log.port}, time comes in as arguments, and it starts no threads.
+ * The log of one partition: segments of record batches, their indexes, the leader epochs, and recovery. This package is
+ * pure: it accesses files only through {@link io.ottla.broker.log.port}, receives the time as an argument, and starts
+ * no threads.
  */
 @NullMarked
 package io.ottla.broker.log;

@@ -22,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes, about once a second, what makes a restart quick and its first reads good: recovery points, for which the
- * journal is emptied, high watermarks and the time; in {@code interval} mode it also forces the logs. A directory
- * without room keeps its old checkpoints. Each log directory has a platform thread of its own, and so do the periodic
- * tasks.
+ * Writes checkpoints about once a second, so that a restart is fast and its first reads are up to date. It stores the
+ * recovery points (after emptying the journal), the high watermarks and the current time. With {@code interval}
+ * durability, it also flushes the logs. A full log directory keeps its old checkpoints. Each log directory has its own
+ * platform thread, and one more thread runs the periodic tasks.
  */
 public final class CheckpointWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
@@ -45,9 +45,11 @@ public final class CheckpointWriter implements AutoCloseable {
   private final Map<LogDir, Map<TopicIdPartition, Long>> written = new ConcurrentHashMap<>();
 
   /**
-   * @param time milliseconds since 1970, as far as they are believed
-   * @param periodicTasks what else is to be done about every second
-   * @param fatal told when the periodic tasks fail, which is a bug
+   * Creates the writer without starting its threads.
+   *
+   * @param time supplies the trusted wall-clock time, in milliseconds since the epoch
+   * @param periodicTasks other tasks to run about once a second
+   * @param fatal called if the periodic tasks throw, which indicates a bug
    */
   public CheckpointWriter(List<LogDir> dirs, Supplier<Collection<LocalReplica>> replicas, LongSupplier time,
       BrokerSettings settings, StorageFailureHandler failures, Runnable periodicTasks, Consumer<Throwable> fatal) {
@@ -101,7 +103,7 @@ public final class CheckpointWriter implements AutoCloseable {
     dir.noteSpace();
     try {
       if (dir.takeOffsetsMoved() || dir.isFull()) {
-        dir.store().checkpointRecoveryPoints(); // first: it empties the journal also where there is no room
+        dir.store().checkpointRecoveryPoints(); // This comes first because it empties the journal even on a full disk.
         checkpointHighWatermarks(dir);
       }
       forgetFailures(dir);
@@ -131,7 +133,10 @@ public final class CheckpointWriter implements AutoCloseable {
     }
   }
 
-  /** A directory that had failed under an earlier process is like any other once none of its old logs is left. */
+  /**
+   * Clears the failure record of each directory that failed during an earlier run, once that directory is online and
+   * holds none of its old logs.
+   */
   private void forgetFailures(LogDir dir) {
     for (LogDir other : dirs) {
       if (other.isOnline() && !other.store().hasDamaged()) {

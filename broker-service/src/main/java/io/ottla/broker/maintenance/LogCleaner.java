@@ -16,9 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Cleans compacted logs, the one with the most to clean first, at a bounded pace so that it takes neither the disk nor
- * the memory from others. Every replica cleans its own log. Each log directory has its own cleaner with one platform
- * thread, so a hung disk stops only its own. The cleaners share the broker's key memory and rate equally.
+ * The log cleaner, which compacts logs in the background, starting with the highest dirty ratio. Its I/O rate and
+ * memory are limited so that it does not starve other work. Every replica compacts its own log. Each log directory has
+ * its own cleaner with one platform thread, so a hung disk stops only that cleaner. The cleaners share the broker's key
+ * memory and I/O rate equally.
  */
 public final class LogCleaner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -35,9 +36,9 @@ public final class LogCleaner implements AutoCloseable {
   private long sincePause;
 
   /**
-   * Cleans these replicas once it is started.
+   * Creates a cleaner for the given replicas, without starting it.
    *
-   * @param cleaners how many cleaners the broker has
+   * @param cleaners the number of cleaners on this broker
    */
   public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock, int cleaners) {
     this.replicas = replicas;
@@ -55,7 +56,7 @@ public final class LogCleaner implements AutoCloseable {
       Set<LocalReplica> done = new HashSet<>();
       for (LocalReplica next = mostDue(done); next != null && thread.pause(0); next = mostDue(done)) {
         clean(next);
-        // Once a round, so that one that cannot be cleaned does not keep the others waiting.
+        // Clean each log at most once per round, so that a log that cannot be cleaned does not starve the others.
         done.add(next);
       }
     }
@@ -74,7 +75,7 @@ public final class LogCleaner implements AutoCloseable {
     return most;
   }
 
-  /** How much of a log is due to be cleaned, from 0 to 1; -1 if nothing is. */
+  /** Returns the log's dirty ratio, from 0 to 1, or -1 if compaction is not due. */
   private double due(LocalReplica replica) {
     double[] due = {-1};
     if (!replica.log().hasFailed() && replica.serves()) {
@@ -84,7 +85,10 @@ public final class LogCleaner implements AutoCloseable {
     return due[0];
   }
 
-  /** Cleans a log once. Takes its time outside the replica's lock, and a turn for every group of segments. */
+  /**
+   * Runs one compaction pass over a log. The copying runs outside the replica's lock, which is taken to swap in each
+   * group of segments.
+   */
   private void clean(LocalReplica replica) {
     if (replica.serves()) {
       replica.maintain("cleaning", () -> {
@@ -116,7 +120,7 @@ public final class LogCleaner implements AutoCloseable {
         cleaning.endOffset(), freed);
   }
 
-  /** Waits as long as the bytes would have taken at the bounded pace. */
+  /** Sleeps as long as needed to stay within the I/O rate limit. Returns false if the cleaner has been closed. */
   private boolean took(long bytes) {
     sincePause += bytes;
     if (sincePause < bytesPerSecond / PAUSES_PER_SECOND) {

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes segments that are too old or too much from the logs this broker leads; followers come after. A look costs
- * nothing while there is nothing to do. One named platform thread.
+ * Enforces time-based and size-based retention on the logs that this broker leads. Followers adopt the leader's log
+ * start offset afterwards. A check is cheap when there is nothing to delete. Each instance runs on one platform thread.
  */
 public final class LogRetention implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogRetention.class);
@@ -39,7 +39,7 @@ public final class LogRetention implements AutoCloseable {
     }
   }
 
-  /** Looks after one replica. Reads files outside its lock. */
+  /** Enforces retention on one replica. Reads the files outside the replica's lock. */
   public static void retain(LocalReplica replica, BrokerClock clock) {
     if (replica.serves()) {
       replica.maintain("retention", () -> {
@@ -56,7 +56,8 @@ public final class LogRetention implements AutoCloseable {
           });
         }
       });
-      // A separate step: removing files needs no space, so it must run even if the steps above found none.
+      // This is a separate step because deleting files needs no disk space, so it must run even if the steps above
+      // failed on a full disk.
       replica.maintain("retention", () -> replica.log().removeRetired(clock.millis()));
     }
   }

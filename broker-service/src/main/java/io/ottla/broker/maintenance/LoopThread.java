@@ -6,13 +6,19 @@ import java.util.function.Function;
 
 import io.ottla.common.process.NodeThreads;
 
-/** A thread that works and pauses in turn until it is closed. It is never interrupted, since it may be in file I/O. */
+/**
+ * A background thread that alternates between work and pauses until it is closed. It is never interrupted, because it
+ * may be in file I/O.
+ */
 final class LoopThread implements AutoCloseable {
   private final CountDownLatch stop = new CountDownLatch(1);
   private final Thread thread;
 
   /**
-   * @param maker makes the thread of the work, which goes on while {@link #pause} says so
+   * Creates the thread without starting it.
+   *
+   * @param maker creates the thread that runs {@code work}
+   * @param work the loop, which must exit when {@link #pause} returns false
    */
   LoopThread(Function<Runnable, Thread> maker, Runnable work) {
     thread = maker.apply(work);
@@ -22,7 +28,7 @@ final class LoopThread implements AutoCloseable {
     thread.start();
   }
 
-  /** Waits; false once the work is to end. */
+  /** Sleeps for up to {@code ms} milliseconds. Returns false if the loop must exit. */
   boolean pause(long ms) {
     try {
       return !stop.await(ms, TimeUnit.MILLISECONDS);

@@ -10,8 +10,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Replicas that are in another directory than the metadata says: with several directories the broker chooses, and tells
- * the controllers, so that they know what is lost with a directory. Safe for concurrent use.
+ * Tracks the replicas whose log directory differs from the directory in the metadata. A broker with several log
+ * directories chooses the directory itself and reports it to the controllers, so that they know which replicas are lost
+ * when a directory fails. This class is thread-safe.
  */
 public final class MisplacedReplicas {
   private static final int MAX_REPORTED = 1_000;
@@ -23,7 +24,9 @@ public final class MisplacedReplicas {
     this.brokerId = brokerId;
   }
 
-  /** A replica is in a directory, and the metadata says what it says. */
+  /**
+   * Compares the replica's actual directory with the partition's metadata, and tracks the replica only if they differ.
+   */
   public synchronized void note(TopicIdPartition id, UUID directory, PartitionState state) {
     int replica = state.replicas().indexOf(brokerId);
     if (replica < 0 || state.directories().get(replica).equals(directory)) {
@@ -33,12 +36,12 @@ public final class MisplacedReplicas {
     }
   }
 
-  /** The replica is no more. */
+  /** Stops tracking a replica that no longer exists. */
   public synchronized void forget(TopicIdPartition id) {
     replicas.remove(id);
   }
 
-  /** What the next heartbeat reports. */
+  /** Returns the directory assignments to report in the next heartbeat. */
   public synchronized List<ReplicaDirectory> toReport() {
     List<ReplicaDirectory> report = new ArrayList<>();
     replicas.forEach((id, directory) -> {

@@ -13,36 +13,41 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas of this broker whose log cannot be used, and what the controllers know of that. Each is reported lost with
- * every heartbeat until the applied metadata has it outside ISR and ELR in a leader epoch in which it told no other
- * node about its log: then no controller or leader can take it for complete any more, be it by a proposal or a fetch
- * that is still under way, and a new log may be begun. Safe for concurrent use.
+ * Tracks this broker's replicas whose logs are unusable, and whether the controllers have removed them. Every heartbeat
+ * reports such a replica as lost until the applied metadata shows it outside the ISR and the ELR, in a leader epoch in
+ * which it has never reported its log to another node. From then on, no controller or leader can consider the replica
+ * complete, not even because of an ISR proposal or a fetch that is still in flight, so its log may be re-created. This
+ * class is thread-safe.
  */
 public final class OfflineReplicas {
-  /** Most replicas named in one heartbeat. */
+  /** The maximum number of replicas reported in one heartbeat. */
   public static final int MAX_REPORTED = 5_000;
-  /** For a replica that told no other node about its log since the broker registered. */
+  /**
+   * The leader epoch to use for a replica that has not reported its log to any other node since the broker registered.
+   */
   public static final int NEVER_SERVED = -1;
 
-  /** What is to be done about an offline replica. */
+  /** The action to take for an offline replica. */
   public enum Verdict {
-    /** The controllers have not removed it yet. */
+    /** The controllers have not removed the replica from the ISR and the ELR yet. */
     WAIT_FOR_REMOVAL,
-    /** It is removed, but no broker leads: what is left of its log may be the best there is, and is kept. */
+    /**
+     * The replica was removed, but the partition has no leader. The remaining log may be the best copy, so it is kept.
+     */
     KEEP,
-    /** Another broker leads: its log is made anew from there. */
+    /** Another broker is the leader, so the log is re-created and replicated from that leader. */
     REBUILD,
-    /** An unclean election chose what is left of its log. */
+    /** An unclean election has made this replica the leader, with the remaining part of its log. */
     LEAD_WITH_THE_REST
   }
 
   /**
-   * One replica.
+   * The state of one offline replica.
    *
-   * @param servedEpoch newest leader epoch under which it may have told other nodes about its log
-   * @param knownEpoch newest leader epoch known here
-   * @param confirmed whether the controllers have removed it
-   * @param kept whether it is known that no broker leads
+   * @param servedEpoch the newest leader epoch in which the replica may have reported its log to other nodes
+   * @param knownEpoch the newest leader epoch that this broker knows
+   * @param confirmed whether the controllers have removed the replica from the ISR and the ELR
+   * @param kept whether the partition is known to have no leader
    */
   private record Offline(int servedEpoch, int knownEpoch, @Nullable LogDir dir, boolean confirmed, boolean kept) {
     Offline knowing(int leaderEpoch) {
@@ -66,10 +71,10 @@ public final class OfflineReplicas {
   }
 
   /**
-   * A log cannot be used any more. Replicas that are offline already stay as they are.
+   * Marks a replica as offline because its log is unusable. Does nothing if the replica is already offline.
    *
-   * @param leaderEpoch newest leader epoch under which it may have told other nodes about its log
-   * @param dir where the log is, null when it is nowhere
+   * @param leaderEpoch the newest leader epoch in which the replica may have reported its log to other nodes
+   * @param dir the directory that contains the log, or null if the log is missing
    */
   public synchronized void add(TopicIdPartition id, int leaderEpoch, @Nullable LogDir dir) {
     replicas.putIfAbsent(id, new Offline(leaderEpoch, leaderEpoch, dir, false, false));
@@ -83,13 +88,13 @@ public final class OfflineReplicas {
     replicas.remove(id);
   }
 
-  /** Where the unusable log is, null when it is nowhere. */
+  /** Returns the directory that contains the unusable log, or null if there is none. */
   public synchronized @Nullable LogDir dirOf(TopicIdPartition id) {
     Offline replica = replicas.get(id);
     return replica == null ? null : replica.dir();
   }
 
-  /** What the metadata means for an offline replica. */
+  /** Updates an offline replica's state from the partition's metadata, and returns the action to take. */
   public synchronized Verdict judge(TopicIdPartition id, PartitionState state) {
     Offline replica = replicas.get(id);
     if (replica == null) {
@@ -106,7 +111,7 @@ public final class OfflineReplicas {
     return !removed ? Verdict.WAIT_FOR_REMOVAL : state.hasLeader() ? Verdict.REBUILD : Verdict.KEEP;
   }
 
-  /** Notes that a replica's log is kept for want of a leader; whether that is news. */
+  /** Records that a replica's log is kept because the partition has no leader. Returns true only the first time. */
   public synchronized boolean kept(TopicIdPartition id) {
     Offline replica = replicas.get(id);
     if (replica == null || replica.kept()) {
@@ -116,12 +121,18 @@ public final class OfflineReplicas {
     return true;
   }
 
-  /** Once removed, only an unclean election makes it a leader again. */
+  /**
+   * Returns whether the replica leads as the result of an unclean election, which is the only way for a removed replica
+   * to become the leader.
+   */
   private static boolean isUncleanChoice(Offline replica, PartitionState state) {
     return replica.confirmed() && state.isr().size() == 1;
   }
 
-  /** What the next heartbeat reports, in order; at most {@link #MAX_REPORTED}. */
+  /**
+   * Returns the lost replicas to report in the next heartbeat, ordered by partition and limited to
+   * {@link #MAX_REPORTED}.
+   */
   public synchronized List<LostReplica> toReport() {
     List<LostReplica> lost = new ArrayList<>();
     replicas.forEach((id, replica) -> {
@@ -132,7 +143,7 @@ public final class OfflineReplicas {
     return lost;
   }
 
-  /** Replicas whose unusable log is in this directory. */
+  /** Returns the offline replicas whose logs are in the given directory. */
   public synchronized List<TopicIdPartition> in(LogDir dir) {
     return replicas.entrySet().stream().filter(entry -> entry.getValue().dir() == dir).map(Map.Entry::getKey).toList();
   }
@@ -145,7 +156,7 @@ public final class OfflineReplicas {
     return replicas.size();
   }
 
-  /** Whether a replica in this directory is still to be named to the controllers. */
+  /** Returns whether the directory has an offline replica that must still be reported to the controllers. */
   public synchronized boolean hasUnconfirmedIn(UUID directory) {
     return replicas.values().stream()
         .anyMatch(replica -> !replica.confirmed() && replica.dir() != null && replica.dir().id().equals(directory));

@@ -22,13 +22,13 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.error.OttlaException;
 
 /**
- * Takes log directories and replicas that failed out of service. A directory is offline from the call on; what follows,
- * answering the requests that wait and telling the controllers, goes on a thread of its own, since the caller may hold
- * a replica's lock. With the last directory the process ends.
+ * Takes failed log directories and replicas offline. A directory is offline as soon as its failure is reported. The
+ * remaining steps, which complete the pending requests and notify the controllers, run on a background thread because
+ * the caller may hold a replica's lock. If the last log directory fails, the process exits.
  *
- * <p>A failed directory is also recorded on disk, in every directory that can still be written, before anything of it
- * is replaced elsewhere: should it be readable at the next start, its logs are old copies and must not be taken for
- * this broker's replicas.
+ * <p>Before any replica of a failed directory is re-created elsewhere, the failure is recorded on disk in every
+ * directory that is still writable. If the failed directory is readable at the next startup, its logs are stale copies
+ * and must not be used as this broker's replicas.
  */
 public final class StorageFailureHandler {
   private static final Logger LOG = LoggerFactory.getLogger(StorageFailureHandler.class);
@@ -39,14 +39,16 @@ public final class StorageFailureHandler {
   private final Supplier<Collection<LocalReplica>> replicas;
   private final Executor background;
   private final Consumer<Throwable> fatal;
-  /** Failed directories all of whose replicas are known to be offline. */
+  /** The failed directories whose replicas have all been marked offline. */
   private final Set<LogDir> settled = ConcurrentHashMap.newKeySet();
   private volatile Runnable onNews = () -> {};
 
   /**
-   * @param replicas the replicas in service
-   * @param background where to do what the caller must not wait for
-   * @param fatal told when the last directory is lost
+   * Creates the handler.
+   *
+   * @param replicas supplies the replicas that are in service
+   * @param background runs the work that the caller must not wait for
+   * @param fatal called when the last log directory has failed
    */
   public StorageFailureHandler(List<LogDir> dirs, OfflineReplicas offline, Supplier<Collection<LocalReplica>> replicas,
       Executor background, Consumer<Throwable> fatal) {
@@ -57,21 +59,23 @@ public final class StorageFailureHandler {
     this.fatal = fatal;
   }
 
-  /** What to call when there is something new to tell the controllers. */
+  /** Sets the callback to run when there is a new failure to report to the controllers. */
   public void onNews(Runnable action) {
     onNews = action;
   }
 
   /**
-   * Directories that failed, once the controllers know of each replica that was in it. Not before: a broker that
-   * registers again without a directory it no longer has is believed about all others.
+   * Returns the failed directories whose replicas the controllers have all confirmed as lost. A directory must not be
+   * reported earlier: if the broker then registers again without that directory, the controllers assume that all of its
+   * remaining replicas are intact.
    */
   public List<UUID> offlineDirectories() {
     return settled.stream().map(LogDir::id).filter(id -> !offline.hasUnconfirmedIn(id)).sorted().toList();
   }
 
   /**
-   * A log failed, and serves nothing from now on: it alone goes offline, or all of its directory with it. Never blocks.
+   * Handles the failure of a log, which no longer serves requests. Takes the replica or its entire log directory
+   * offline, depending on the scope of the failure. Never blocks.
    */
   public void logFailed(LocalReplica replica, LogFailedException cause) {
     if (cause.scope() == LogFailedException.Scope.DIRECTORY) {
@@ -82,7 +86,7 @@ public final class StorageFailureHandler {
     }
   }
 
-  /** Something in this directory could not be read, written or forced: all of it goes offline at once. Never blocks. */
+  /** Takes an entire log directory offline immediately, after a read, write or flush in it has failed. Never blocks. */
   public void directoryFailed(LogDir dir, Throwable cause) {
     if (dir.goOffline()) {
       LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} id={} replicas={}", dir, dir.id(), dir.replicas(),
@@ -94,8 +98,8 @@ public final class StorageFailureHandler {
   private void takeOffline(LogDir dir, Throwable cause) {
     List<LocalReplica> affected = replicas.get().stream().filter(replica -> replica.dir() == dir).toList();
     affected.forEach(replica -> offline.add(replica.id(), replica.goOffline(), dir));
-    // A thread may hang in the failed disk with a replica's lock; that must not keep the controllers from hearing of
-    // it.
+    // Use a separate task: a thread may be stuck on the failed disk while it holds a replica's lock, and that must not
+    // delay the report to the controllers.
     background.execute(() -> affected.forEach(LocalReplica::abandonWaits));
     for (LogDir other : dirs) {
       if (other.isOnline()) {
@@ -112,7 +116,7 @@ public final class StorageFailureHandler {
     }
   }
 
-  /** Records the failure of a directory in a directory. */
+  /** Records the failure of directory {@code failed} in the manifest of directory {@code in}. */
   private void recordFailure(LogDir failed, LogDir in) {
     try {
       in.manifest().noteFailed(failed.id());
@@ -125,7 +129,10 @@ public final class StorageFailureHandler {
     }
   }
 
-  /** The failed directory itself may still take the record, but the end of the process does not wait long for it. */
+  /**
+   * Tries to record the failure in the failed directory itself, with a timeout so that a hung disk does not hold up the
+   * exit of the process.
+   */
   private void recordFailureInTime(LogDir dir) {
     CompletableFuture<Void> recorded = new CompletableFuture<>();
     background.execute(() -> {
@@ -135,9 +142,9 @@ public final class StorageFailureHandler {
     try {
       recorded.get(RECORD_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      LOG.warn("event=failure_not_noted directory={} reason=\"it does not answer\"", dir);
+      LOG.warn("event=failure_not_noted directory={} reason=\"the write to the directory timed out\"", dir);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("never completed with a failure", e);
+      throw new IllegalStateException("the future for recording a directory failure unexpectedly completed with an exception", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -145,7 +152,7 @@ public final class StorageFailureHandler {
 
   private void takeOffline(LocalReplica replica, Throwable cause) {
     if (!replicas.get().contains(replica)) {
-      return; // the topic was deleted since, or the replica begun anew
+      return; // the topic has been deleted or the replica re-created in the meantime
     }
     offline.add(replica.id(), replica.goOffline(), replica.dir());
     onNews.run();

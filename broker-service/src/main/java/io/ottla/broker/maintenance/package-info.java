@@ -1,6 +1,6 @@
 /**
- * Keeps log directories in order: failures of their storage, retention, cleaning, and the checkpoints that make a
- * restart quick.
+ * Background maintenance of log directories: storage failure handling, retention, compaction, and the checkpoints that
+ * speed up a restart.
  */
 @NullMarked
 package io.ottla.broker.maintenance;

@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small files in one directory, each replaced by: write aside, force, rename, force the directory. Safe for concurrent
- * use.
+ * The checkpoint files of one directory. Each file is replaced atomically by writing a temporary file, flushing it,
+ * renaming it, and flushing the directory. This class is thread-safe.
  */
 class Checkpoints implements CheckpointDirectory {
   private static final String TEMPORARY_SUFFIX = ".tmp";
@@ -26,7 +26,7 @@ class Checkpoints implements CheckpointDirectory {
     this(directory, null);
   }
 
-  /** With room kept free for the day on which there is none. */
+  /** Creates checkpoints that fall back on the space in {@code reserve} when the disk is full. */
   Checkpoints(Path directory, @Nullable Reserve reserve) {
     this.directory = directory;
     this.reserve = reserve;
@@ -62,8 +62,8 @@ class Checkpoints implements CheckpointDirectory {
   }
 
   /**
-   * Excludes the flush of the directory: callers rely on the old content being in place after a
-   * {@link StorageFullException}.
+   * Replaces the file, and throws {@link StorageFullException} if the disk is full. The directory flush is not part of
+   * this step, because callers rely on the old content still being in place after that exception.
    */
   private void replaceIfSpace(String name, byte[] content) throws IOException {
     try {
@@ -83,7 +83,7 @@ class Checkpoints implements CheckpointDirectory {
         StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** Writes a file in place; its name is not yet durable. */
+  /** Writes a file in place and flushes it. Its directory entry is not durable yet. */
   static void writeDurably(Path file, byte[] content) throws IOException {
     try (FileChannel channel = emptied(file)) {
       writeDurably(channel, content);
@@ -110,14 +110,17 @@ class Checkpoints implements CheckpointDirectory {
     }
   }
 
-  /** Makes the names in the directory durable. */
+  /** Flushes the directory, which makes its entries durable. */
   void force() throws IOException {
     try (FileChannel channel = opened(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
     }
   }
 
-  /** What belongs to a replica or a log directory in use cannot be put off for want of a file descriptor. */
+  /**
+   * Runs an operation that opens a file. For a replica or log directory in use, the operation cannot be deferred, so it
+   * waits for a file descriptor if necessary.
+   */
   private <T> T opened(Reserve.Attempt<T> attempt) throws IOException {
     return reserve == null ? attempt.run() : reserve.insist(attempt);
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A journal's file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, they stay in memory until it
- * is forced, read, cut or closed.
+ * A fault-injection decorator for a journal file in a {@link FaultyLogDirectory}. While the fault that drops unflushed
+ * data is active, writes stay in memory until the file is flushed, read, truncated or closed.
  */
 final class FaultyJournalFile implements JournalFile {
   private final JournalFile disk;
@@ -41,7 +41,7 @@ final class FaultyJournalFile implements JournalFile {
 
   private synchronized void writeNow(ByteBuffer source, long position) throws IOException {
     if (faults.storage().full()) {
-      throw new StorageFullException("no room to write the journal",
+      throw new StorageFullException("no disk space for writing the journal",
           new IOException("No space left on device (fault)"));
     }
     unforced.add(new Write(ByteBuffer.allocate(source.remaining()).put(source).flip(), position));

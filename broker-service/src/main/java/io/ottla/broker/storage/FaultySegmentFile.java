@@ -11,16 +11,19 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A segment file in a {@link FaultyLogDirectory}. While unforced writes are to be lost, what is appended or cut stays
- * in memory and reaches the file with the next force, so that a SIGKILL takes it away; a close counts as the moment at
- * which an operating system got round to writing. The force itself happens outside the lock, as others append
- * meanwhile. Thread rule of {@link SegmentFile}.
+ * A fault-injection decorator for a segment file in a {@link FaultyLogDirectory}. While the fault that drops unflushed
+ * data is active, appends and truncations stay in memory until the next flush, so a SIGKILL loses them. Closing the
+ * file writes them out, which simulates write-back by the operating system. The fsync itself runs outside the lock, so
+ * that appends can continue. The threading rules of {@link SegmentFile} apply.
  */
 final class FaultySegmentFile implements SegmentFile {
   private final SegmentFile disk;
   private final NodeFaults faults;
   private final UUID directory;
-  /** Bytes of the file that are in force; what it holds beyond them was cut. Guarded by this, as the others. */
+  /**
+   * The length of the underlying file's valid prefix; any bytes after it are logically truncated. This field and the
+   * following fields are guarded by {@code this}.
+   */
   private long kept;
   private byte[] tail = new byte[0];
   private int tailLength;
@@ -52,7 +55,7 @@ final class FaultySegmentFile implements SegmentFile {
   private synchronized void write(ByteBuffer source) throws IOException {
     requireOpen();
     if (faults.storage().full()) {
-      throw new StorageFullException("no room to write " + name(), new IOException("No space left on device (fault)"));
+      throw new StorageFullException("no disk space for writing " + name(), new IOException("No space left on device (fault)"));
     }
     if (!faults.storage().dropUnforced()) {
       writeBack();
@@ -71,7 +74,10 @@ final class FaultySegmentFile implements SegmentFile {
     }
   }
 
-  /** A part of what was appended reaches the file without a force, as far as any byte. */
+  /**
+   * Simulates partial write-back: writes the first {@code count} buffered bytes to the file without a flush. They may
+   * end at any byte.
+   */
   private void writeBackFirst(int count) throws IOException {
     disk.append(ByteBuffer.wrap(tail, 0, count));
     System.arraycopy(tail, count, tail, 0, tailLength - count);
@@ -100,7 +106,7 @@ final class FaultySegmentFile implements SegmentFile {
   @Override
   public synchronized void truncate(long size) throws IOException {
     if (size > kept + tailLength) {
-      throw new IllegalArgumentException("cannot cut " + name() + " of " + size() + " bytes to " + size);
+      throw new IllegalArgumentException("cannot truncate " + name() + " of " + size() + " bytes to " + size);
     }
     tailLength = (int) Math.max(0, size - kept);
     kept = Math.min(kept, size);

@@ -3,8 +3,8 @@ package io.ottla.broker.storage;
 import java.io.IOException;
 
 /**
- * A directory can be read, but is not this broker's to use: another process has it, or it belongs elsewhere. No trial
- * will change that.
+ * Thrown when a log directory is readable but this broker must not use it, because another process holds it or it
+ * belongs to another broker or cluster. Retrying does not help.
  */
 public final class ForeignDirectoryException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decorator that routes every file operation of a log directory through its {@link DirectoryIo}. No caller can then
- * block a carrier of virtual threads, and a hung operation shows as a stall of this directory. Thread-safe.
+ * A decorator that routes every file operation of a log directory through its {@link DirectoryIo}. Callers therefore
+ * never block the carrier thread of a virtual thread, and a hung operation is detected as a stall of this directory.
+ * This class is thread-safe.
  */
 public final class IsolatedLogDirectory extends DecoratedLogDirectory {
   private final DirectoryIo io;
@@ -36,7 +37,10 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     return new IsolatedJournalFile(file, io);
   }
 
-  /** The name and the size are held in memory and need no hand-off. */
+  /**
+   * Runs file operations through the directory's I/O threads. The name and the size are held in memory, so they are
+   * read directly.
+   */
   private record IsolatedSegmentFile(SegmentFile disk, DirectoryIo io) implements SegmentFile {
     @Override
     public String name() {

@@ -11,11 +11,12 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The boot of this machine and the mount a directory is on. While both are the same, the page cache has lost nothing
- * that was written, however the process ended. In doubt they differ: another mount namespace, as of a container made
- * anew, counts as another mount, and so does every mount where the system does not tell them apart for good. Linux
- * gives the ids in {@code /proc} to later mounts again; those that {@code statx} tells since Linux 6.8 belong to one
- * mount only.
+ * Identifies the current boot of the machine and the mount that contains a directory. As long as both are unchanged,
+ * the page cache has lost no written data, regardless of how the process exited.
+ *
+ * <p>When in doubt, identities differ. Another mount namespace, such as that of a re-created container, counts as
+ * another mount, and so does every mount on a system without unique mount ids. Linux reuses the mount ids in
+ * {@code /proc}; the ids that {@code statx} returns since Linux 6.8 are never reused.
  */
 public final class MachineIdentity {
   private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
@@ -28,8 +29,8 @@ public final class MachineIdentity {
   }
 
   /**
-   * One line that names both, or an empty one where the system does not tell. Takes some tens of milliseconds the first
-   * time.
+   * Returns one line with the boot id and the mount id, or an empty string if the system does not provide them. The
+   * first call takes tens of milliseconds.
    */
   public static String of(Path directory) {
     try {
@@ -43,7 +44,7 @@ public final class MachineIdentity {
     return mount.isEmpty() || bootId.isBlank() ? "" : "boot " + bootId.strip() + " mount " + mount.getAsLong();
   }
 
-  @SuppressWarnings("restricted") // nodes are started with native access
+  @SuppressWarnings("restricted") // nodes are started with native access enabled
   private static OptionalLong mountOf(Path directory) {
     Linker linker = Linker.nativeLinker();
     MemorySegment statx = linker.defaultLookup().find("statx").orElse(null);
@@ -58,8 +59,8 @@ public final class MachineIdentity {
           .invokeExact(CURRENT_DIRECTORY, memory.allocateFrom(directory.toString()), 0, UNIQUE_MOUNT_ID, answer);
       boolean told = failed == 0 && (answer.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT_ID) != 0;
       return told ? OptionalLong.of(answer.get(ValueLayout.JAVA_LONG, MOUNT_ID_AT)) : OptionalLong.empty();
-    } catch (Throwable e) { // declared by the handle of a function that throws nothing
-      throw new IllegalStateException("statx cannot be called", e);
+    } catch (Throwable e) { // invokeExact declares Throwable, but the native function throws nothing
+      throw new IllegalStateException("cannot call statx", e);
     }
   }
 }

@@ -46,9 +46,10 @@ final class NewDirectories {
   }
 
   /**
-   * On return the directories' content is durable, but their own names are not.
+   * Creates the directories. On return their content is durable, but their entries in the parent directory are not.
    *
-   * @param wanted by path; the small files named in {@link NewPartition#checkpoints} are all that is written
+   * @param wanted the content of each directory, by path; only the files in {@link NewPartition#checkpoints} have data
+   *     written to them
    */
   static void make(Map<Path, NewPartition> wanted) throws IOException {
     NewDirectories all = new NewDirectories(wanted);
@@ -65,7 +66,7 @@ final class NewDirectories {
     }
     for (Map.Entry<String, byte[]> file : content.checkpoints().entrySet()) {
       if (path.equals(original(file))) {
-        // In place: until the directory has its final name, nothing is read from it.
+        // Writing in place is safe, because nothing reads the directory until it has its final name.
         Files.write(path.resolve(file.getKey()), file.getValue());
       }
     }
@@ -84,7 +85,7 @@ final class NewDirectories {
     }
   }
 
-  /** Writes a copy if the file system has no hard links or limits their number. */
+  /** Creates a hard link, or writes a copy if the file system does not support hard links or limits their number. */
   private static void link(Path file, Path original, byte[] content) throws IOException {
     try {
       Files.createLink(file, original);

@@ -32,22 +32,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A data directory on disk:
+ * A {@link LogDirectory} on the file system, with this layout:
  *
  * <pre>
  * directory.metadata                     directory id, cluster id, broker id
- * .lock                                  held by the process that uses it
+ * .lock                                  held by the process that uses the directory
  * recovery-point-checkpoint  high-watermark-checkpoint  clean-shutdown  journal-0  journal-1  ...
  * &lt;topic id&gt;-&lt;partition&gt;/                one replica
  *   partition.metadata                   topic id, partition, topic name, replica incarnation
  *   00000000000000000000.log  .index     segments, named by their base offset
  *   leader-epoch-checkpoint  log-start-checkpoint
- * &lt;topic id&gt;-&lt;partition&gt;.new             being created    } finished or removed at the next start
+ * &lt;topic id&gt;-&lt;partition&gt;.new             being created    } removed at the next startup
  * &lt;topic id&gt;-&lt;partition&gt;.&lt;n&gt;.deleted       being removed    }
- * &lt;any name&gt;.&lt;n&gt;.stray                   set aside and kept
+ * &lt;any name&gt;.&lt;n&gt;.stray                   moved aside and kept
  * </pre>
  *
- * Names are made from ids only, so no topic name can lead outside.
+ * Directory names consist only of ids, so a topic name cannot cause path traversal.
  */
 public final class NioLogDirectory implements LogDirectory {
   private static final String LOCK_FILE = ".lock";
@@ -84,11 +84,11 @@ public final class NioLogDirectory implements LogDirectory {
   }
 
   /**
-   * Opens a data directory, formatting it if it holds no logs or does not exist.
+   * Opens a log directory, and formats it if it is new and has no logs. Creates the directory if it does not exist.
    *
-   * @param newDirectoryId the id it gets if it is formatted now
-   * @throws ForeignDirectoryException if another process uses it, or it belongs to another cluster or broker, or holds
-   *     logs but no readable metadata
+   * @param newDirectoryId the id to assign if this call formats the directory
+   * @throws ForeignDirectoryException if another process uses the directory, if it belongs to another cluster or
+   *     broker, or if it contains logs but no readable metadata
    */
   public static NioLogDirectory open(Path root, String clusterId, int brokerId, UUID newDirectoryId)
       throws IOException {
@@ -123,7 +123,8 @@ public final class NioLogDirectory implements LogDirectory {
   }
 
   /**
-   * The cluster a formatted data directory belongs to, or null if it is not formatted, or cannot say. Takes no lock.
+   * Returns the cluster id of a log directory, or null if the directory is not formatted or its metadata is corrupt.
+   * Does not lock the directory.
    */
   public static @Nullable String clusterIdOf(Path root) throws IOException {
     Map<String, String> stored = ChecksummedText.decodeValues(new Checkpoints(root).readCheckpoint(DIRECTORY_METADATA));
@@ -146,11 +147,14 @@ public final class NioLogDirectory implements LogDirectory {
     return channel;
   }
 
-  /** Logs without an identity are not ours to take over or to write beside. */
+  /**
+   * Rejects a directory that has corrupt metadata or logs of unknown origin. The broker must neither adopt such logs
+   * nor add its own next to them.
+   */
   private static void requireNoLogs(Path root, boolean metadataDamaged) throws IOException {
     if (metadataDamaged || !directories(root).isEmpty()) {
       throw new ForeignDirectoryException("data directory " + root + " is not new, but its " + DIRECTORY_METADATA
-          + " is missing or damaged");
+          + " is missing or corrupt");
     }
   }
 
@@ -203,7 +207,7 @@ public final class NioLogDirectory implements LogDirectory {
     return new Scan(partitions, setAside);
   }
 
-  /** Directories of replicas, finished or not, ordered by name. Whatever else lies here is left alone. */
+  /** Returns the replica directories, including unfinished ones, ordered by name. Other entries are ignored. */
   private static List<Path> directories(Path root) throws IOException {
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(root, Files::isDirectory)) {
@@ -235,7 +239,7 @@ public final class NioLogDirectory implements LogDirectory {
     for (NewPartition one : partitions) {
       Path path = pathOf(one.metadata().id());
       if (Files.exists(path)) {
-        throw new IOException(path + " exists already");
+        throw new IOException(path + " already exists");
       }
       Map<String, byte[]> files = new TreeMap<>(one.checkpoints());
       files.put(PARTITION_METADATA, content(one.metadata()));
@@ -255,7 +259,7 @@ public final class NioLogDirectory implements LogDirectory {
     }
   }
 
-  /** Gives new directories their final names; durable on return. */
+  /** Renames new directories to their final names. The change is durable on return. */
   private List<PartitionDirectory> publish(List<NewPartition> partitions) throws IOException {
     List<PartitionDirectory> created = new ArrayList<>();
     for (NewPartition one : partitions) {
@@ -303,14 +307,14 @@ public final class NioLogDirectory implements LogDirectory {
     moveAway(pathOf(id), STRAY_SUFFIX);
   }
 
-  /** Renames durably, and returns the new name. */
+  /** Renames a directory durably, and returns the new name. */
   private String moveAway(Path path, String suffix) throws IOException {
     Path target = rename(path, suffix);
     checkpoints.force();
     return name(target);
   }
 
-  /** Renames to the first free name with this suffix. */
+  /** Renames a directory to the first unused numbered name with the given suffix. */
   private Path rename(Path path, String suffix) throws IOException {
     int number = 0;
     Path target = root.resolve(name(path) + "." + number + suffix);
@@ -360,7 +364,7 @@ public final class NioLogDirectory implements LogDirectory {
   public void setJournalRequired(boolean required) throws IOException {
     SequencedMap<String, String> values = directoryMetadata();
     values.computeIfPresent(BROKER_ID, (_, id) -> id.replace(JOURNAL_MARK, "") + (required ? JOURNAL_MARK : ""));
-    if (required) { // the logs can do without a journal
+    if (required) { // an optional write, because the logs also work without a journal
       checkpoints.writeOptionalCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(values));
     } else {
       checkpoints.writeCheckpoint(DIRECTORY_METADATA, ChecksummedText.encode(values));
@@ -377,10 +381,13 @@ public final class NioLogDirectory implements LogDirectory {
 
   @Override
   public boolean hasJournal(String name) {
-    return !Files.notExists(root.resolve(name)); // in doubt it is opened, which says what is wrong
+    return !Files.notExists(root.resolve(name)); // if existence is unknown, opening the file reports the error
   }
 
-  /** Acknowledgements wait for it, so it waits for no file descriptor. */
+  /**
+   * Opens a journal file. Acknowledgments depend on this call, so it fails rather than waits when no file descriptor is
+   * available.
+   */
   @Override
   public JournalFile openJournal(String name) throws IOException {
     NioSegmentFile file = null;

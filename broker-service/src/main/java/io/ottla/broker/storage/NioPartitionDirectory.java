@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One replica's directory. */
+/** A {@link PartitionDirectory} on the file system. */
 final class NioPartitionDirectory implements PartitionDirectory {
   private final Path path;
   private final PartitionMetadata metadata;

@@ -16,13 +16,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment or journal file over a channel that is opened on demand. {@link OpenFiles} can close the channel of an idle
- * file at any time.
+ * A segment or journal file, backed by a channel that is opened on demand. {@link OpenFiles} can close the channel of
+ * an idle file at any time.
  *
- * <p>A channel also closes itself for all threads when one thread inside it is interrupted. Reads, writes and
+ * <p>A channel also closes for all threads when one thread is interrupted during I/O on it. Reads, writes and
  * truncations specify their position, so they are retried on a new channel, and the thread's interrupt status is
- * restored afterwards. A flush that is cut off has failed. Without memory or a
- * descriptor, a read or truncation waits, an append is rejected, and a flush fails.
+ * restored afterwards. An interrupted flush counts as failed. If the process is out of memory or file descriptors, a
+ * read or truncation waits, an append is rejected, and a flush fails.
  */
 final class NioSegmentFile implements SegmentFile, JournalFile {
   private interface Operation {
@@ -30,8 +30,8 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   /**
-   * The JDK copies what passes between the heap and a file through a buffer of that size outside the heap, and keeps it
-   * for the thread.
+   * The maximum size of one read or write. The JDK copies heap data through a direct buffer of the size of the
+   * transfer, and caches that buffer per thread.
    */
   private static final int PIECE_BYTES = 128 * 1024;
 
@@ -40,16 +40,19 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private volatile Path path;
   /** Guards changes of the path, the channel, {@link #users} and {@link #closed}. */
   private final Object stateLock = new Object();
-  /** Null while the file is evicted. */
+  /** The open channel, or null while the file is evicted. */
   private @Nullable FileChannel channel;
   private volatile int users;
   private volatile boolean recentlyUsed = true;
   private volatile boolean closed;
   private volatile long size;
-  /** Whether a write or truncation has ended since the last flush began. */
+  /** Whether a write or truncation has completed since the last flush started. */
   private volatile boolean dirty;
   private volatile boolean cutSinceForce;
-  /** Linux tells only one of several threads that force a file that writing has failed, and none that comes later. */
+  /**
+   * Serializes flushes. Linux reports a write-back error to only one of several threads that flush a file, and not to
+   * later flushes.
+   */
   private final ReentrantLock forcing = new ReentrantLock();
   private @Nullable IOException forceFailure;
 
@@ -131,7 +134,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   @Override
   public void truncate(long newSize) throws IOException {
     if (newSize > size) {
-      throw new IllegalArgumentException("cannot cut " + path + " of " + size + " bytes to " + newSize);
+      throw new IllegalArgumentException("cannot truncate " + path + " of " + size + " bytes to " + newSize);
     }
     cutSinceForce = true;
     insist(changing(target -> target.truncate(newSize).size()));
@@ -143,7 +146,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     forcing.lock();
     try {
       if (forceFailure != null) {
-        throw new IOException("an earlier force of " + path + " has failed", forceFailure);
+        throw new IOException("an earlier flush of " + path + " has failed", forceFailure);
       }
       forceAlone();
     } catch (ClosedChannelException e) {
@@ -157,11 +160,12 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   private void forceAlone() throws IOException {
-    // A file that only grew needs its data and length; one that was cut needs all of its metadata too.
+    // After appends only, flushing the data and the length is enough. After a truncation, all metadata must be flushed
+    // too.
     boolean metadata = cutSinceForce;
     cutSinceForce = false;
     dirty = false;
-    // A pending interrupt would cut the flush off before it begins.
+    // Clear a pending interrupt, which would abort the flush before it starts.
     boolean interrupted = Thread.interrupted();
     try {
       run(target -> flush(target, metadata));
@@ -173,9 +177,9 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   }
 
   /**
-   * If the channel is closed during a flush, the JDK throws {@link AsynchronousCloseException} instead of the error
-   * that the flush returned. Linux does not report that error again to a new descriptor, so a retry could succeed
-   * although the data is lost.
+   * Flushes the channel, and treats a concurrent close by an interrupt as a failure. In that case, the JDK throws
+   * {@link AsynchronousCloseException} instead of the error that fsync returned. Linux does not report that error again
+   * to a new descriptor, so a retry could succeed although the data is lost.
    */
   private long flush(FileChannel target, boolean metadata) throws IOException {
     try {
@@ -260,7 +264,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  // ---- use of the channel
+  // ---- channel access
 
   private Operation changing(Operation change) {
     return target -> {
@@ -276,7 +280,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     return reserve.insist(() -> run(operation));
   }
 
-  /** Retries the operation if an interrupt closes the channel. */
+  /** Runs the operation, and retries it if an interrupt closes the channel. */
   private long run(Operation operation) throws IOException {
     boolean interrupted = false;
     try {
@@ -326,7 +330,9 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  /** If the process is out of descriptors, takes one from another idle file. */
+  /**
+   * Reopens and acquires the channel. If the process is out of file descriptors, evicts another idle file and retries.
+   */
   private FileChannel acquire() throws IOException {
     while (true) {
       try {
@@ -339,7 +345,10 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     }
   }
 
-  /** Does not create the file: if it has vanished, an empty file in its place would hide the loss. */
+  /**
+   * Reopens the channel without creating the file. If the file has disappeared, an empty replacement would hide the
+   * data loss.
+   */
   private FileChannel reopen() throws IOException {
     synchronized (stateLock) {
       FileChannel current = acquireIfOpen();

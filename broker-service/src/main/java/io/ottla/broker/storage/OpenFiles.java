@@ -12,11 +12,14 @@ import org.jspecify.annotations.Nullable;
  * the limit briefly. Thread-safe.
  */
 class OpenFiles {
-  /** A victim can come into use between its selection and its eviction. */
+  /**
+   * The maximum number of eviction attempts. An attempt fails if its victim comes into use between selection and
+   * eviction.
+   */
   private static final int ATTEMPTS = 8;
 
   private final int limit;
-  /** In the order of the clock hand. Guarded by this. */
+  /** The open files, in the order in which the clock hand visits them. Guarded by {@code this}. */
   private final LinkedHashSet<NioSegmentFile> open = new LinkedHashSet<>();
 
   OpenFiles(int limit) {
@@ -35,7 +38,7 @@ class OpenFiles {
     return open.size();
   }
 
-  /** Evicts files until one more can be opened within the limit. The caller holds no lock of a file. */
+  /** Evicts files until one more can be opened within the limit. The caller must not hold the lock of any file. */
   void makeRoom() {
     boolean evicted = true;
     while (evicted && count() >= limit) {
@@ -58,8 +61,8 @@ class OpenFiles {
   }
 
   /**
-   * The first sweep clears the marks of recent use, the second finds any flushed file, and the third accepts a file
-   * that needs a flush.
+   * Selects an idle file to evict, or returns null if there is none. The first sweep clears the recently-used flags,
+   * the second accepts any file without unflushed writes, and the third also accepts a file that needs a flush.
    */
   private synchronized @Nullable NioSegmentFile nextVictim() {
     int size = open.size();

@@ -5,15 +5,19 @@ import io.ottla.common.disk.DiskTrouble;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Tells what a disk refuses for the moment from what it fails to do. Stateless. */
+/**
+ * Distinguishes transient I/O errors, caused by a lack of disk space, file descriptors or memory, from disk failures.
+ * This class is stateless.
+ */
 final class Refusal {
   private Refusal() {
   }
 
   /**
-   * What is to be thrown for a failure that had no effect: the failure itself if the disk is to blame.
+   * Returns the exception to throw for a failed operation that had no effect: a {@link StorageFullException} for a
+   * transient error, or {@code failure} itself for a disk failure.
    *
-   * @param what what could not be done; begins the message
+   * @param what a description of the operation, for the message
    * @param place a file or directory on the same device
    */
   static IOException or(IOException failure, String what, Path place) {
@@ -21,9 +25,9 @@ final class Refusal {
       return failure;
     }
     return switch (DiskTrouble.of(failure, place)) {
-      case NO_ROOM -> new StorageFullException(what + " finds no room", failure);
+      case NO_ROOM -> new StorageFullException("no disk space for " + what, failure);
       case NO_RESOURCES -> new StorageFullException(
-          what + " finds no file descriptor or memory (" + failure.getMessage() + "; ulimit -n)", failure);
+          "no file descriptor or memory for " + what + " (" + failure.getMessage() + "; check ulimit -n)", failure);
       case BROKEN -> failure;
     };
   }

@@ -13,10 +13,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Room on the device that appends cannot take: a file that is deleted when a required checkpoint finds no space.
- * Retention, truncation and a clean shutdown then still work after another process has filled the disk. It is made
- * again when there is room for much more. The file is kept open, so that there is a file descriptor for the same things
- * when all others are in use. Safe for concurrent use.
+ * A ballast file that reserves disk space which appends cannot use. The file is deleted when a required checkpoint
+ * finds the disk full, so that retention, truncation and a clean shutdown still work after another process has filled
+ * the disk. It is re-created when much more space than its size is free. The file is also kept open, to reserve a file
+ * descriptor for the same operations. This class is thread-safe.
  */
 final class Reserve {
   static final String FILE = ".reserve";
@@ -33,15 +33,15 @@ final class Reserve {
     this.file = directory.resolve(FILE);
   }
 
-  /** Something that has no effect when it fails for want of a file descriptor or memory. */
+  /** An operation that has no effect if it fails for lack of a file descriptor or memory. */
   @FunctionalInterface
   interface Attempt<T> {
     T run() throws IOException;
   }
 
   /**
-   * Does what cannot be put off as soon as there is a file descriptor and memory for it, if need be the descriptor that
-   * is kept here.
+   * Runs an operation that cannot be deferred, and retries it until a file descriptor and memory are available.
+   * Releases the reserved descriptor if necessary.
    */
   <T> T insist(Attempt<T> attempt) throws IOException {
     while (true) {
@@ -67,7 +67,7 @@ final class Reserve {
     return kept != null;
   }
 
-  /** Makes the file if it is not there and there is room enough, and opens it if there is a descriptor. */
+  /** Creates the file if it is missing and enough space is free, and opens it if a file descriptor is available. */
   synchronized void fill() throws IOException {
     if (!Files.exists(file) && directory.toFile().getUsableSpace() >= WANTED_ROOM_BYTES) {
       write();
@@ -83,7 +83,7 @@ final class Reserve {
 
   private void write() throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      // Zeros would take no room where the file system compresses.
+      // Write random bytes, because zeros would take no space on a compressing file system.
       byte[] content = new byte[BYTES];
       ThreadLocalRandom.current().nextBytes(content);
       ByteBuffer bytes = ByteBuffer.wrap(content);
@@ -103,20 +103,23 @@ final class Reserve {
     }
   }
 
-  /** Gives the room up; says whether there was any, so that it is worth while to try again what failed. */
+  /**
+   * Deletes the file to free its space, so that the caller can retry the write that failed. Throws if there is no
+   * reserve to release.
+   */
   synchronized void release(IOException cause) throws StorageFullException {
     try {
-      releaseDescriptor(); // an open file keeps its room
+      releaseDescriptor(); // a deleted file keeps its space while it is open
       if (Files.deleteIfExists(file)) {
         return;
       }
     } catch (IOException e) {
       cause.addSuppressed(e);
     }
-    throw new StorageFullException("no room, and no reserve left", cause);
+    throw new StorageFullException("the disk is full, and the reserved space is already used up", cause);
   }
 
-  /** Lets go of the descriptor. */
+  /** Closes the reserved file descriptor. */
   void close() throws IOException {
     releaseDescriptor();
   }

@@ -1,5 +1,6 @@
 /**
- * Real files behind the storage ports: the layout of a data directory, and every force it takes to survive a power cut.
+ * The file system implementation of the storage ports: the layout of a log directory, and the flushes that make it
+ * survive a power failure.
  */
 @NullMarked
 package io.ottla.broker.storage;

@@ -28,10 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One cleaning of a log: first the newest offset of every key is noted, from where the last cleaning ended as far as
- * memory allows; then groups of segments are written anew without what a newer record makes superfluous, each to be
- * swapped in. Reads sealed segments only, so that only {@link #swap} and {@link #finish} need a turn among the log's
- * changes. One thread, one cleaning of a log at a time.
+ * One compaction pass over a log. It first builds an offset map with the newest offset of each key, starting at the
+ * first dirty offset and continuing as far as memory allows. It then rewrites groups of segments without the superseded
+ * records, and the caller swaps in each group.
+ *
+ * <p>The pass reads only sealed segments, so only {@link #swap} and {@link #finish} must be serialized with the other
+ * changes to the log. An instance is used by one thread, and a log has at most one pass at a time.
  */
 public final class Cleaning {
   private static final Logger LOG = LoggerFactory.getLogger(Cleaning.class);
@@ -63,8 +65,9 @@ public final class Cleaning {
   }
 
   /**
-   * What part of what can be cleaned now was not cleaned before; -1 if the log is not to be cleaned, or that part is
-   * too small.
+   * Returns the dirty ratio, which is the fraction of the cleanable log that has not been compacted yet, if compaction
+   * is due. Returns 1 if only the maximum compaction lag makes it due, and -1 if it is not due or the log is not
+   * compacted.
    */
   public static double dueRatio(PartitionLog log, long highWatermark, long nowMs) {
     Compaction compaction = log.config().compaction();
@@ -78,13 +81,13 @@ public final class Cleaning {
   }
 
   private static int overdue(PartitionLog log, Compaction compaction, long highWatermark, long nowMs) {
-    return log.segments().reading("cannot look for records to be cleaned",
+    return log.segments().reading("cannot check for records that are overdue for compaction",
         view -> CleaningScope.overdue(view, compaction, log.cleaned().offset(), highWatermark, nowMs));
   }
 
   /**
-   * Rolls the active segment if a record in it must be cleaned by now: only sealed ones can be. One of the changes of a
-   * log.
+   * Rolls the active segment if it contains a record that has exceeded the maximum compaction lag, because only sealed
+   * segments can be compacted. The caller must serialize this call with the other changes to the log.
    */
   public static void rollIfOverdue(PartitionLog log, long highWatermark, long nowMs) {
     log.segments().checkUsable();
@@ -96,10 +99,11 @@ public final class Cleaning {
   }
 
   /**
-   * Begins a cleaning.
+   * Starts a compaction pass and builds its offset map.
    *
-   * @param now what time it is: by the earliest, tombstones go; by the latest, they are kept
-   * @return empty if there is nothing to clean, or the pace asked to stop
+   * @param now the bounds of the current time; the earliest time decides which tombstones are removed, and the latest
+   *     time sets new delete horizons
+   * @return the pass, or empty if there is nothing to compact or the throttler aborted the pass
    */
   public static Optional<Cleaning> begin(PartitionLog log, long highWatermark, TimeInterval now,
       CleaningLimits limits) {
@@ -114,7 +118,10 @@ public final class Cleaning {
     return cleaning.work(cleaning::readKeys).filter(done -> done).map(done -> cleaning);
   }
 
-  /** Every record below it has been weighed when all groups are swapped in: where the next cleaning begins. */
+  /**
+   * Returns the offset at which the next pass starts. Once all groups are swapped in, the log is compacted below this
+   * offset.
+   */
   public long endOffset() {
     return endOffset;
   }
@@ -123,19 +130,22 @@ public final class Cleaning {
     return next < end;
   }
 
-  /** Writes the next group of segments anew; empty if the pace asked to stop, or the log was cut meanwhile. */
+  /**
+   * Rewrites the next group of segments. Returns empty if the throttler aborted the pass or the log was truncated
+   * concurrently.
+   */
   public Optional<CleanedGroup> next() {
     return work(this::cleanNext);
   }
 
-  /** Something that reads and writes segments outside the log's turns. */
+  /** A step that reads and writes segments concurrently with other changes to the log. */
   private interface Work<T extends @Nullable Object> {
     T run() throws IOException;
   }
 
   /**
-   * A cleaning works with segments, not with a view: it ends when the log was cut or reset under it, and goes on
-   * otherwise.
+   * Runs a step and translates its exceptions. A pass depends on its segments rather than on the current view, so it
+   * ends with an empty result if the log is truncated or reset, and continues through other changes.
    */
   private <T> Optional<T> work(Work<@Nullable T> work) {
     log.segments().checkUsable();
@@ -145,18 +155,18 @@ public final class Cleaning {
       throw log.segments().full(e);
     } catch (ClosedChannelException e) {
       log.segments().checkUsable();
-      LOG.debug("log={} was changed under its cleaning", log.id(), e);
+      LOG.debug("log={} was modified during compaction", log.id(), e);
       return Optional.empty();
     } catch (IOException | MalformedBatchException e) {
-      throw log.segments().failed("cannot clean", e);
+      throw log.segments().failed("cannot compact the log", e);
     }
   }
 
   /**
-   * Puts a cleaned group in the place of its segments, durable on return. Readers in those go on. One of the changes of
-   * a log.
+   * Replaces a group of segments with its compacted segment, durably on return. Reads in progress in the old segments
+   * continue. The caller must serialize this call with the other changes to the log.
    *
-   * @return false if the segments are not the log's any more; the group's files are removed then
+   * @return false if the old segments are no longer part of the log, in which case the compacted segment is deleted
    */
   public boolean swap(CleanedGroup group) {
     log.segments().checkUsable();
@@ -167,26 +177,29 @@ public final class Cleaning {
       }
       return swapped;
     } catch (IOException e) {
-      throw log.segments().failed("cannot swap cleaned segments in", e);
+      throw log.segments().failed("cannot swap in the compacted segment", e);
     }
   }
 
-  /** All groups are swapped in: the next cleaning begins where this one ended. One of the changes of a log. */
+  /**
+   * Advances the cleaner checkpoint to the end of this pass, after all groups have been swapped in. The caller must
+   * serialize this call with the other changes to the log.
+   */
   public void finish() {
     log.segments().checkUsable();
     if (scope.view().generation() != log.segments().view().generation()) {
-      return; // the log was cut: some of what this covered may have been written since
+      return; // The log was truncated, so the range of this pass may now contain new, uncompacted records.
     }
     try {
       log.cleaned().moveTo(endOffset);
     } catch (StorageFullException e) {
       throw log.segments().full(e);
     } catch (IOException e) {
-      throw log.segments().failed("cannot note how far the log is clean", e);
+      throw log.segments().failed("cannot write the cleaner checkpoint", e);
     }
   }
 
-  /** Reads the keys. False if the pace asked to stop. */
+  /** Builds the offset map from the dirty segments. Returns false if the throttler aborted the pass. */
   private boolean readKeys() throws IOException {
     int i = 0;
     for (; i < scope.endIndex(); i++) {
@@ -211,7 +224,10 @@ public final class Cleaning {
     return true;
   }
 
-  /** What was cleaned before has nothing to say about keys; headers are enough. */
+  /**
+   * Records the last batch of each producer in a segment that is already compacted. The keys of such a segment are not
+   * needed, so only the batch headers are read.
+   */
   private void noteProducers(Segment segment) throws IOException {
     BatchWalk walk = new BatchWalk(segment.file(), 0, segment.size());
     while (walk.next()) {
@@ -241,7 +257,10 @@ public final class Cleaning {
     }
   }
 
-  /** Null if the pace asked to stop. What was begun is removed after an exception. */
+  /**
+   * Rewrites the next group of segments, or returns null if the throttler aborted the pass. Deletes the partial output
+   * after an abort or an exception.
+   */
   private @Nullable CleanedGroup cleanNext() throws IOException {
     List<Segment> old = group();
     Segment fresh = Segment.create(log.segments().directory(), old.getFirst().baseOffset(),
@@ -274,7 +293,10 @@ public final class Cleaning {
     return true;
   }
 
-  /** Segments that fit into one as they are, so certainly when they are smaller. */
+  /**
+   * Returns the next run of segments whose total size fits into one segment, so that the compacted output is certain to
+   * fit.
+   */
   private List<Segment> group() {
     List<Segment> group = new ArrayList<>();
     long bytes = 0;
@@ -292,26 +314,26 @@ public final class Cleaning {
   }
 
   /**
-   * What a cleaning may use.
+   * The resource limits of a compaction pass.
    *
-   * @param keyMemoryBytes memory for keys and their newest offsets; with more keys a cleaning covers less of the log,
-   *     and the next one the rest
-   * @param pace told of work done
+   * @param keyMemoryBytes the memory for the offset map; if the keys do not fit, the pass covers less of the log and
+   *     the next pass continues from there
+   * @param pace the throttler to which the pass reports its I/O
    */
   public record CleaningLimits(long keyMemoryBytes, Pace pace) {
-    /** Slows a cleaning down, or ends it. */
+    /** Throttles or aborts a compaction pass. */
     @FunctionalInterface
     public interface Pace {
       /**
-       * Called after some bytes were read or written; may wait.
+       * Called after the pass has read or written the given number of bytes. May block to limit the I/O rate.
        *
-       * @return false to give the cleaning up
+       * @return false to abort the pass
        */
       boolean took(long bytes);
     }
   }
 
-  /** Reads the batches of a sealed segment one after another, every checksum verified. One thread. */
+  /** Iterates over the batches of a sealed segment and verifies every checksum. This class is not thread-safe. */
   static final class SegmentBatches {
     private final Segment segment;
     private final BatchWalk walk;
@@ -322,7 +344,7 @@ public final class Cleaning {
       this.walk = new BatchWalk(segment.file(), 0, segment.size());
     }
 
-    /** The next batch, valid until the one after it is asked for; null at the end. */
+    /** Returns the next batch, which is valid until the next call, or null at the end of the segment. */
     @Nullable
     RecordBatch next() throws IOException {
       if (!walk.next()) {

@@ -7,12 +7,12 @@ import io.ottla.broker.log.segment.Segment;
 import java.io.IOException;
 
 /**
- * What of a log can be cleaned now: the segments from the first to before {@code endIndex}, all of them sealed and
- * wholly below the high watermark.
+ * The cleanable range of a log: the segments before {@code endIndex}, which are all sealed and entirely below the high
+ * watermark.
  *
- * @param firstDirtyOffset records below it were cleaned before
- * @param dirtyBytes bytes from there on
- * @param totalBytes bytes of all of it
+ * @param firstDirtyOffset the offset below which the log has already been compacted
+ * @param dirtyBytes the size of the cleanable segments that contain records at or after that offset
+ * @param totalBytes the size of all cleanable segments
  */
 record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dirtyBytes, long totalBytes) {
   static CleaningScope of(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs) {
@@ -33,8 +33,8 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
   }
 
   /**
-   * The first segment that was never cleaned, if a record in it is too old to wait for others; -1 if there is none that
-   * can be cleaned, or rolled to be cleaned next, as the active one is.
+   * Returns the index of the first dirty segment if its first batch has exceeded the maximum compaction lag. The
+   * segment must be cleanable, or be the active segment, which can be rolled first. Returns -1 otherwise.
    */
   static int overdue(LogView view, Compaction compaction, long firstDirtyOffset, long highWatermark, long nowMs)
       throws IOException {
@@ -58,7 +58,7 @@ record CleaningScope(LogView view, int endIndex, long firstDirtyOffset, long dir
     return old ? i : -1;
   }
 
-  /** How much of it was never cleaned. */
+  /** Returns the fraction of the cleanable bytes that has never been compacted. */
   double dirtyRatio() {
     return totalBytes == 0 ? 0 : (double) dirtyBytes / totalBytes;
   }

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Writes a group of segments anew into one. Where batches go, the range they covered is stated by an empty batch, one
- * per leader epoch, so that batches still follow one another and epochs still start where they did. One use, one
- * thread.
+ * Writes the compacted batches of a group of segments into one new segment. Each run of removed batches is replaced by
+ * one empty placeholder batch (a <i>vacancy</i>) per leader epoch, so that offsets stay contiguous and epochs keep
+ * their start offsets. An instance is used once, by one thread.
  */
 final class GroupWriter {
   private final Segment target;
@@ -49,7 +49,7 @@ final class GroupWriter {
     }
   }
 
-  /** Writes what is pending and makes the segment durable under its present name. */
+  /** Writes the pending placeholder batch, if any, and flushes the segment under its current name. */
   void finish() throws IOException {
     writeVacancy();
     target.completeTimes();

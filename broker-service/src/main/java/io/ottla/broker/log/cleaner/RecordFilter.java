@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what of a batch a cleaning keeps. One thread. */
+/** Decides which records of a batch compaction retains. This class is not thread-safe. */
 final class RecordFilter {
   private final LatestOffsets latest;
   private final Map<Long, Long> lastBatchOfProducer;
@@ -22,7 +22,10 @@ final class RecordFilter {
   private final long endOffset;
   private final TimeInterval now;
 
-  /** Records at or above {@code endOffset} were not weighed and stay. */
+  /**
+   * Creates a filter that retains all records at or above {@code endOffset}, because the offset map does not cover
+   * them.
+   */
   RecordFilter(LatestOffsets latest, Map<Long, Long> lastBatchOfProducer, Compaction compaction,
       ProducerStates producers, long logStartOffset, long endOffset, TimeInterval now) {
     this.latest = latest;
@@ -34,7 +37,10 @@ final class RecordFilter {
     this.now = now;
   }
 
-  /** What becomes of the batch: itself, a smaller one, its header, or null if nothing of it is needed. */
+  /**
+   * Returns the part of the batch to retain: the unchanged batch, a rewritten batch, only the header, or null if the
+   * batch can be removed entirely.
+   */
   @Nullable
   ByteBuffer filter(RecordBatch batch) {
     if (batch.isControl() || batch.nextOffset() > endOffset) {
@@ -50,7 +56,9 @@ final class RecordFilter {
     return unchanged ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon);
   }
 
-  /** Marks the records that stay; true if a tombstone is among them. */
+  /**
+   * Sets the bits of the records to retain in {@code kept}, and returns whether one of those records is a tombstone.
+   */
   private boolean select(RecordBatch batch, BitSet kept) {
     boolean tombstonesMayGo = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs();
     boolean tombstones = false;
@@ -58,7 +66,7 @@ final class RecordFilter {
     for (int i = 0; cursor.next(); i++) {
       byte[] key = cursor.key();
       boolean tombstone = key != null && cursor.valueSize() < 0;
-      // A record without a key was taken before the topic was compacted; nothing can replace it.
+      // A record without a key was accepted before compaction was enabled. No other record can supersede it.
       boolean newest = key == null || latest.get(key) <= cursor.offset();
       if (cursor.offset() >= logStartOffset && newest && !(tombstone && tombstonesMayGo)) {
         kept.set(i);
@@ -74,11 +82,12 @@ final class RecordFilter {
   }
 
   /**
-   * The newest offset of each key in a stretch of a log, as far as memory allows. Keys are held whole: a hash that two
-   * keys share would make the older one's record disappear. One thread.
+   * The offset map of a compaction pass: the newest offset of each key in a range of the log, up to a memory limit. It
+   * stores full keys rather than hashes, because a hash collision would delete the record of the older key. This class
+   * is not thread-safe.
    */
   static final class LatestOffsets {
-    /** Map entry, boxed offset, buffer and array header. */
+    /** The memory overhead per key: the map entry, the boxed offset, the buffer and the array header. */
     private static final int BYTES_PER_KEY = 160;
 
     private final long memoryBytes;
@@ -99,7 +108,7 @@ final class RecordFilter {
       }
     }
 
-    /** The key's newest offset, -1 if it was not seen. */
+    /** Returns the newest offset of the key, or -1 if the key is not in the map. */
     long get(byte[] key) {
       return offsets.getOrDefault(ByteBuffer.wrap(key), -1L);
     }

@@ -9,27 +9,28 @@ import io.ottla.common.record.MalformedBatchException;
 import java.io.IOException;
 
 /**
- * Which segments have had their time: the oldest ones, wholly below the high watermark, as long as each is too old or
- * too much.
+ * The result of a retention check. The plan deletes the oldest segments for as long as each one is entirely below the
+ * high watermark and exceeds the time limit or the size limit.
  *
- * @param startOffset where the log is to start
- * @param rolled whether that takes the active segment along: all of it is too old, so it is to be rolled
+ * @param startOffset the new log start offset
+ * @param rolled whether all records of the active segment have expired too, so that the segment must be rolled and
+ *     deleted
  */
 public record RetentionPlan(long startOffset, boolean rolled) {
   /**
-   * What retention asks for now. Reads files and changes nothing, so it needs no turn among the changes.
+   * Computes the plan for a log. This only reads files, so it may run concurrently with changes to the log.
    *
-   * @param nowMs a time that has certainly come, to compare with timestamps
+   * @param nowMs a lower bound of the current time, which is compared with record timestamps
    */
   public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs) {
     Retention retention = log.config().retention();
-    return log.segments().reading("cannot look for old segments", view -> of(view, retention, highWatermark, nowMs));
+    return log.segments().reading("cannot check for expired segments", view -> of(view, retention, highWatermark, nowMs));
   }
 
   /**
-   * Carries this plan out, as far as it still holds. One of the changes of a log.
+   * Applies this plan if it is still valid. The caller must serialize this call with the other changes to the log.
    *
-   * @return the log start offset now
+   * @return the resulting log start offset
    */
   public long apply(PartitionLog log, long highWatermark) {
     log.segments().checkUsable();
@@ -37,7 +38,7 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     if (!still || startOffset <= log.logStartOffset()) {
       return log.logStartOffset();
     }
-    // The checkpoint comes first: on a full disk it releases the reserved space that the roll needs too.
+    // Write the checkpoint first. On a full disk, that write releases the reserved space, which the roll also needs.
     long start = log.raiseLogStart(startOffset, highWatermark);
     if (rolled) {
       log.dropDeletedRecords();
@@ -45,7 +46,10 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     return start;
   }
 
-  /** What the time index calls old would be gone for good, so the batches are asked as well. */
+  /**
+   * Computes the plan for a view. Deletion is permanent, so a segment that has expired according to its time index is
+   * also checked against its batch headers.
+   */
   private static RetentionPlan of(LogView view, Retention retention, long highWatermark, long nowMs)
       throws IOException {
     Segment[] segments = view.segments();
@@ -71,7 +75,7 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     }
     BatchWalk walk = new BatchWalk(segment.file(), 0, size);
     while (walk.next()) {
-      // A record without a time does not age; a batch that a cleaner emptied holds nothing back.
+      // Records without a timestamp never expire. A batch that compaction has emptied does not prevent deletion.
       boolean young = walk.maxTimestamp() == Segment.NO_TIMESTAMP
           ? walk.count() > 0
           : nowMs - walk.maxTimestamp() <= retention.maxAgeMs();

@@ -1,4 +1,4 @@
-/** Compaction and retention: which records a log drops, and how segments are rewritten. */
+/** Log compaction and retention: selects the records that a log deletes, and rewrites segments. */
 @NullMarked
 package io.ottla.broker.log.cleaner;
 

@@ -9,33 +9,36 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A redo record of the {@link Journal}: a copy of batches and their place in a segment.
+ * A redo record of the {@link Journal}: a copy of one or more batches, and their position in a segment.
  *
- * @param round orders the entries of the two files
- * @param incarnation of the replica
- * @param segment base offset of the segment
- * @param position of the first batch in the segment
- * @param nextOffset after the last batch
- * @param salt the random number of this round, which tells the entry from the bytes that earlier rounds left in the
+ * @param round the round number, which orders the entries of the two journal files
+ * @param incarnation the incarnation id of the replica
+ * @param segment the base offset of the segment
+ * @param position the byte position of the first batch in the segment
+ * @param nextOffset the offset after the last batch
+ * @param salt the random number of this round, which distinguishes the entry from bytes that earlier rounds left in the
  *     file; 0 in format 1
- * @param flushedBytes how much of the file was flushed before this entry was written; 0 in format 1
+ * @param flushedBytes the number of bytes of the file that were flushed before this entry was written; 0 in format 1
  */
 public record JournalEntry(long round, UUID incarnation, long segment, int position, long nextOffset, long salt,
     int flushedBytes, ByteBuffer batches) {
   public static final int HEADER_BYTES = 64;
-  /** Format 1 has no salt and no flushed size. */
+  /** The header size in format 1, which lacks the salt and the flushed size. */
   static final int FORMAT_1_HEADER_BYTES = 52;
   static final int SALT_POSITION = FORMAT_1_HEADER_BYTES;
-  /** To force more than this takes about as long as to write it, so a copy would save nothing. */
+  /**
+   * The maximum size of an entry's batches. For more data, a flush takes about as long as the write, so copying it to
+   * the journal would save nothing.
+   */
   public static final int MAX_BATCH_BYTES = 64 * 1024;
   private static final int CRC_BYTES = Integer.BYTES;
 
-  /** The size in the current format. */
+  /** Returns the size of this entry in the current format. */
   public int sizeInBytes() {
     return HEADER_BYTES + batches.remaining();
   }
 
-  /** Writes it at the buffer's position. */
+  /** Serializes this entry at the buffer's position. */
   public void writeTo(ByteBuffer out) {
     int start = out.position();
     out.putInt(0).putInt(batches.remaining()).putLong(round).putLong(incarnation.getMostSignificantBits())

@@ -11,21 +11,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the two files of a {@link Journal}, created before the first entry is written. Each round writes it from its
- * beginning, over the round before: a force that changes no file's length costs a disk about half as much. One thread
- * at a time changes it; any may force it.
+ * One of the two files of a {@link Journal}, created before the first entry is written. Each round overwrites the file
+ * from the beginning, because an fsync that does not change the file's length costs about half as much. One thread at a
+ * time may modify the file; any thread may flush it.
  */
 public final class JournalHalf {
   private final LogDirectory directory;
   private final String name;
-  /** Fair, so that a thread whose write another has forced does not wait for the next force too. */
+  /**
+   * Serializes flushes. The lock is fair, so that a thread whose write was covered by another thread's flush does not
+   * also wait for the next flush.
+   */
   private final ReentrantLock forcing = new ReentrantLock(true);
   private volatile @Nullable JournalFile file;
   private volatile int size = JournalHeader.BYTES;
   private volatile int flushedBytes;
   private volatile long salt;
   private volatile long writes;
-  /** Under {@link #forcing}, as the next. */
+  /** The number of writes that are durable. This field and {@link #failure} are guarded by {@link #forcing}. */
   private long forcedWrites;
   private @Nullable IOException failure;
 
@@ -52,28 +55,28 @@ public final class JournalHalf {
     return Objects.requireNonNull(file, name);
   }
 
-  /** Bytes of this round's entries. */
+  /** Returns the total size of the current round's entries. */
   public int entryBytes() {
     return size - JournalHeader.BYTES;
   }
 
-  /** The random number that marks this round's entries. */
+  /** Returns the random number that identifies the current round's entries. */
   public long salt() {
     return salt;
   }
 
-  /** The length of the part of the file that is known to be durable in this round. */
+  /** Returns the length of the file's prefix that is known to be durable in the current round. */
   public int flushedBytes() {
     return flushedBytes;
   }
 
-  /** How many writes there have been, for {@link #force}. */
+  /** Returns the number of writes so far, to be passed to {@link #force}. */
   public long writes() {
     return writes;
   }
 
-  /** Adds entries; without room for all, the next ones take their place. */
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time
+  /** Appends entries. If the disk has no space for all of them, the next append overwrites the partial write. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread at a time appends
   public void append(ByteBuffer entries) throws IOException {
     int bytes = entries.remaining();
     opened().write(entries, size);
@@ -81,7 +84,10 @@ public final class JournalHalf {
     writes++;
   }
 
-  /** Returns once so many writes are durable. Threads that come during a force share the next one. */
+  /**
+   * Blocks until the first {@code wanted} writes are durable. Threads that arrive during a flush share the next flush
+   * (group commit).
+   */
   public void force(long wanted) throws IOException {
     forcing.lock();
     try {
@@ -95,7 +101,7 @@ public final class JournalHalf {
 
   private void forceAll() throws IOException {
     if (failure != null) {
-      throw new IOException("an earlier force of " + name + " has failed", failure);
+      throw new IOException("an earlier flush of " + name + " has failed", failure);
     }
     long covered = writes;
     int coveredBytes = size;
@@ -112,12 +118,13 @@ public final class JournalHalf {
     flushedBytes = coveredBytes;
   }
 
-  /** Ends the round: a new salt invalidates all entries, durably on return. */
+  /** Ends the round by writing a new salt, which invalidates all entries. The change is durable on return. */
   public void clear(long nextSalt) throws IOException {
     try {
       writeHeader(nextSalt);
     } catch (StorageFullException e) {
-      // Copy-on-write file systems need space to overwrite. Without any old bytes, the old salt stays safe.
+      // Copy-on-write file systems need free space to overwrite. Truncate instead: without the old entries, the old
+      // salt is safe to reuse.
       opened().truncate(JournalHeader.BYTES);
     }
     size = JournalHeader.BYTES;

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  */
 public final class JournalHeader {
   public static final int BYTES = 20;
-  /** "OTTLAJ02" in ASCII. A reader of format 1 takes it for an invalid entry. */
+  /** "OTTLAJ02" in ASCII. A reader of format 1 treats these bytes as an invalid entry. */
   private static final long MAGIC = 0x4F54544C414A3032L;
   private static final int CRC_POSITION = 16;
 
@@ -26,7 +26,7 @@ public final class JournalHeader {
     return header.putInt((int) crc.getValue()).flip();
   }
 
-  /** Returns the salt, or nothing if the file has no valid header. */
+  /** Returns the salt, or empty if the file has no valid header. */
   public static OptionalLong readSalt(JournalFile file) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(BYTES);
     file.read(header, 0);

@@ -10,11 +10,11 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The valid entries of one journal file. A power cut can lose any page written since the last flush, so a valid entry
- * after an invalid one proves nothing by itself. Invalid bytes are corruption only if a later entry records that they
- * had been flushed; otherwise they are the torn end.
+ * The valid entries of one journal file. A power failure can lose any page written since the last flush, so a valid
+ * entry after an invalid one does not by itself prove corruption. Invalid bytes are corruption only if a later entry
+ * records that they had been flushed; otherwise they are a torn write that ends the file.
  *
- * @param entries in the order of the file, including those after corrupt bytes
+ * @param entries the entries in file order, including those after corrupt bytes
  * @param corruption a description of the first corruption, or null
  */
 public record JournalScan(List<Found> entries, @Nullable String corruption) {
@@ -31,7 +31,7 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
     public ByteBuffer batches() throws IOException {
       JournalEntry entry = JournalEntry.read(file, at, headerBytes);
       if (entry == null) {
-        throw new IOException("the journal's entry at " + at + " cannot be read again");
+        throw new IOException("cannot reread the journal entry at byte " + at);
       }
       return entry.batches();
     }
@@ -92,7 +92,7 @@ public record JournalScan(List<Found> entries, @Nullable String corruption) {
     return new JournalScan(kept, corruption);
   }
 
-  /** Scans a file in format 1, which has no header and cannot tell corruption from a torn end. */
+  /** Scans a file in format 1. That format has no header, and corruption cannot be distinguished from a torn write. */
   public static JournalScan ofFormat1(JournalFile file) throws IOException {
     List<Found> valid = new ArrayList<>();
     long at = 0;

@@ -3,12 +3,18 @@ package io.ottla.broker.log.port;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Small files that are replaced as a whole: a crash leaves the old or the new content, never a mixture. */
+/**
+ * A directory of checkpoints: small files that are replaced atomically, so that a crash leaves either the old or the
+ * new content.
+ */
 public interface CheckpointDirectory {
-  /** The content, or null if there is no such file. */
+  /** Returns the content of the file, or null if the file does not exist. */
   byte @Nullable [] readCheckpoint(String name) throws IOException;
 
-  /** Replaces the file; durable on return (write aside, force, rename, force the directory). */
+  /**
+   * Replaces the file atomically and durably: writes a temporary file, flushes it, renames it, and flushes the
+   * directory.
+   */
   void writeCheckpoint(String name, byte[] content) throws IOException;
 
   /**
@@ -19,6 +25,6 @@ public interface CheckpointDirectory {
     writeCheckpoint(name, content);
   }
 
-  /** Removes the file if it is there; durable on return. */
+  /** Deletes the file if it exists. The deletion is durable on return. */
   void deleteCheckpoint(String name) throws IOException;
 }

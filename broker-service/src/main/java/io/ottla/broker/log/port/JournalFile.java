@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that is written over and over. One thread at a time changes it; another may force it meanwhile. Of what was
- * written since the last force, a power cut leaves any pages.
+ * A journal file, which is repeatedly overwritten in place. One thread at a time may modify it, while another thread
+ * flushes it. After a power failure, any subset of the pages written since the last flush may be on disk.
  */
 public interface JournalFile extends AutoCloseable {
-  /** Fills the buffer from {@code position} as far as the file goes, and returns how many bytes that were. */
+  /** Reads from {@code position} until the buffer is full or the file ends, and returns the number of bytes read. */
   int read(ByteBuffer target, long position) throws IOException;
 
   /**
-   * Writes all remaining bytes at a position that is not beyond the end.
+   * Writes all remaining bytes of {@code source} at {@code position}, which must not be beyond the end of the file.
    *
-   * @throws StorageFullException if there is no room; some whole disk sectors may have been written
+   * @throws StorageFullException if the disk is full; some whole disk sectors may have been written
    */
   void write(ByteBuffer source, long position) throws IOException;
 
-  /** As {@link SegmentFile#truncate}. */
+  /** Truncates the file; see {@link SegmentFile#truncate}. */
   void truncate(long size) throws IOException;
 
-  /** As {@link SegmentFile#force}. */
+  /** Flushes the file to disk; see {@link SegmentFile#force}. */
   void force() throws IOException;
 
   @Override

@@ -7,64 +7,71 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A broker's data directory: one directory per replica, and the checkpoints that concern them all. Safe for concurrent
- * use.
+ * A broker's log directory, which contains one subdirectory per replica and the checkpoints that all replicas share.
+ * Implementations are thread-safe.
  */
 public interface LogDirectory extends CheckpointDirectory, AutoCloseable {
-  /** The random id this directory got when it was formatted. */
+  /** Returns the random id that was assigned to this directory when it was formatted. */
   UUID directoryId();
 
   /** Queries the file system for its current size and free space. */
   DiskSpace space() throws IOException;
 
   /**
-   * The replicas found.
+   * The result of {@link LogDirectory#scan}.
    *
-   * @param partitions those whose metadata is sound
-   * @param setAside names of directories without sound metadata, renamed out of the way and kept
+   * @param partitions the replica directories with valid metadata
+   * @param setAside the names of directories without valid metadata, which were renamed and kept
    */
   record Scan(List<PartitionDirectory> partitions, List<String> setAside) {}
 
-  /** Looks what is there, and finishes deletions a crash interrupted. Called once, before the other methods. */
+  /**
+   * Lists the replica directories, and completes deletions that a crash interrupted. Called once, before the other
+   * methods.
+   */
   Scan scan() throws IOException;
 
   /**
-   * Makes directories for new replicas, in that order, durable with their content on return. Many cost little more than
-   * one. A crash may leave any of them, each whole; a failure leaves none. Fails if a replica has one already.
+   * Creates directories for new replicas in the given order; they and their content are durable on return. Creating
+   * many costs little more than creating one. A crash may leave any subset of the directories, each of them complete,
+   * whereas an exception leaves none. Fails if a replica already has a directory.
    */
   List<PartitionDirectory> create(List<NewPartition> partitions) throws IOException;
 
   /**
-   * Removes replicas' directories: first all are renamed durably, so that none can be adopted again, then they are
-   * emptied. Files in them are closed before.
+   * Deletes the directories of the given replicas. First renames all of them durably, so that none can be loaded as a
+   * replica again, and then deletes their content. The caller must have closed their files.
    */
   void delete(Collection<TopicIdPartition> ids) throws IOException;
 
-  /** Renames a replica's directory out of the way and keeps it. Files in it are closed before. */
+  /**
+   * Renames a replica's directory so that it is no longer used, and keeps its content. The caller must have closed its
+   * files.
+   */
   void setAside(TopicIdPartition id) throws IOException;
 
-  /** Whether the directory is marked as having a journal that a start must replay. */
+  /** Returns whether the directory has the journal mark, which means that the journal must be replayed at startup. */
   boolean isJournalRequired() throws IOException;
 
   /**
-   * Sets or removes that mark, durable on return. Versions that cannot read the current journal format reject a marked
-   * directory.
+   * Sets or removes the journal mark, durably on return. Versions that cannot read the current journal format reject a
+   * marked directory.
    *
-   * @throws StorageFullException if there is no space; the mark is unchanged
+   * @throws StorageFullException if the disk is full; the mark is unchanged
    */
   void setJournalRequired(boolean required) throws IOException;
 
-  /** Whether there is such a file of the journal. {@link #deleteCheckpoint} removes it. */
+  /** Returns whether the journal file with this name exists. Use {@link #deleteCheckpoint} to delete the file. */
   boolean hasJournal(String name) throws IOException;
 
   /**
-   * Opens a file of the journal. One that is not there is made empty, and its name is durable on return.
+   * Opens a journal file, or creates an empty one if it does not exist. The directory entry is durable on return.
    *
-   * @throws StorageFullException if there is no room or file descriptor for it
+   * @throws StorageFullException if there is no disk space or no file descriptor for the file
    */
   JournalFile openJournal(String name) throws IOException;
 
-  /** Gives up the directory for other processes. */
+  /** Releases the directory, so that other processes can use it. */
   @Override
   void close() throws IOException;
 }

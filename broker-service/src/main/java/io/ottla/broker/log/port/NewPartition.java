@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The directory of a replica that is to be made.
+ * The initial content of a new replica's directory.
  *
- * @param metadata what it says about itself
- * @param files names of the files that it begins with, empty
- * @param checkpoints small files that it begins with, and their content
+ * @param metadata the metadata that identifies the replica
+ * @param files the names of the empty files to create
+ * @param checkpoints the checkpoint files to create, as a map from name to content
  */
 public record NewPartition(PartitionMetadata metadata, List<String> files, Map<String, byte[]> checkpoints) {}

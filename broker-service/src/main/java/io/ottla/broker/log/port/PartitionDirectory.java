@@ -3,20 +3,23 @@ package io.ottla.broker.log.port;
 import java.io.IOException;
 import java.util.List;
 
-/** The directory of one replica's log. Thread rule as for {@link SegmentFile}: one caller changes it at a time. */
+/** The directory of one replica's log. As with {@link SegmentFile}, only one thread at a time may modify it. */
 public interface PartitionDirectory extends CheckpointDirectory {
-  /** What was written when it was created. */
+  /** Returns the metadata that was written when the directory was created. */
   PartitionMetadata metadata();
 
-  /** Names of the files in it, in no order. */
+  /** Returns the names of the directory's files, in no particular order. */
   List<String> list() throws IOException;
 
-  /** Opens a file, creating it if needed. A new file survives a power cut only after {@link #force}. */
+  /**
+   * Opens a file, creating it if necessary. A new file is guaranteed to survive a power failure only after
+   * {@link #force}.
+   */
   SegmentFile open(String name) throws IOException;
 
-  /** Removes a file if it is there. The removal survives a power cut only after {@link #force}. */
+  /** Deletes a file if it exists. The deletion is guaranteed to survive a power failure only after {@link #force}. */
   void delete(String name) throws IOException;
 
-  /** Makes creations and removals of files durable. */
+  /** Flushes the directory (fsync), which makes earlier file creations and deletions durable. */
   void force() throws IOException;
 }

@@ -4,10 +4,10 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.UUID;
 
 /**
- * What a partition's directory says about itself, durable before the first append.
+ * The metadata that identifies a replica's directory. It is durable before the first append.
  *
- * @param id the partition; directories are matched by it and never by the name
- * @param topicName for people only
- * @param replicaIncarnation random id given when this replica's log was created from nothing
+ * @param id the partition; directories are always matched by this id, never by topic name
+ * @param topicName the topic name, for information only
+ * @param replicaIncarnation the random id that was assigned when this replica's log was created
  */
 public record PartitionMetadata(TopicIdPartition id, String topicName, UUID replicaIncarnation) {}

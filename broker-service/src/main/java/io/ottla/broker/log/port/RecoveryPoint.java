@@ -3,10 +3,10 @@ package io.ottla.broker.log.port;
 import java.io.IOException;
 
 /**
- * The durable offset below which a log's end can never be in doubt. It may lag behind what is forced, and must never
- * lead it: a log that ends below it counts as damaged.
+ * The checkpointed offset below which a log is known to be durable. It may lag behind the flushed offset but must never
+ * be ahead of it, because recovery treats a log that ends below its recovery point as corrupt.
  */
 public interface RecoveryPoint {
-  /** Takes it back to at most {@code offset}, durable on return. Called before a truncation. */
+  /** Lowers the recovery point to at most {@code offset}, durably on return. Called before a truncation. */
   void lower(long offset) throws IOException;
 }

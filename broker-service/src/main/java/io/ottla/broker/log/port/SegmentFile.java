@@ -4,46 +4,47 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A file that grows at its end. One thread at a time appends or truncates; any number read and flush
- * meanwhile. A reader asks only for bytes whose append has returned.
+ * An append-only file. One thread at a time may append or truncate, while any number of threads read and flush. Readers
+ * request only bytes whose append has completed.
  *
- * <p>Interrupting a thread must not harm the file for others.
+ * <p>Interrupting one thread must not make the file unusable for other threads.
  */
 public interface SegmentFile extends AutoCloseable {
-  /** The file's name within its directory. */
+  /** Returns the file's name within its directory. */
   String name();
 
   long size() throws IOException;
 
   /**
-   * Writes all remaining bytes at the end.
+   * Appends all remaining bytes of {@code source}.
    *
-   * @throws StorageFullException if there is no room; some bytes may have been written, and the caller truncates them
-   *     away
+   * @throws StorageFullException if the disk is full; the caller must truncate any bytes that were written
    */
   void append(ByteBuffer source) throws IOException;
 
-  /**
-   * Fills the buffer from {@code position} as far as the file goes, and returns how many bytes that were.
-   */
+  /** Reads from {@code position} until the buffer is full or the file ends, and returns the number of bytes read. */
   int read(ByteBuffer target, long position) throws IOException;
 
-  /** Cuts the file to {@code size}, which is not above its size. Durable only after the next {@link #force}. */
+  /**
+   * Truncates the file to {@code size}, which must not exceed its current size. The truncation is durable only after
+   * the next {@link #force}.
+   */
   void truncate(long size) throws IOException;
 
   /**
-   * Makes durable all bytes and cuts that happened before the call. After a failure nothing is known about any of them,
-   * and calling again proves nothing.
+   * Flushes all earlier appends and truncations to disk (fsync). If the flush fails, their durability is unknown, even
+   * if a later flush succeeds.
    */
   void force() throws IOException;
 
   /**
-   * Gives the file another name in its directory, replacing what has that name; all handles go on. After a power cut it
-   * has the old name or the new one, the new one for certain only after a force of the directory.
+   * Renames the file within its directory, replacing any file with the new name. Open handles remain valid. After a
+   * power failure the file has either the old or the new name; the new name is guaranteed only after the directory has
+   * been flushed.
    */
   void renameTo(String newName) throws IOException;
 
-  /** Closes the file. Readers still in it get a {@link java.nio.channels.ClosedChannelException}. */
+  /** Closes the file. Concurrent readers get a {@link java.nio.channels.ClosedChannelException}. */
   @Override
   void close() throws IOException;
 }

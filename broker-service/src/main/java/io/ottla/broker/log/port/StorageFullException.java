@@ -3,13 +3,14 @@ package io.ottla.broker.log.port;
 import java.io.IOException;
 
 /**
- * The device has no room for what should be written, or the process no file descriptor or memory for it. Unlike other
- * I/O errors it leaves what is there intact, says nothing against the disk, and may be over in a moment.
+ * Thrown when a write fails because the disk is full, or because the process is out of file descriptors or memory.
+ * Unlike other I/O errors, this error leaves existing data intact, does not indicate a disk failure, and may be
+ * transient.
  */
 public final class StorageFullException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** For a write that was rejected before it reached the operating system. */
+  /** Creates an exception for a write that was rejected before it reached the operating system. */
   public StorageFullException(String message) {
     super(message);
   }

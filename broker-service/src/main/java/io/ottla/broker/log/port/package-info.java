@@ -1,5 +1,6 @@
 /**
- * What the partition log needs from storage; implemented by real files and by a fake that loses what was not forced.
+ * The storage interfaces that the partition log depends on. They are implemented by real files, and by a fake for tests
+ * that loses unflushed data.
  */
 @NullMarked
 package io.ottla.broker.log.port;

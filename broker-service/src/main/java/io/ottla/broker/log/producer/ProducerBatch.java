@@ -1,14 +1,14 @@
 package io.ottla.broker.log.producer;
 
 /**
- * A batch of a producer as a log remembers it.
+ * The metadata that a log retains for one batch of an idempotent producer.
  *
- * @param firstSequence sequence of its first record
- * @param lastSequence sequence of its last record
- * @param firstOffset offset of its first record
- * @param lastOffset offset of its last record
- * @param timestamp the largest timestamp that any idempotent producer had written when it was appended, its own
- *     included
+ * @param firstSequence the sequence number of the first record
+ * @param lastSequence the sequence number of the last record
+ * @param firstOffset the offset of the first record
+ * @param lastOffset the offset of the last record
+ * @param timestamp the producer clock at the append: the largest timestamp that any idempotent producer had written,
+ *     including this batch
  */
 public record ProducerBatch(int firstSequence, int lastSequence, long firstOffset, long lastOffset, long timestamp) {
   ProducerBatch later(long ms) {

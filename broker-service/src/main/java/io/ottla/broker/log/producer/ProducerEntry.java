@@ -7,13 +7,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a log knows of one producer.
+ * The state of one idempotent producer in a log.
  *
- * @param epoch the newest epoch it has written in
- * @param batches the last batches of that epoch, at least one and at most {@link #REMEMBERED}, oldest first
+ * @param epoch the newest producer epoch in which the producer has written
+ * @param batches the most recent batches of that epoch, oldest first; at least one and at most {@link #REMEMBERED}
  */
 public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
-  /** As many as a producer may have in flight. */
+  /** The number of batches retained per producer, which is the number that a producer may have in flight. */
   public static final int REMEMBERED = 5;
 
   public ProducerEntry {
@@ -24,7 +24,9 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     return batches.getLast();
   }
 
-  /** The remembered batch that this is a repetition of, or null. */
+  /**
+   * Returns the retained batch that has the same epoch and sequence range as {@code header}, or null if there is none.
+   */
   @Nullable
   ProducerBatch duplicate(ProducerHeader header) {
     if (header.epoch() != epoch) {
@@ -38,30 +40,35 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
     return null;
   }
 
-  /** Whether a batch that is no repetition may be appended; throws if not. */
+  /**
+   * Validates the producer epoch and the sequence number of a batch that is not a retained duplicate. Throws if the
+   * batch must not be appended.
+   */
   void check(long producerId, ProducerHeader header) {
     if (header.epoch() < epoch) {
-      throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "producer " + producerId + " has written in epoch "
-          + epoch + " since epoch " + header.epoch());
+      throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "producer " + producerId + " sent epoch " + header.epoch() + ", which is older than its current epoch " + epoch);
     }
     int expected = header.epoch() > epoch ? 0 : Sequence.plus(last().lastSequence(), 1);
     if (header.firstSequence() == expected) {
       return;
     }
     if (header.epoch() == epoch && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
-      throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " wrote sequences "
-          + header.firstSequence() + " to " + header.lastSequence() + " long ago; the last one is "
+      throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " has already written sequences "
+          + header.firstSequence() + " to " + header.lastSequence() + ", and their offsets are no longer known; its last sequence is "
           + last().lastSequence());
     }
-    throw new OttlaException(ErrorCode.OUT_OF_ORDER_SEQUENCE, "producer " + producerId + " sends sequence "
-        + header.firstSequence() + " in epoch " + header.epoch() + " where " + expected + " should be");
+    throw new OttlaException(ErrorCode.OUT_OF_ORDER_SEQUENCE, "producer " + producerId + " sent sequence "
+        + header.firstSequence() + " in epoch " + header.epoch() + ", but the expected sequence is " + expected);
   }
 
   ProducerEntry later(long ms) {
     return new ProducerEntry(epoch, batches.stream().map(batch -> batch.later(ms)).toList());
   }
 
-  /** This entry after another batch of any sequence: what is in the log has happened. */
+  /**
+   * Returns this entry with another batch added. Does not validate the sequence number, because the batch is already in
+   * the log.
+   */
   ProducerEntry with(short newEpoch, ProducerBatch batch) {
     if (newEpoch != epoch) {
       return new ProducerEntry(newEpoch, List.of(batch));

@@ -5,10 +5,12 @@ import io.ottla.common.record.Sequence;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** What a batch's header says about its producer. The offsets mean something only once the batch is stamped. */
+/** The producer fields of a batch header. The offsets are meaningful only after the leader has assigned them. */
 public record ProducerHeader(long producerId, short epoch, int firstSequence, int lastSequence, long firstOffset,
     long lastOffset, long maxTimestamp) {
-  /** Reads the header at {@code at}; null if the batch has no idempotent producer. */
+  /**
+   * Reads the header of the batch at position {@code at}. Returns null if the batch is not from an idempotent producer.
+   */
   public static @Nullable ProducerHeader of(ByteBuffer buffer, int at) {
     long producerId = BatchFormat.producerId(buffer, at);
     if (producerId < 0) {

@@ -13,13 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in which a log notes what it knew of its producers at some offset, so that a start or a deep truncation
- * need not read all batches. They are hints and never forced: one that is torn, damaged, beyond the log's end, or of
- * another history is ignored. Of which history it is says the leader epoch of the record before its offset, since equal
- * offset and epoch mean equal logs up to there. Stateless.
+ * Reads and writes producer snapshots. A snapshot file holds a log's producer state at one offset, so that recovery or
+ * a deep truncation need not read all batches. This class is stateless.
+ *
+ * <p>Snapshots are only an optimization and are never flushed. A snapshot is ignored if it is torn, corrupt, beyond the
+ * log end offset, or from a diverged history of the log. The leader epoch of the record before the snapshot's offset
+ * identifies the history, because two logs with the same epoch at an offset are identical up to that offset.
  */
 public final class ProducerSnapshots {
-  /** The newest ones kept: should the last be unusable, there is another. */
+  /** The number of snapshots to keep, so that an older one is available if the newest is unusable. */
   public static final int KEPT = 3;
   private static final String KIND = "producers";
 
@@ -27,19 +29,19 @@ public final class ProducerSnapshots {
   }
 
   /**
-   * A snapshot.
+   * The producer state of a log at one offset.
    *
-   * @param offset it is of the batches below it
-   * @param epochBefore leader epoch of the record before the offset, -1 if there was none
+   * @param offset the snapshot covers the batches below this offset
+   * @param epochBefore the leader epoch of the record before that offset, or -1 if there was none
    */
   record Snapshot(long offset, int epochBefore, ProducerStates states) {}
 
-  /** Offsets of the snapshots there are, ascending. */
+  /** Returns the offsets of the existing snapshots in increasing order. */
   static long[] offsets(PartitionDirectory directory) throws IOException {
     return SegmentNames.baseOffsets(directory.list(), SegmentNames.PRODUCERS_SUFFIX);
   }
 
-  /** Writes a snapshot, not durably, and removes those it makes superfluous. */
+  /** Writes a snapshot without flushing it, and deletes all but the newest {@link #KEPT} snapshots. */
   static void write(PartitionDirectory directory, Snapshot snapshot) throws IOException {
     try (SegmentFile file = directory.open(SegmentNames.producers(snapshot.offset()))) {
       if (file.size() > 0) {
@@ -70,7 +72,10 @@ public final class ProducerSnapshots {
     return lines;
   }
 
-  /** The snapshot at an offset, or null if it is not whole or has more than {@code maxBytes}. */
+  /**
+   * Returns the snapshot at the given offset, or null if the file is incomplete, corrupt or larger than
+   * {@code maxBytes}.
+   */
   static @Nullable Snapshot read(PartitionDirectory directory, long offset, long maxBytes) throws IOException {
     byte[] content;
     try (SegmentFile file = directory.open(SegmentNames.producers(offset))) {
@@ -106,8 +111,8 @@ public final class ProducerSnapshots {
   }
 
   /**
-   * Removes snapshots beyond an offset; durable on return, so that none of them comes back when the log has grown past
-   * them again.
+   * Deletes the snapshots above the given offset. The deletion is durable on return, so that a stale snapshot cannot
+   * reappear after the log has grown past its offset again.
    */
   static void deleteBeyond(PartitionDirectory directory, long offset) throws IOException {
     boolean any = false;
@@ -122,7 +127,7 @@ public final class ProducerSnapshots {
     }
   }
 
-  /** Removes all snapshots; the caller forces the directory. */
+  /** Deletes all snapshots. The caller must flush the directory. */
   public static void deleteAll(PartitionDirectory directory) throws IOException {
     for (long offset : offsets(directory)) {
       directory.delete(SegmentNames.producers(offset));

@@ -18,34 +18,37 @@ import org.pcollections.HashPMap;
 import org.pcollections.HashTreePMap;
 
 /**
- * What a log knows of its idempotent producers at one offset. It follows from the headers of the batches below that
- * offset and from nothing else, so every replica that has them knows the same, under any leader. Immutable; successive
- * states share what did not change.
+ * The state of a log's idempotent producers at one offset. The state is derived only from the headers of the batches
+ * below that offset, so all replicas with those batches have the same state, regardless of the leader. This class is
+ * immutable; successive states share their unchanged entries.
  *
- * <p>A producer is forgotten when it has been idle for {@link #EXPIRY_MS} by the timestamps in the log: a clock that
- * stands at the largest timestamp written by any idempotent producer so far. It never goes back, so records of the past
- * do not look like an idle producer's. And of a leap only {@link #LEAP_MS} count, or a record from the future, or a
- * leader's clock that jumps, would have all of them forgotten at once.
+ * <p>A producer expires when it has been idle for {@link #EXPIRY_MS} on the <i>producer clock</i>, which is the largest
+ * timestamp that any idempotent producer has written so far. This clock never goes back, so a producer that writes old
+ * timestamps does not appear idle. At most {@link #LEAP_MS} of a forward jump counts toward expiry; otherwise a
+ * timestamp in the future or a jump of the leader's clock would expire all producers at once.
  *
  * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
- * producers they remember. It then cannot tell a retry of an evicted producer from a new batch, and rejects every
- * unknown producer whose id is not above the evicted ones.
+ * producers they retain. A replica cannot distinguish an evicted producer's retry from a new batch, so it rejects every
+ * unknown producer whose id is not above the highest evicted id.
  */
 public final class ProducerStates {
-  /** How long an idle producer is remembered. */
+  /** How long the state of an idle producer is retained. */
   public static final long EXPIRY_MS = TimeUnit.HOURS.toMillis(24);
   /** The value of {@link #highestEvictedId} before the first eviction. */
   static final long NONE_EVICTED = -1;
-  /** A log without idempotent producers. */
+  /** The state of a log without idempotent producers. */
   public static final ProducerStates EMPTY = new ProducerStates(HashTreePMap.empty(), Long.MIN_VALUE, Long.MIN_VALUE,
       NONE_EVICTED);
   private static final long SWEEP_MS = EXPIRY_MS / 24;
-  /** A day has at least 1,440 batches. */
+  /**
+   * The most that one batch can add to the idle time of producers. Expiry after a day therefore takes at least 1,440
+   * batches.
+   */
   public static final long LEAP_MS = 60_000;
 
   private final HashPMap<Long, ProducerEntry> producers;
   private final long clock;
-  /** When those that had expired were last removed. */
+  /** The producer clock at the time when expired producers were last removed. */
   private final long sweptAt;
   private final long highestEvictedId;
 
@@ -56,19 +59,18 @@ public final class ProducerStates {
     this.sweptAt = sweptAt;
   }
 
-  /** States with these entries, at this time of the log's clock. */
+  /** Returns a state with the given entries and producer clock. */
   static ProducerStates of(Map<Long, ProducerEntry> entries, long clock, long highestEvictedId) {
     return new ProducerStates(HashTreePMap.from(entries), clock, clock, highestEvictedId);
   }
 
-  /** The highest id of any producer that was evicted. */
   long highestEvictedId() {
     return highestEvictedId;
   }
 
   /**
-   * These states with at most {@code max} producers. Evicts the least recently active ones, an eighth more than needed
-   * to amortize the sort.
+   * Returns this state with at most {@code max} producers. Evicts the least recently active producers, plus an extra
+   * eighth of {@code max} to amortize the cost of sorting.
    */
   ProducerStates limitedTo(int max) {
     if (producers.size() <= max) {
@@ -82,23 +84,26 @@ public final class ProducerStates {
         highest);
   }
 
-  /** Producers held in memory; among them may be some that have expired. */
+  /** Returns the number of producers in memory, which may include expired producers. */
   public int size() {
     return producers.size();
   }
 
-  /** The log's clock: the largest timestamp of an idempotent producer; {@code Long.MIN_VALUE} before the first. */
+  /**
+   * Returns the producer clock: the largest timestamp written by an idempotent producer, or {@code Long.MIN_VALUE} if
+   * there is none.
+   */
   public long clock() {
     return clock;
   }
 
-  /** What is known of a producer; null if nothing is, or if it has expired. */
+  /** Returns the state of a producer, or null if the producer is unknown or has expired. */
   public @Nullable ProducerEntry entry(long producerId) {
     ProducerEntry entry = producers.get(producerId);
     return entry == null || hasExpired(entry) ? null : entry;
   }
 
-  /** All that have not expired, by id. */
+  /** Returns the producers that have not expired, by producer id. */
   public SortedMap<Long, ProducerEntry> entries() {
     SortedMap<Long, ProducerEntry> alive = new TreeMap<>();
     producers.forEach((id, entry) -> {
@@ -114,8 +119,8 @@ public final class ProducerStates {
   }
 
   /**
-   * The batch in the log that the one at {@code at} repeats; null if it repeats none of the remembered ones. Looks at
-   * the header only, of which there must be all.
+   * Returns the retained batch that the batch at position {@code at} duplicates, or null if there is none. Reads only
+   * the batch header, which must be complete.
    */
   public @Nullable ProducerBatch duplicateOf(ByteBuffer buffer, int at) {
     ProducerHeader header = ProducerHeader.of(buffer, at);
@@ -124,9 +129,10 @@ public final class ProducerStates {
   }
 
   /**
-   * Where the batch of an idempotent producer is in the log already; null if it is not known to repeat anything.
+   * Returns the earlier copy in the log of an idempotent producer's batch, or null if the batch is not a known
+   * duplicate.
    *
-   * @param batches what a producer sent, not checked yet
+   * @param batches the data as received from the producer, not yet validated
    */
   public @Nullable ProducerBatch duplicateOf(ByteBuffer batches) {
     int at = batches.position();
@@ -137,8 +143,8 @@ public final class ProducerStates {
   }
 
   /**
-   * Checks that the sound batches from position to limit, which repeat none that is remembered, may follow what is
-   * known.
+   * Validates the producer epochs and sequence numbers of the batches between the buffer's position and limit. The
+   * batches must be well-formed and must not duplicate a retained batch.
    *
    * @throws OttlaException OUT_OF_ORDER_SEQUENCE, DUPLICATE_SEQUENCE, INVALID_PRODUCER_EPOCH or INVALID_REQUEST
    */
@@ -162,7 +168,7 @@ public final class ProducerStates {
 
   private static void checkForm(ByteBuffer batches, int at, ProducerHeader header) {
     if (header.epoch() < 0 || header.firstSequence() < 0) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "producer " + header.producerId() + " sends epoch "
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "producer " + header.producerId() + " sent epoch "
           + header.epoch() + " and sequence " + header.firstSequence() + "; both must be at least 0");
     }
     if (BatchFormat.sizeInBytes(batches, at) < batches.remaining()) {
@@ -170,7 +176,10 @@ public final class ProducerStates {
     }
   }
 
-  /** These states after the stamped batches from position to limit. */
+  /**
+   * Returns the state after the batches between the buffer's position and limit, whose offsets must already be
+   * assigned.
+   */
   public ProducerStates after(ByteBuffer batches) {
     ProducerStates states = this;
     for (int at = batches.position(); at < batches.limit(); at += BatchFormat.sizeInBytes(batches, at)) {
@@ -179,7 +188,10 @@ public final class ProducerStates {
     return states;
   }
 
-  /** These states after a batch with that header; the same after one of no idempotent producer. */
+  /**
+   * Returns the state after a batch with the given header. A null header, for a non-idempotent batch, leaves the state
+   * unchanged.
+   */
   ProducerStates after(@Nullable ProducerHeader header) {
     if (header == null) {
       return this;
@@ -197,14 +209,17 @@ public final class ProducerStates {
     return new ProducerStates(producers.plus(header.producerId(), next), now, sweptAt, highestEvictedId).swept();
   }
 
-  /** These states on a clock that is ahead by so much: no producer has been idle for longer. */
+  /**
+   * Returns this state with the clock and all batch timestamps shifted forward by {@code ms}, so that idle times do not
+   * change.
+   */
   private ProducerStates later(long ms) {
     Map<Long, ProducerEntry> moved = new HashMap<>();
     producers.forEach((id, entry) -> moved.put(id, entry.later(ms)));
     return new ProducerStates(HashTreePMap.from(moved), clock + ms, sweptAt + ms, highestEvictedId);
   }
 
-  /** Without those that have expired, if it is time to look for them. */
+  /** Returns this state without the expired producers if a sweep is due, and otherwise unchanged. */
   private ProducerStates swept() {
     if (sweptAt != Long.MIN_VALUE && clock - sweptAt < SWEEP_MS) {
       return this;

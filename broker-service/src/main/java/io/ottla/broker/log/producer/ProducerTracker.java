@@ -16,10 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what a log knows of its producers in step with the log: on append, truncation, reset and start. Earlier states
- * stay in memory for the last stretch of the log, where truncations happen, and in snapshot files for starts; from the
- * nearest one on, batch headers are read. Changes on the log's appending thread only; {@link #states} and {@link #trim}
- * on any. The monitor guards the states in memory and is never held during I/O.
+ * Maintains a log's producer state across appends, truncations, resets and restarts, like Kafka's
+ * {@code ProducerStateManager}. It keeps earlier states as in-memory checkpoints for the end of the log, where
+ * truncations happen, and as snapshot files for recovery. It rebuilds the state by reading the batch headers after the
+ * nearest of these.
+ *
+ * <p>Only the log's appending thread may make changes; any thread may call {@link #states} and {@link #trim}. The
+ * monitor guards the in-memory states and is never held during I/O.
  */
 public final class ProducerTracker {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerTracker.class);
@@ -27,7 +30,10 @@ public final class ProducerTracker {
   private static final int CHECKPOINTS = 64;
   /** An upper bound for one producer's line in a snapshot file. */
   private static final int MAX_LINE_BYTES = 512;
-  /** Headers of so many bytes of log are read at most at a start, after any kind of stop. */
+  /**
+   * The number of log bytes between snapshots, which bounds the range whose headers are read after any shutdown or
+   * crash.
+   */
   static final long SNAPSHOT_BYTES = 16L * 1024 * 1024;
 
   private final PartitionDirectory directory;
@@ -46,12 +52,12 @@ public final class ProducerTracker {
     this.states = states;
   }
 
-  /** What is known at the log's end. */
+  /** Returns the producer state at the log end offset. */
   public ProducerStates states() {
     return states;
   }
 
-  /** Finds out what the recovered log knows, from the newest snapshot that is good and the headers behind it. */
+  /** Rebuilds the producer state of a recovered log from the newest valid snapshot and the batch headers after it. */
   public static ProducerTracker recover(PartitionDirectory directory, LogView view, LeaderEpochCache epochs,
       LogBudget budget)
       throws IOException {
@@ -64,7 +70,7 @@ public final class ProducerTracker {
     return tracker;
   }
 
-  /** Batches were appended; {@code next} is what is known after them. */
+  /** Publishes {@code next}, the state after an append, and takes a checkpoint or a snapshot if one is due. */
   public void appended(ProducerStates next, LogView before, LogView after, int bytes) throws IOException {
     publish(next);
     sinceCheckpoint += bytes;
@@ -81,15 +87,15 @@ public final class ProducerTracker {
     states = next.limitedTo(budget.producersPerLog());
   }
 
-  /** Shrinks the state of an idle log to its share, which gets smaller when the broker hosts more logs. */
+  /** Shrinks the state of an idle log to its share of the budget, which decreases as the broker hosts more logs. */
   public synchronized void trim() {
     publish(states);
     trimCheckpoints();
   }
 
   /**
-   * States usually share most of their entries, but a leap of the log's clock copies all of them. Each state therefore
-   * counts in full.
+   * Drops the oldest in-memory checkpoints that exceed the limits. Each checkpoint is counted at its full size:
+   * checkpoints usually share most entries, but a jump of the producer clock copies all of them.
    */
   private void trimCheckpoints() {
     long max = 2L * budget.producersPerLog();
@@ -113,14 +119,14 @@ public final class ProducerTracker {
     sinceCheckpoint = 0;
   }
 
-  /** The log ends earlier; its files may still be longer. */
+  /** Rebuilds the state after the log was truncated to {@code view}. The files may still extend beyond the view. */
   public void truncated(LogView view) throws IOException {
     ProducerSnapshots.deleteBeyond(directory, view.logEndOffset());
     dropCheckpointsBeyond(view.logEndOffset());
     sinceSnapshot += rebuild(view, view.logEndOffset());
   }
 
-  /** The log is empty; the snapshot files are gone with the segments. */
+  /** Clears the state for a log reset. The reset deletes the snapshot files together with the segments. */
   public synchronized void reset() {
     checkpoints.clear();
     states = ProducerStates.EMPTY;
@@ -128,26 +134,31 @@ public final class ProducerTracker {
     sinceSnapshot = 0;
   }
 
-  /** The log is closed with all it has in its files. */
+  /**
+   * Writes a final snapshot if one is needed. Called when the log closes, after all batches have been written to its
+   * files.
+   */
   public void close(long logEndOffset) throws IOException {
     if (sinceSnapshot > 0) {
       snapshot(logEndOffset);
     }
   }
 
-  /** Notes what is known at the log's end, so that the next start need not look; not durable. */
+  /**
+   * Writes a snapshot at the log end offset without flushing it, so that the next startup need not read batch headers.
+   */
   private void snapshot(long logEndOffset) throws IOException {
     try {
       ProducerSnapshots.write(directory, new Snapshot(logEndOffset, epochs.epochOf(logEndOffset - 1), states));
       sinceSnapshot = 0;
     } catch (StorageFullException e) {
-      LOG.debug("partition={} has no room for what it knows of producers: {}", directory.metadata().id(),
+      LOG.debug("partition={} has no disk space for its producer snapshot: {}", directory.metadata().id(),
           e.getMessage());
       directory.delete(SegmentNames.producers(logEndOffset));
     }
   }
 
-  /** Returns how many bytes of log it had to look at. */
+  /** Rebuilds the state from the nearest checkpoint or snapshot, and returns the number of log bytes scanned. */
   private long rebuild(LogView view, long end) throws IOException {
     Snapshot start = nearest(view, end);
     ProducerStates found = start.states();
@@ -182,16 +193,20 @@ public final class ProducerTracker {
 
   private @Nullable Snapshot read(long offset) {
     try {
-      // A snapshot from before the limit, or from a larger heap, may not fit; the batch headers are then read instead.
+      // A snapshot written before the limit existed, or with a larger heap, may be too large. The batch headers are
+      // then read instead.
       long producers = Math.clamp(budget.maxProducers(), LogBudget.MIN_PRODUCERS_PER_LOG, Integer.MAX_VALUE);
       return ProducerSnapshots.read(directory, offset, producers * MAX_LINE_BYTES);
     } catch (IOException e) {
-      LOG.warn("partition={} cannot read what it knew of producers at {}", directory.metadata().id(), offset, e);
+      LOG.warn("partition={} cannot read its producer snapshot at offset {}", directory.metadata().id(), offset, e);
       return null;
     }
   }
 
-  /** What lies below the log start was committed, so it has one history only. */
+  /**
+   * Returns whether the snapshot matches this log's history. Records below the log start offset were committed and
+   * cannot have diverged.
+   */
   private boolean isOfThisLog(Snapshot snapshot, LogView view) {
     return snapshot.offset() <= view.logStartOffset()
         || epochs.epochOf(snapshot.offset() - 1) == snapshot.epochBefore();
@@ -205,8 +220,9 @@ public final class ProducerTracker {
       more = walk.next();
     }
     if (walk.problem() != null) {
-      // A reader of these records will find the damage and act on it; here, producers may be taken for new ones.
-      LOG.warn("partition={} has a bad batch while looking for producers: {}", directory.metadata().id(),
+      // A later read of these records detects and handles the corruption. Here, it only means that known producers may
+      // be treated as new.
+      LOG.warn("partition={} found an invalid batch while rebuilding its producer state: {}", directory.metadata().id(),
           walk.problem());
     }
     return found;

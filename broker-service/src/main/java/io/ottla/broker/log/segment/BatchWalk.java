@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the batch headers of a segment without reading the records. Stops at the end or at the first impossible header.
- * One thread.
+ * A cursor over the batch headers of a segment, which does not read the records. It stops at the end or at the first
+ * invalid header. This class is not thread-safe.
  */
 public final class BatchWalk {
   private static final int CHUNK_BYTES = 4096 + BatchFormat.RECORDS;
@@ -24,7 +24,10 @@ public final class BatchWalk {
   private int header;
   private @Nullable String problem;
 
-  /** Starts before the batch at {@code from}; batches end at or before {@code end}. */
+  /**
+   * Creates a cursor that is positioned before the batch at byte {@code from}. Batches must end at or before byte
+   * {@code end}.
+   */
   public BatchWalk(SegmentFile file, long from, long end) {
     this.file = file;
     this.end = end;
@@ -34,7 +37,7 @@ public final class BatchWalk {
     this.position = from;
   }
 
-  /** Moves to the next batch; false at the end or at a {@link #problem}. */
+  /** Moves to the next batch. Returns false at the end or at an invalid header; see {@link #problem}. */
   public boolean next() throws IOException {
     long next = position + size;
     if (next >= end || problem != null) {
@@ -55,7 +58,7 @@ public final class BatchWalk {
     return true;
   }
 
-  /** Moves to the last batch, or to before the first {@link #problem}. */
+  /** Moves to the last batch, or to the batch before the first invalid header. */
   public void toEnd() throws IOException {
     boolean more = true;
     while (more) {
@@ -75,7 +78,7 @@ public final class BatchWalk {
     chunkAt = at;
   }
 
-  /** What is wrong where the walk stopped, or null if it is not at a bad place. */
+  /** Returns a description of the invalid header at which the cursor stopped, or null if it has found none. */
   public @Nullable String problem() {
     return problem;
   }
@@ -84,7 +87,7 @@ public final class BatchWalk {
     return position;
   }
 
-  /** Bytes of the current batch. */
+  /** Returns the size of the current batch in bytes. */
   public int size() {
     return size;
   }
@@ -105,7 +108,7 @@ public final class BatchWalk {
     return BatchFormat.producerId(chunk, header);
   }
 
-  /** The current batch's producer, or null. */
+  /** Returns the producer fields of the current batch, or null if the batch is not from an idempotent producer. */
   public @Nullable ProducerHeader producer() {
     return ProducerHeader.of(chunk, header);
   }
@@ -118,7 +121,7 @@ public final class BatchWalk {
     return BatchFormat.maxTimestamp(chunk, header);
   }
 
-  /** Largest timestamp of the current batch's records; see {@link Segment#latestRecord}. */
+  /** Returns the largest record timestamp in the current batch; see {@link Segment#latestRecord}. */
   long latestRecord() {
     return Segment.latestRecord(chunk, header);
   }

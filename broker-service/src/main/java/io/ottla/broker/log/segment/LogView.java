@@ -4,12 +4,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What readers see of a log at one moment; replaced as a whole, so that an append of several batches appears at once or
- * not at all.
+ * An immutable snapshot of the log as readers see it. The log replaces the whole view, so all batches of an append
+ * become visible atomically.
  *
- * @param segments ascending by base offset; the last one is the active one. Empty only while the log is being reset
- * @param activeSize bytes of the active segment that belong to this view
- * @param generation grows with every truncation
+ * @param segments the segments in order of base offset; the last is the active segment. Empty only during a log reset.
+ * @param activeSize the number of bytes of the active segment that are visible in this view
+ * @param generation a counter that increases with every truncation
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed after construction, never compared
 public record LogView(Segment[] segments, long logStartOffset, long logEndOffset, int activeSize, int generation) {
@@ -17,7 +17,7 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return segments[segments.length - 1];
   }
 
-  /** Index of the segment that holds an offset at or above the log start. */
+  /** Returns the index of the segment that contains {@code offset}, which must be at or above the log start offset. */
   public int segmentOf(long offset) {
     int low = 0;
     int high = segments.length - 1;
@@ -32,12 +32,12 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return low;
   }
 
-  /** Bytes of the i-th segment that belong to this view. */
+  /** Returns the number of bytes of segment {@code i} that are visible in this view. */
   public int sizeOf(int i) {
     return i == segments.length - 1 ? activeSize : segments[i].size();
   }
 
-  /** Offset after the last record of the i-th segment in this view. */
+  /** Returns the offset after the last record of segment {@code i} in this view. */
   public long endOf(int i) {
     return i == segments.length - 1 ? logEndOffset : segments[i + 1].baseOffset();
   }
@@ -55,12 +55,15 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return new LogView(nextSegments, logStartOffset, last.nextOffset(), last.size(), generation);
   }
 
-  /** This view cut at a batch boundary inside the i-th segment. */
+  /** Returns this view truncated at a batch boundary in segment {@code i}. */
   public LogView truncated(int i, int position, long newLogEndOffset) {
     return new LogView(Arrays.copyOf(segments, i + 1), logStartOffset, newLogEndOffset, position, generation + 1);
   }
 
-  /** This view from a later offset on, without the segments that end at or before it; the active one always stays. */
+  /**
+   * Returns this view with a higher log start offset, without the segments that end at or before that offset. The
+   * active segment is always kept.
+   */
   public LogView startingAt(long newStartOffset) {
     int first = 0;
     while (first < segments.length - 1 && segments[first + 1].baseOffset() <= newStartOffset) {
@@ -70,7 +73,7 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
         generation);
   }
 
-  /** Index of the first of these segments if all of them follow one another here, -1 if not. */
+  /** Returns the index at which the given segments occur consecutively in this view, or -1 if they do not. */
   public int indexOf(List<Segment> run) {
     for (int i = 0; i + run.size() <= segments.length; i++) {
       if (Arrays.asList(segments).subList(i, i + run.size()).equals(run)) {
@@ -80,7 +83,10 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return -1;
   }
 
-  /** This view with one segment in the place of some that hold the same offsets. */
+  /**
+   * Returns this view with {@code count} segments, starting at index {@code from}, replaced by one segment that covers
+   * the same offsets.
+   */
   public LogView replaced(int from, int count, Segment by) {
     Segment[] next = new Segment[segments.length - count + 1];
     System.arraycopy(segments, 0, next, 0, from);
@@ -89,7 +95,7 @@ public record LogView(Segment[] segments, long logStartOffset, long logEndOffset
     return new LogView(next, logStartOffset, logEndOffset, activeSize, generation);
   }
 
-  /** No records and, for now, no segments. */
+  /** Returns an empty view at the given offset, which has no segment until {@link #withSegment} adds one. */
   public LogView reset(long newStartOffset) {
     return new LogView(new Segment[0], newStartOffset, newStartOffset, 0, generation + 1);
   }

@@ -7,18 +7,18 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * Sparse index of one segment: for some batches, the last offset and the position. Not relied on: a reader that follows
- * an entry checks the batch it points to. In the file an entry is the offset relative to the segment's base and the
- * position, both i32, as the field's tools expect.
+ * The sparse offset index of one segment, which maps the last offset of some batches to their byte positions. The index
+ * is not trusted: a reader validates the batch that an entry points to. The file uses Kafka's format, in which an entry
+ * is the offset relative to the segment's base offset and the position, both i32.
  *
- * <p>The newest entries of the active segment are kept in memory as well; all others are searched in the file. One
- * thread changes it, any read: an entry is visible once {@code count} covers it.
+ * <p>The newest entries of the active segment are also cached in memory; all others are searched in the file. One
+ * thread modifies the index, and any thread may read it. An entry is visible once {@code count} includes it.
  */
 public final class OffsetIndex {
   static final int ENTRY_BYTES = 8;
   /**
-   * The most entries in memory. Without a limit, {@code index.interval.bytes=0} would let one segment take over 100 MiB
-   * of heap.
+   * The maximum number of entries cached in memory. Without a limit, {@code index.interval.bytes=0} would let one
+   * segment use over 100 MiB of heap.
    */
   public static final int MAX_CACHED = 256;
   private static final int LOAD_BYTES = 8192 * ENTRY_BYTES;
@@ -27,7 +27,10 @@ public final class OffsetIndex {
   private volatile Tail tail = Tail.EMPTY;
   private volatile int count;
 
-  /** Consecutive entries from number {@code first} on. Slots at and beyond the index's count hold nothing. */
+  /**
+   * A cache of consecutive entries, starting with entry number {@code first}. Slots at and beyond the index's
+   * {@code count} are unused.
+   */
   private static final class Tail {
     static final Tail EMPTY = new Tail(0, new long[0]);
 
@@ -43,7 +46,10 @@ public final class OffsetIndex {
       return number >= first && number - first < entries.length;
     }
 
-    /** Stores the index's next entry, in this tail or in a new one. A full tail drops its older half. */
+    /**
+     * Stores the index's next entry and returns the tail that holds it, which may be a new one. A full tail drops its
+     * older half.
+     */
     Tail with(int number, long entry) {
       Tail next;
       if (holds(number)) {
@@ -60,7 +66,7 @@ public final class OffsetIndex {
     }
   }
 
-  /** An index over a file of which nothing is trusted yet; follow with {@link #load} or {@link #clear}. */
+  /** Creates an index over a file whose content is not validated yet. Call {@link #load} or {@link #clear} next. */
   OffsetIndex(SegmentFile file) {
     this.file = file;
   }
@@ -73,7 +79,7 @@ public final class OffsetIndex {
     return count;
   }
 
-  /** Relative last offset of the entry's batch. */
+  /** Returns the last offset of the entry's batch, relative to the segment's base offset. */
   public static int relativeOffset(long entry) {
     return (int) (entry >> 32);
   }
@@ -83,9 +89,10 @@ public final class OffsetIndex {
   }
 
   /**
-   * Accepts the file as far as its entries ascend and lie within {@code segmentSize}; cuts the rest off.
+   * Loads the file's entries for as long as they are increasing and lie within {@code segmentSize}, and truncates the
+   * rest.
    *
-   * @return whether all of the file made sense
+   * @return whether the entire file was valid
    */
   public boolean load(int segmentSize) throws IOException {
     int size = (int) file.size();
@@ -120,7 +127,10 @@ public final class OffsetIndex {
     return relativeOffset(entry) > relativeOffset(previous) && position(entry) > position(previous);
   }
 
-  /** Uses a sealed segment's file as it is; false if its size alone shows that it is no index. */
+  /**
+   * Uses a sealed segment's index file without reading it. Returns false if the file size is not a multiple of the
+   * entry size.
+   */
   public boolean attach() throws IOException {
     long size = file.size();
     count = (int) (size / ENTRY_BYTES);
@@ -128,7 +138,7 @@ public final class OffsetIndex {
     return size % ENTRY_BYTES == 0;
   }
 
-  /** Empties memory and file. */
+  /** Removes all entries from the cache and the file. */
   public void clear() throws IOException {
     file.truncate(0);
     tail = Tail.EMPTY;
@@ -143,7 +153,7 @@ public final class OffsetIndex {
     count = used + 1;
   }
 
-  /** Keeps the first {@code keep} entries. */
+  /** Truncates the index to its first {@code keep} entries. */
   public void truncate(int keep) throws IOException {
     if (file.size() > (long) keep * ENTRY_BYTES) {
       file.truncate((long) keep * ENTRY_BYTES);
@@ -151,24 +161,25 @@ public final class OffsetIndex {
     count = Math.min(count, keep);
   }
 
-  /** Makes the file durable and forgets the copy in memory: the segment is rolled. */
+  /** Flushes the file and drops the cached entries. Called when the segment is rolled. */
   void seal() throws IOException {
     file.force();
     tail = Tail.EMPTY;
   }
 
-  /** Number of entries of batches whose last offset is at most {@code relativeOffset}. */
+  /** Returns the number of entries whose relative offset is at most {@code relativeOffset}. */
   public int countUpToOffset(long relativeOffset) throws IOException {
     return countWhile(entry -> relativeOffset(entry) <= relativeOffset);
   }
 
-  /** Number of entries of batches that begin at or before {@code position}. */
+  /** Returns the number of entries whose batch starts at or before {@code position}. */
   int countUpToPosition(long position) throws IOException {
     return countWhile(entry -> position(entry) <= position);
   }
 
   /**
-   * A binary search that tries the entries in memory first, so that a read near the end of the log needs no index I/O.
+   * Returns the number of leading entries that match, by binary search. Tries the cached entries first, so that a read
+   * near the end of the log needs no index I/O.
    */
   private int countWhile(LongPredicate matches) throws IOException {
     int high = count;
@@ -186,7 +197,7 @@ public final class OffsetIndex {
     return low;
   }
 
-  /** The i-th entry; take it apart with {@link #relativeOffset} and {@link #position}. */
+  /** Returns entry {@code i} as a packed value. Decode it with {@link #relativeOffset} and {@link #position}. */
   public long entry(int i) throws IOException {
     Tail cached = tail;
     if (cached.holds(i)) {

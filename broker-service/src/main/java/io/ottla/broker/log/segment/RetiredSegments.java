@@ -7,8 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Segments that left the log. Their files are renamed at once, so that no start takes them for the log's, and stay
- * readable for readers still in them until the delay is over. Safe for concurrent use.
+ * Holds segments that were removed from the log until their delayed deletion. Their files are renamed immediately, so
+ * that recovery does not load them, and stay readable for reads in progress until the delay has elapsed. This class is
+ * thread-safe.
  */
 public final class RetiredSegments {
   private static final long NOT_YET_SEEN = -1;
@@ -22,13 +23,13 @@ public final class RetiredSegments {
     }
   }
 
-  /** By base offset, oldest first. */
+  /** The retired segments by base offset, in order of retirement. */
   private final Map<Long, Retired> waiting = new LinkedHashMap<>();
   private volatile int count;
 
   /**
-   * Removes the retired segment whose file names the given segment is about to take. Files are reopened by name, so a
-   * reader of the older segment would otherwise get the bytes of the newer one.
+   * Deletes the retired segment, if any, whose file names the given segment is about to take. Files are reopened by
+   * name, so a reader of the older segment would otherwise get the bytes of the newer one.
    */
   public synchronized void makeWayFor(Segment segment, PartitionDirectory directory) throws IOException {
     Retired older = waiting.remove(segment.baseOffset());
@@ -38,18 +39,21 @@ public final class RetiredSegments {
     }
   }
 
-  /** Takes over a segment whose files have been renamed, after {@link #makeWayFor}. */
+  /** Takes ownership of a segment whose files have been renamed. Call {@link #makeWayFor} before renaming them. */
   public synchronized void add(Segment segment) {
     waiting.put(segment.baseOffset(), new Retired(segment));
     count = waiting.size();
   }
 
-  /** Number of segments whose files are still there. Takes no lock. */
+  /** Returns the number of retired segments whose files still exist, without locking. */
   public int count() {
     return count;
   }
 
-  /** Removes the files of those that have been here for the delay, by the clock of the calls to this method. */
+  /**
+   * Deletes the segments that have been retired for at least {@code delayMs}. A segment's delay starts at the first
+   * call of this method after its retirement.
+   */
   public synchronized void removeOld(PartitionDirectory directory, long delayMs, long nowMs) throws IOException {
     for (Iterator<Retired> all = waiting.values().iterator(); all.hasNext();) {
       Retired one = all.next();
@@ -73,7 +77,7 @@ public final class RetiredSegments {
     count = 0;
   }
 
-  /** Closes the files; the next start removes them. */
+  /** Closes the files without deleting them. The next startup deletes them. */
   public synchronized void close() throws IOException {
     for (Retired one : waiting.values()) {
       one.segment.close();

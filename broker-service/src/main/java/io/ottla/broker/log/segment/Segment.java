@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of batches in one file, with its indexes. The appending thread changes it; readers go only as far as the log
- * has published.
+ * A log segment: one file of consecutive batches, with its offset index and time index. Only the appending thread
+ * modifies it; readers read only up to the size that the log has published.
  */
 public final class Segment {
-  /** No record has a timestamp. */
+  /** The timestamp value that indicates that no record has a timestamp. */
   public static final long NO_TIMESTAMP = -1;
 
   private final long baseOffset;
@@ -24,10 +24,10 @@ public final class Segment {
   private volatile long largestTimestamp = NO_TIMESTAMP;
   private long offsetOfLargest;
   private int bytesSinceIndexEntry;
-  /** Largest timestamp of the first batch; known once it was asked for. */
+  /** The largest timestamp of the first batch. Loaded on first use. */
   private @Nullable Long firstTimestamp;
 
-  /** A segment whose content is known: {@code size} bytes of batches that end at {@code nextOffset}. */
+  /** Creates a segment with known content: {@code size} bytes of batches that end at {@code nextOffset}. */
   private Segment(long baseOffset, SegmentFile file, OffsetIndex index, TimeIndex times, int size, long nextOffset) {
     this.baseOffset = baseOffset;
     this.file = file;
@@ -38,17 +38,17 @@ public final class Segment {
     this.offsetOfLargest = baseOffset;
   }
 
-  /** Makes an empty segment; the directory is to be forced by the caller before use. */
+  /** Creates an empty segment. The caller must flush the directory before it uses the segment. */
   public static Segment create(PartitionDirectory directory, long baseOffset) throws IOException {
     return create(directory, baseOffset, "");
   }
 
-  /** Makes an empty segment whose files' names have a suffix. */
+  /** Creates an empty segment whose file names end with the given suffix. */
   public static Segment create(PartitionDirectory directory, long baseOffset, String suffix) throws IOException {
     Segment segment = open(directory, baseOffset, suffix);
     try {
       if (segment.size > 0) {
-        // Left by a roll that was undone: nothing in it was ever part of the log.
+        // The file is left over from a roll that was undone. Its content was never part of the log.
         segment.size = 0;
         segment.file.truncate(0);
         segment.file.force();
@@ -63,7 +63,8 @@ public final class Segment {
   }
 
   /**
-   * The first segment of a new log, whose empty file is there; its indexes are made when they have something to say.
+   * Opens the first segment of a new log, whose empty data file already exists. Each index file is created with its
+   * first entry.
    */
   public static Segment first(PartitionDirectory directory) throws IOException {
     Segment segment = new Segment(0, directory.open(SegmentNames.log(0)),
@@ -74,7 +75,7 @@ public final class Segment {
     return segment;
   }
 
-  /** Opens the files of a segment that exists; nothing of it is checked yet. */
+  /** Opens the files of an existing segment without validating them. */
   public static Segment open(PartitionDirectory directory, long baseOffset) throws IOException {
     return open(directory, baseOffset, "");
   }
@@ -85,7 +86,7 @@ public final class Segment {
     try {
       long size = file.size();
       if (size > Integer.MAX_VALUE) {
-        throw new IOException(file.name() + " has " + size + " bytes, more than a segment can");
+        throw new IOException(file.name() + " has " + size + " bytes, which exceeds the maximum segment size");
       }
       index = new OffsetIndex(directory.open(SegmentNames.index(baseOffset) + suffix));
       TimeIndex times = new TimeIndex(directory.open(SegmentNames.timeIndex(baseOffset) + suffix));
@@ -103,12 +104,12 @@ public final class Segment {
     return baseOffset;
   }
 
-  /** Offset after the last record. */
+  /** Returns the offset after the last record. */
   public long nextOffset() {
     return nextOffset;
   }
 
-  /** Bytes of batches. */
+  /** Returns the total size of the batches in bytes. */
   public int size() {
     return size;
   }
@@ -121,18 +122,21 @@ public final class Segment {
     return index;
   }
 
-  /** Largest timestamp of all records, {@link #NO_TIMESTAMP} if none has one. */
+  /** Returns the largest record timestamp, or {@link #NO_TIMESTAMP} if no record has one. */
   public long largestTimestamp() {
     return largestTimestamp;
   }
 
-  /** Whether an index takes this many bytes already. The appending thread only. */
+  /** Returns whether either index has reached {@code maxBytes}. Only the appending thread may call this method. */
   public boolean hasFullIndex(int maxBytes) {
     return index.count() >= Math.max(1, maxBytes / OffsetIndex.ENTRY_BYTES)
         || times.count() >= Math.max(1, maxBytes / TimeIndex.ENTRY_BYTES);
   }
 
-  /** Largest timestamp of the first batch, which there must be. The appending thread only. */
+  /**
+   * Returns the largest timestamp of the first batch. The segment must not be empty. Only the appending thread may call
+   * this method.
+   */
   public long firstTimestamp() throws IOException {
     Long known = firstTimestamp;
     if (known == null) {
@@ -146,7 +150,10 @@ public final class Segment {
     return known;
   }
 
-  /** Whether so many more bytes of batches, ending at this offset, still belong here. */
+  /**
+   * Returns whether {@code moreBytes} of batches that end at {@code lastOffset} fit within the segment's size limit and
+   * relative offset range.
+   */
   public boolean hasRoomFor(long moreBytes, long lastOffset, int segmentBytes) {
     return lastOffset - baseOffset <= Integer.MAX_VALUE && size + moreBytes <= segmentBytes;
   }
@@ -154,8 +161,8 @@ public final class Segment {
   // ---- appending
 
   /**
-   * Writes whole batches, from position to limit, at the end, and returns their number. After an exception the caller
-   * truncates.
+   * Appends the whole batches between the buffer's position and limit, and returns their number. After an exception,
+   * the caller must truncate the segment.
    */
   public int append(ByteBuffer batches, int indexIntervalBytes) throws IOException {
     int start = size;
@@ -178,14 +185,18 @@ public final class Segment {
   }
 
   /**
-   * Largest timestamp of the records of the batch at {@code at}, {@link #NO_TIMESTAMP} if it has none: a header that
-   * stayed for its producer still says when that wrote, but there is nothing to find at that time.
+   * Returns the largest record timestamp of the batch at position {@code at}, or {@link #NO_TIMESTAMP} if the batch has
+   * no records. An empty batch that compaction retained for its producer still has a timestamp in its header, but a
+   * lookup would find no record at that time.
    */
   public static long latestRecord(ByteBuffer buffer, int at) {
     return BatchFormat.count(buffer, at) == 0 ? NO_TIMESTAMP : BatchFormat.maxTimestamp(buffer, at);
   }
 
-  /** Notes the batch's timestamp, and gives the batch index entries if the last ones are far enough back. */
+  /**
+   * Updates the segment's largest timestamp, and adds index entries for the batch if more than
+   * {@code indexIntervalBytes} have been written since the previous entries.
+   */
   public void indexBatch(long lastOffset, long latestRecord, int position, int batchBytes, int indexIntervalBytes)
       throws IOException {
     noteTimestamp(latestRecord, lastOffset);
@@ -204,25 +215,28 @@ public final class Segment {
     }
   }
 
-  /** Gives the time index its last entry, the segment's largest timestamp, before {@link #seal}. */
+  /** Appends the segment's largest timestamp as the final time index entry. Call this before {@link #seal}. */
   public void completeTimes() throws IOException {
     times.advance(largestTimestamp, (int) (offsetOfLargest - baseOffset));
   }
 
-  /** Forces data and indexes for good: the next segment takes over. */
+  /** Flushes the data and the indexes of a segment that receives no more appends. */
   public void seal() throws IOException {
     file.force();
     index.seal();
     times.file().force();
   }
 
-  /** Forces the indexes, which {@link SegmentFile#force} of the data leaves out. */
+  /** Flushes the index files, which a {@link SegmentFile#force} of the data file does not cover. */
   public void forceIndexes() throws IOException {
     index.file().force();
     times.file().force();
   }
 
-  /** Cuts to {@code newSize} bytes that end at {@code newNextOffset}; durable on return. */
+  /**
+   * Truncates the segment to {@code newSize} bytes, which end at offset {@code newNextOffset}. The truncation is
+   * durable on return.
+   */
   public void truncate(int newSize, long newNextOffset, int indexIntervalBytes) throws IOException {
     index.load(newSize);
     nextOffset = newNextOffset;
@@ -235,15 +249,15 @@ public final class Segment {
     bytesSinceIndexEntry = newSize - (entries == 0 ? 0 : OffsetIndex.position(index.entry(entries - 1)));
   }
 
-  // ---- looking up
+  // ---- lookup
 
   /**
-   * A walk that has found the batch that holds {@code offset}, or has ended; {@code end} is the published end of the
-   * segment.
+   * Returns a cursor at the batch that contains {@code offset}. If there is no such batch, the cursor stops at the last
+   * valid batch. {@code end} is the published size of the segment.
    */
   public BatchWalk walkTo(long offset, int end) throws IOException {
     int entries = index.countUpToOffset(offset - baseOffset);
-    // A wrong entry is ignored: the batches decide.
+    // If the index entry does not match its batch, ignore the entry and scan from the start.
     BatchWalk indexed = entries == 0 ? null : walkAt(index.entry(entries - 1), end);
     if (indexed != null) {
       return advance(indexed, offset);
@@ -263,15 +277,15 @@ public final class Segment {
   }
 
   /**
-   * A walk at an indexed batch that lies wholly below {@code limitOffset} and begins at or before {@code position}, the
-   * last such; null if the index knows none.
+   * Returns a cursor at the last indexed batch that lies entirely below {@code limitOffset} and starts at or before
+   * {@code position}, or null if the index has no such batch.
    */
   public @Nullable BatchWalk walkAhead(long limitOffset, long position, int end) throws IOException {
     int entries = Math.min(index.countUpToOffset(limitOffset - 1 - baseOffset), index.countUpToPosition(position));
     return entries == 0 ? null : walkAt(index.entry(entries - 1), end);
   }
 
-  /** A walk at the batch of an index entry, or null if the entry is wrong. */
+  /** Returns a cursor at the batch that an offset index entry points to, or null if the entry is invalid. */
   public @Nullable BatchWalk walkAt(long entry, int end) throws IOException {
     if (OffsetIndex.position(entry) < 0 || OffsetIndex.position(entry) >= end) {
       return null;
@@ -282,8 +296,8 @@ public final class Segment {
   }
 
   /**
-   * A walk at or before the first batch that has a timestamp of at least {@code timestamp}; not moved to any batch if
-   * there is none.
+   * Returns a cursor at or before the first batch with a timestamp of at least {@code timestamp}. If the segment has no
+   * batch, the cursor is not positioned.
    */
   BatchWalk walkToTimestamp(long timestamp, int end) throws IOException {
     int entries = times.countBefore(timestamp);
@@ -295,7 +309,7 @@ public final class Segment {
     return walk;
   }
 
-  /** A walk at the batch of a time index entry, or null if the entry is wrong. */
+  /** Returns a cursor at the batch that a time index entry points to, or null if the entry is invalid. */
   private @Nullable BatchWalk walkAt(TimeIndex.Entry entry, int end) throws IOException {
     long offset = baseOffset + entry.relativeOffset();
     BatchWalk walk = walkTo(offset, end);
@@ -305,15 +319,18 @@ public final class Segment {
 
   // ---- recovery
 
-  /** Takes over the state a scan found; the offset index has been brought in line. */
+  /**
+   * Sets the size and the next offset that recovery has determined. The offset index must already be consistent with
+   * them.
+   */
   public void recovered(int newSize, long newNextOffset) {
     size = newSize;
     nextOffset = newNextOffset;
   }
 
   /**
-   * Makes the offset index of a sealed segment anew from the batch headers, as far as they are sound; durable on
-   * return.
+   * Rebuilds the offset index of a sealed segment from the batch headers, up to the first invalid header. The index is
+   * durable on return.
    */
   public void rebuildOffsetIndex(int indexIntervalBytes) throws IOException {
     index.clear();
@@ -330,10 +347,10 @@ public final class Segment {
   }
 
   /**
-   * Prepares for {@link #indexBatch} of the batch at {@code position}, which is the start or one with an entry in the
-   * offset index; later entries are gone from that already.
+   * Prepares the segment for {@link #indexBatch} calls that start with the batch at {@code position}. That batch must
+   * be the first batch or have an offset index entry, and later entries must already have been removed.
    *
-   * @return whether the time index was sound
+   * @return whether the time index was valid
    */
   public boolean resumeIndexing(int position, long offset, int indexIntervalBytes) throws IOException {
     bytesSinceIndexEntry = 0;
@@ -341,11 +358,11 @@ public final class Segment {
   }
 
   /**
-   * Brings the time index in line with the first {@code end} bytes, which end at {@code endOffset}. Its file may lag
-   * behind those of batches and offsets, so the batches behind its last entry are looked at; if that entry contradicts
-   * the batches, all of it is made anew.
+   * Makes the time index consistent with the first {@code end} bytes of the segment, which end at {@code endOffset}.
+   * The time index may lag behind the data and the offset index, so the batches after its last entry are scanned. If
+   * that entry does not match its batch, the whole time index is rebuilt.
    *
-   * @return whether what it had could be kept
+   * @return whether the existing entries could be kept
    */
   private boolean restoreTimes(int end, long endOffset, int indexIntervalBytes) throws IOException {
     times.load(endOffset - baseOffset);
@@ -372,10 +389,11 @@ public final class Segment {
   }
 
   /**
-   * Takes the time index of a sealed segment as it is if its last entry is true and no batch behind it is later: a lost
-   * entry would hide records from lookups and let retention take them too early. Otherwise makes it anew.
+   * Uses the existing time index of a sealed segment if its last entry is correct and no subsequent batch has a later
+   * timestamp, and otherwise rebuilds it. A missing entry would hide records from timestamp lookups and let retention
+   * delete them too early.
    *
-   * @return whether it was sound
+   * @return whether the existing time index was valid
    */
   public boolean attachTimes(int indexIntervalBytes) throws IOException {
     if (size == 0 || (times.attach() && times.count() > 0 && isLastTimeTrue())) {
@@ -403,7 +421,7 @@ public final class Segment {
     return true;
   }
 
-  // ---- end
+  // ---- closing and deletion
 
   public void close() throws IOException {
     try (var _ = times.file(); var _ = index.file()) {
@@ -411,19 +429,19 @@ public final class Segment {
     }
   }
 
-  /** Renames the files, so that no start takes them for the log's; they stay readable. */
+  /** Renames the files with the {@code .deleted} suffix, so that recovery does not load them. They stay readable. */
   public void retire() throws IOException {
     renameTo(SegmentNames.DELETED_SUFFIX);
   }
 
-  /** Gives the files their names with another suffix, the indexes before the data. */
+  /** Renames the files to their base names plus {@code suffix}. The indexes are renamed before the data file. */
   void renameTo(String suffix) throws IOException {
     index.file().renameTo(SegmentNames.index(baseOffset) + suffix);
     times.file().renameTo(SegmentNames.timeIndex(baseOffset) + suffix);
     file.renameTo(SegmentNames.log(baseOffset) + suffix);
   }
 
-  /** Closes and removes all files under their present names. */
+  /** Closes the files and deletes them under their current names. */
   public void delete(PartitionDirectory directory) throws IOException {
     close();
     directory.delete(file.name());

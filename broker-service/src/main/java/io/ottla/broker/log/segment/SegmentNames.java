@@ -3,20 +3,20 @@ package io.ottla.broker.log.segment;
 import java.util.List;
 
 /**
- * File names of segments: the base offset in 20 digits, so that names sort like offsets and the field's tools know
- * them. Stateless.
+ * Builds and parses the file names of segments. As in Kafka, a name is the base offset padded to 20 digits, so names
+ * sort by offset and Kafka's tools recognize them. This class is stateless.
  */
 public final class SegmentNames {
   public static final String LOG_SUFFIX = ".log";
   static final String INDEX_SUFFIX = ".index";
   static final String TIME_INDEX_SUFFIX = ".timeindex";
-  /** What was known of producers at an offset, which is in the name. */
+  /** The suffix of a producer snapshot, which is named after its offset. */
   public static final String PRODUCERS_SUFFIX = ".producers";
-  /** Added to the name of a file that left the log and waits for its removal. */
+  /** Appended to the names of a retired segment's files while they await deletion. */
   public static final String DELETED_SUFFIX = ".deleted";
-  /** Added to the names of files a cleaning is still writing. */
+  /** Appended to the names of files that compaction is still writing. */
   public static final String CLEANED_SUFFIX = ".cleaned";
-  /** Added to the names of files that take the place of others. */
+  /** Appended to the names of complete files that are about to replace other segments. */
   public static final String SWAP_SUFFIX = ".swap";
   private static final int DIGITS = 20;
 

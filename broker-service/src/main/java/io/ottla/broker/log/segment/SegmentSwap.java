@@ -12,12 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a cleaned segment in the place of others so that a crash at any step leaves the old ones or the new one: the new
- * files, forced, get the suffix {@code .swap}, the log's last; from when that name is durable the new segment counts.
- * Then the old files go, then the new ones get their names. Each of the three is forced before the next. Stateless.
+ * Atomically replaces segments with a compacted segment, so that a crash at any step leaves either the old segments or
+ * the new one. First, the flushed new files are renamed with the suffix {@code .swap}, the data file last; the swap is
+ * committed once that name is durable. Second, the old segments are retired. Third, the new files get their final
+ * names. The directory is flushed after each step. This class is stateless.
  *
- * <p>The new one may also begin inside an old one, when a start has copied the end of a log: then the old one is cut
- * there.
+ * <p>When recovery has copied the tail of a log, the new segment starts inside an old segment. The old segment is then
+ * truncated at that point.
  */
 public final class SegmentSwap {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSwap.class);
@@ -26,7 +27,7 @@ public final class SegmentSwap {
   private SegmentSwap() {
   }
 
-  /** Swaps the files; the old segments stay open under the names of removed files. */
+  /** Swaps in the compacted segment. The old segments stay open under their {@code .deleted} names. */
   public static void swap(PartitionDirectory directory, CleanedGroup group) throws IOException {
     group.fresh().renameTo(SegmentNames.SWAP_SUFFIX);
     directory.force();
@@ -39,16 +40,16 @@ public final class SegmentSwap {
   }
 
   /**
-   * Copies the end of the active segment, up to a position, to a segment of its own, which {@link #recover} puts in its
-   * place.
+   * Copies the tail of the active segment, up to byte position {@code to}, into a new segment. {@link #recover} then
+   * swaps in the copy.
    *
-   * @return false if there is no room for it
+   * @return false if there is not enough disk space for the copy
    */
   public static boolean copyEnd(PartitionDirectory directory, SegmentFile active, TailScan.Unproven from, int to)
       throws IOException {
     String name = SegmentNames.log(from.offset());
     try (SegmentFile copy = directory.open(name + SegmentNames.CLEANED_SUFFIX)) {
-      copy.truncate(0); // an earlier start may have begun it
+      copy.truncate(0); // an earlier startup may have left a partial copy
       ByteBuffer piece = ByteBuffer.allocate(Math.min(COPY_BYTES, to - from.position()));
       for (int at = from.position(); at < to; at += piece.limit()) {
         piece.clear().limit(Math.min(piece.capacity(), to - at));
@@ -60,19 +61,19 @@ public final class SegmentSwap {
       directory.force();
       return true;
     } catch (StorageFullException e) {
-      LOG.warn("partition={} has no room to copy what was not forced from {} on; it is forced in place: {}",
+      LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}; flushing it in place instead: {}",
           directory.metadata().id(), from.offset(), e.getMessage());
       directory.delete(name + SegmentNames.CLEANED_SUFFIX);
       return false;
     }
   }
 
-  /** Finishes or forgets what a crash interrupted. */
+  /** Completes the committed swaps that a crash interrupted, and deletes the files of uncommitted swaps. */
   public static void recover(PartitionDirectory directory, int indexIntervalBytes) throws IOException {
     boolean changed = remove(directory, SegmentNames.CLEANED_SUFFIX);
     long[] begun = SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX + SegmentNames.SWAP_SUFFIX);
     if (begun.length > 0) {
-      // The process may have died between the renaming and its force, and now the old files go.
+      // The process may have died before it flushed the rename. Flush it before the old files are deleted.
       directory.force();
     }
     for (long base : begun) {
@@ -110,7 +111,8 @@ public final class SegmentSwap {
       BatchWalk last = segment.walkTo(base - 1, segment.size());
       boolean leadsUp = last.size() > 0 && last.problem() == null && last.lastOffset() == base - 1;
       if (leadsUp) {
-        // Also when there is nothing left to cut: the process may have died between the cut and its force.
+        // Truncate even if the size is already right, because the process may have died before it flushed an earlier
+        // truncation.
         segment.truncate((int) last.endPosition(), base, indexIntervalBytes);
         segment.completeTimes();
       }
@@ -130,7 +132,7 @@ public final class SegmentSwap {
     }
     directory.force();
     List<String> present = directory.list();
-    // The log last: while its name says swap, all of this is done again.
+    // Rename the data file last. As long as it has the swap suffix, recovery repeats all of these steps.
     for (String name : List.of(SegmentNames.index(base), SegmentNames.timeIndex(base), SegmentNames.log(base))) {
       if (present.contains(name + SegmentNames.SWAP_SUFFIX)) {
         try (SegmentFile file = directory.open(name + SegmentNames.SWAP_SUFFIX)) {
@@ -142,8 +144,8 @@ public final class SegmentSwap {
   }
 
   /**
-   * Offset after the last batch. The file was forced before it got its name; one that rotted since is found by what
-   * follows.
+   * Returns the offset after the last batch of a swap file. The file was flushed before it was renamed; later
+   * corruption is detected by the subsequent steps of recovery.
    */
   private static long endOf(PartitionDirectory directory, long base) throws IOException {
     try (SegmentFile file = directory.open(SegmentNames.log(base) + SegmentNames.SWAP_SUFFIX)) {

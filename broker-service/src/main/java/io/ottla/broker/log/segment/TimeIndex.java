@@ -6,14 +6,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Which timestamps a segment reaches by which offset. An entry {@code (t, o)} says: the batch whose last offset is
- * {@code o} has the largest timestamp {@code t}, and no record up to {@code o} is later. Entries ascend strictly in
- * both. In the file an entry is the timestamp (i64) and the offset relative to the segment's base (i32), as the field's
- * tools expect.
+ * The sparse time index of one segment, which maps timestamps to offsets. An entry {@code (t, o)} means that the batch
+ * with last offset {@code o} has the largest timestamp {@code t}, and that no record up to {@code o} has a later
+ * timestamp. Entries are strictly increasing in both values. The file uses Kafka's format, in which an entry is the
+ * timestamp (i64) and the offset relative to the segment's base offset (i32).
  *
- * <p>Not relied on: a reader that follows an entry checks it against the batch, and {@link Segment} rebuilds a file it
- * finds in doubt. Looking up by time is rare, so nothing is kept in memory. One thread changes it, any read: an entry
- * is visible once {@code count} covers it.
+ * <p>The index is not trusted: a reader validates an entry against its batch, and {@link Segment} rebuilds an
+ * inconsistent file. Timestamp lookups are rare, so no entries are cached in memory. One thread modifies the index, and
+ * any thread may read it. An entry is visible once {@code count} includes it.
  */
 public final class TimeIndex {
   public static final int ENTRY_BYTES = 12;
@@ -25,7 +25,7 @@ public final class TimeIndex {
   private volatile int count;
   private long lastTimestamp = -1;
 
-  /** An index over a file of which nothing is trusted yet; follow with {@link #load} or {@link #clear}. */
+  /** Creates an index over a file whose content is not validated yet. Call {@link #load} or {@link #clear} next. */
   TimeIndex(SegmentFile file) {
     this.file = file;
   }
@@ -38,7 +38,10 @@ public final class TimeIndex {
     return count;
   }
 
-  /** Takes the file's entries as far as they ascend and lie below {@code endRelativeOffset}; cuts the rest off. */
+  /**
+   * Loads the file's entries for as long as they are increasing and lie below {@code endRelativeOffset}, and truncates
+   * the rest.
+   */
   void load(long endRelativeOffset) throws IOException {
     int size = (int) file.size();
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
@@ -73,7 +76,10 @@ public final class TimeIndex {
     lastTimestamp = timestampOfLast;
   }
 
-  /** Uses a sealed segment's file as it is; false if its size alone shows that it is no index. */
+  /**
+   * Uses a sealed segment's index file without reading it. Returns false if the file size is not a multiple of the
+   * entry size.
+   */
   boolean attach() throws IOException {
     long size = file.size();
     count = (int) (size / ENTRY_BYTES);
@@ -84,7 +90,7 @@ public final class TimeIndex {
     keep(0, -1);
   }
 
-  /** Adds an entry if its timestamp is later than the last one's. */
+  /** Appends an entry if its timestamp is later than the timestamp of the last entry. */
   void advance(long timestamp, int relativeOffset) throws IOException {
     if (timestamp > lastTimestamp) {
       int used = count;
@@ -95,8 +101,8 @@ public final class TimeIndex {
   }
 
   /**
-   * Like {@link #advance}, but does without the entry on a full disk: an append is being taken back, and may not fail
-   * for an index entry.
+   * Like {@link #advance}, but skips the entry if the disk is full. The rollback of an append uses this method, because
+   * it must not fail for the sake of an index entry.
    */
   void advanceIfThereIsRoom(long timestamp, int relativeOffset) throws IOException {
     try {
@@ -106,7 +112,7 @@ public final class TimeIndex {
     }
   }
 
-  /** Number of entries with a timestamp below this one. */
+  /** Returns the number of entries whose timestamp is below {@code timestamp}. */
   int countBefore(long timestamp) throws IOException {
     int low = 0;
     int high = count;

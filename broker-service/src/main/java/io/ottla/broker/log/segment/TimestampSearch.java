@@ -12,16 +12,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the first record of a view that is at or after a time. Timestamps need not ascend along a log, so the time
- * index says only from which batch on it is worth looking; from there on batch headers decide, and inside a batch the
- * records. Stateless, any thread.
+ * Finds the first record in a log view whose timestamp is at or after a given time. Timestamps need not be in order, so
+ * the time index only determines the batch at which the scan starts. The scan then checks batch headers, and the
+ * records of each matching batch. This class is stateless and thread-safe.
  */
 public final class TimestampSearch {
   private TimestampSearch() {
   }
 
   /**
-   * See {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} if what is stored is no batch.
+   * Implements {@link PartitionLog#offsetForTimestamp}. Throws {@link MalformedBatchException} if the stored data is
+   * not a valid batch.
    */
   public static Optional<OffsetAtTimestamp> find(LogView view, long timestamp, long upTo) throws IOException {
     long limit = Math.min(upTo, view.logEndOffset());
