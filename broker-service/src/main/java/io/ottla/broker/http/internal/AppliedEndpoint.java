@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
-/** Tells other brokers how far this one has applied the metadata, so that they acknowledge no change before. */
+/**
+ * A long-poll endpoint that reports the index up to which this broker has applied the metadata log. Other brokers use
+ * it to delay the acknowledgement of a metadata change until this broker has applied the change.
+ */
 public final class AppliedEndpoint {
   private static final long MAX_WAIT_MS = 5_000;
 
@@ -30,7 +33,7 @@ public final class AppliedEndpoint {
       catalog.await(InternalExchange.longParameter(request, "index", 0), Duration.ofMillis(waitMs));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("stopping");
+      throw new InterruptedIOException("this broker is stopping");
     }
     InternalExchange.reply(response, new AppliedResponse(catalog.image().index()));
   }

@@ -21,7 +21,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Batches that another broker carries to this leader, from the call's body to its answer. One use. */
+/**
+ * Handles one append request that another broker has forwarded to this leader: parses the request, appends its batches
+ * and sends the response. An instance is used only once.
+ */
 final class ForwardedAppend {
   private final ServedCall call;
   private final EventLoop loop;
@@ -31,7 +34,7 @@ final class ForwardedAppend {
   private final ForwardAppendResponse.Item[] answers;
   private final AtomicInteger unanswered;
 
-  /** Reads the header, and checks it against the batches before anything is appended. */
+  /** Parses the request header, and validates it against the batches before anything is appended. */
   ForwardedAppend(ServedCall call, byte[] body, EventLoop loop) {
     BinaryHeaders.WithBatches<ForwardAppendRequest> request = read(body);
     this.call = call;
@@ -51,7 +54,7 @@ final class ForwardedAppend {
     boolean acksKnown = header.acks() >= -1 && header.acks() <= 1;
     if (total == 0 || total != batches.remaining() || !acksKnown) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "append of " + total + " bytes with acks " + header.acks() + " in a payload of " + batches.remaining());
+          "invalid append request: the items total " + total + " bytes, the payload has " + batches.remaining() + " bytes, and acks is " + header.acks());
     }
   }
 
@@ -59,7 +62,7 @@ final class ForwardedAppend {
     try {
       return BinaryHeaders.appendRequest(body);
     } catch (IOException e) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "body is not an append: " + e.getMessage());
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "body is not a valid append request: " + e.getMessage());
     }
   }
 
@@ -67,7 +70,10 @@ final class ForwardedAppend {
     return header.clusterId();
   }
 
-  /** Appends if the clients may write; the answer follows when the acks are there. Waits for no other node. */
+  /**
+   * Appends the batches if the clients are authorized to write. The response is sent asynchronously, when the required
+   * acknowledgements have arrived. The calling thread never waits for another node.
+   */
   void serve(PartitionService partitions, ForwardedAuthorizer rights, HeldMemory held) {
     boolean allowed = true;
     for (ForwardAppendRequest.Item item : header.items()) {
@@ -77,7 +83,8 @@ final class ForwardedAppend {
       append(partitions, held);
       return;
     }
-    // This broker asks the controllers before it denies, and other calls share this thread.
+    // The authorizer queries the controllers before it denies access. That must not block this thread, which other
+    // requests share.
     NodeThreads.startVirtual("internal-stream", () -> call.serve(() -> {
       header.items().forEach(item -> rights.require(header.clients(), AclOperation.WRITE, item.topicId()));
       append(partitions, held);
@@ -85,7 +92,7 @@ final class ForwardedAppend {
   }
 
   private void append(PartitionService partitions, HeldMemory held) {
-    held.add(batches.remaining()); // the form in which it is stored may be another
+    held.add(batches.remaining()); // the log may store a converted copy of the batches
     int from = 0;
     for (int i = 0; i < answers.length; i++) {
       int index = i;
@@ -97,8 +104,8 @@ final class ForwardedAppend {
   }
 
   /**
-   * The thread that completes the last append sends the response, which saves a wake-up. Background threads, such as
-   * the flush loop, hand that work off.
+   * Records the outcome of one append. The thread that completes the last append sends the response, which saves a
+   * wake-up. Background threads, such as the flush loop, hand the response off to a new virtual thread instead.
    */
   private void appended(int index, AppendOutcome outcome) {
     answers[index] = wire(outcome);

@@ -47,8 +47,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes of the internal server that concern this broker's replicas. All calls but fetches and appends have a virtual
- * thread, and may wait there.
+ * The internal server's endpoints for this broker's replicas. Fetch and append requests are handled on the event loop.
+ * Every other request runs on its own virtual thread and may block.
  */
 public final class ReplicaEndpoints {
 
@@ -63,11 +63,11 @@ public final class ReplicaEndpoints {
   private final StreamLoop streams;
 
   /**
-   * @param groups the coordinators on this broker
-   * @param maxBodyBytes largest forwarded append
-   * @param memory what calls take
-   * @param rights what clients of other brokers may do here
-   * @param streams reads what other brokers ask
+   * @param groups the group coordinators on this broker
+   * @param maxBodyBytes the maximum size of a forwarded append request
+   * @param memory the memory budget that requests are charged to
+   * @param rights authorizes the clients on whose behalf other brokers forward requests
+   * @param streams the loop that reads requests from other brokers
    */
   public ReplicaEndpoints(ReplicaManager replicas, GroupCalls groups, BrokerSession session, int maxBodyBytes,
       MemoryBudget memory, ForwardedAuthorizer rights, StreamLoop streams) {
@@ -80,7 +80,9 @@ public final class ReplicaEndpoints {
     this.memory = memory;
   }
 
-  /** Adds the routes. Before, callers are told that this node is still starting. */
+  /**
+   * Registers the routes. Until this method is called, requests fail with an error that this node is still starting.
+   */
   public void addTo(InternalServer server) {
     server.route("GET", "/replica/v1/status", this::status);
     new StreamServer(memory, streams)
@@ -144,7 +146,7 @@ public final class ReplicaEndpoints {
     }
     JsonNode group = read.group();
     if (group != null) {
-      held.hold(body.length); // it may wait for long, and takes little
+      held.hold(body.length); // a group request may wait for a long time, and needs little memory
       call(call, read.clients(), group, held);
       return;
     }
@@ -164,7 +166,7 @@ public final class ReplicaEndpoints {
     }
   }
 
-  /** A call for one of this broker's coordinators, answered when it is. */
+  /** Passes a forwarded request to one of this broker's group coordinators, and responds when the request completes. */
   private void call(ServedCall call, @Nullable List<Caller> clients, JsonNode json, HeldMemory held) {
     GroupCall<?> asked;
     try {
@@ -216,7 +218,7 @@ public final class ReplicaEndpoints {
     requireCluster(delete.clusterId());
     rights.require(delete.clients(), AclOperation.DELETE, delete.topicId());
     if (delete.partition() < 0 || delete.offset() < ForwardReadRequest.LATEST) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "cannot delete up to " + delete.offset() + " in partition "
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "cannot delete records up to offset " + delete.offset() + " in partition "
           + delete.partition());
     }
     long start = replicas.deleteRecords(new TopicIdPartition(delete.topicId(), delete.partition()), delete.offset());
@@ -241,7 +243,7 @@ public final class ReplicaEndpoints {
       Thread.currentThread().interrupt();
       throw new OttlaException(ErrorCode.INDETERMINATE, "this broker is stopping");
     } catch (java.util.concurrent.ExecutionException e) {
-      throw new IllegalStateException("outcomes are values, not exceptions", e);
+      throw new IllegalStateException("a read must report failure as an outcome, but it threw an exception", e);
     }
   }
 }

@@ -1,5 +1,6 @@
 /**
- * What other nodes may ask of this broker: records for followers, forwarded produce and read, and its replicas' status.
+ * The endpoints that this broker serves to other nodes: follower fetches, forwarded produce and read requests, and the
+ * status of its replicas.
  */
 @NullMarked
 package io.ottla.broker.http.internal;

@@ -6,8 +6,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The active controller as far as this broker knows it: from answers, from refusals that name the leader, and from the
- * metadata, which a new leader extends as soon as it is elected. It may be wrong, which costs an attempt. Any thread.
+ * Caches the address of the active controller. The broker learns the address from successful responses, from error
+ * responses that name the leader, and from metadata fetches, which return promptly because a new leader appends an
+ * entry as soon as it is elected.
+ *
+ * <p>The cached address may be stale, which costs one failed attempt. This class is thread-safe.
  */
 public final class ActiveController {
   private final AtomicBoolean search = new AtomicBoolean();
@@ -17,32 +20,35 @@ public final class ActiveController {
   private long changes;
   private CompletableFuture<Void> news = new CompletableFuture<>();
 
-  /** A controller's INTERNAL listener. */
+  /** The address of a controller's INTERNAL listener. */
   record Address(String host, int port) {}
 
-  /** The active controller, null while it is unknown. */
+  /** Returns the address of the active controller, or null if it is unknown. */
   synchronized @Nullable Address address() {
     return address;
   }
 
-  /** Whether another one than that is known to be the active one. */
+  /** Returns whether the active controller is known and differs from the given address. */
   synchronized boolean isElsewhere(Address than) {
     return address != null && !address.equals(than);
   }
 
-  /** How often one became known. */
+  /** Returns the number of times that an active controller has been discovered. */
   synchronized long changes() {
     return changes;
   }
 
-  /** Completes when one becomes known, be it the same again. */
+  /**
+   * Returns a future that completes the next time an active controller is discovered. This includes the rediscovery of
+   * the same controller after a failure.
+   */
   synchronized CompletableFuture<Void> news() {
     return news;
   }
 
   /**
-   * An answer named the leader of a term. Leaders of older terms, and one that has just failed in this term, are
-   * ignored.
+   * Records the leader that a response named. The hint is ignored if its term is outdated, or if it names the
+   * controller that has just failed in the current term.
    */
   public void heard(@Nullable LeaderAddress hint) {
     if (hint == null) {
@@ -60,12 +66,12 @@ public final class ActiveController {
     tell(told);
   }
 
-  /** The active controller leads in this term; leaders of older terms are outdated. */
+  /** Records the active controller's term, so that leader hints from older terms are ignored. */
   synchronized void termSeen(long current) {
     term = Math.max(term, current);
   }
 
-  /** It did what was asked of the active controller. */
+  /** Records that the controller at this address handled a request as the active controller. */
   void answered(Address at) {
     CompletableFuture<Void> told;
     synchronized (this) {
@@ -74,7 +80,7 @@ public final class ActiveController {
     tell(told);
   }
 
-  /** It cannot be reached, does not answer, or says that it is not the active one. */
+  /** Records that the controller at this address is unreachable, did not respond, or reported that it is not active. */
   synchronized void failed(Address at) {
     if (at.equals(address)) {
       doubted = address;
@@ -102,12 +108,15 @@ public final class ActiveController {
     }
   }
 
-  /** One caller at a time looks for the active controller at a quick pace; true for the one that may. */
+  /**
+   * Tries to become the only caller that polls the controllers at short intervals to find the active controller.
+   * Returns whether it succeeded.
+   */
   boolean trySearch() {
     return search.compareAndSet(false, true);
   }
 
-  /** To be called once after {@link #trySearch} returned true. */
+  /** Ends the search. Must be called exactly once after {@link #trySearch} returned true. */
   void endSearch() {
     search.set(false);
   }

@@ -60,14 +60,18 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Calls to the active controller over HTTP. Finds it by the leaders that answers name and by trying; a circuit breaker
- * per controller keeps a hanging one from being asked again and again, a time limit bounds each attempt, and idempotent
- * calls are repeated until the call's own limit. Others (deleting, creating without a chosen id) are repeated only
- * while no controller can have seen them. Any thread that may block.
+ * An HTTP client for the active controller, with leader discovery, retries and a circuit breaker per controller.
  *
- * <p> After the active controller died, its successor is elected within tens of milliseconds. One of the waiting calls
- * tries the controllers with short pauses; the others, and calls that hang on a controller that stands still, go on as
- * soon as the new one is known.
+ * <p>The client finds the active controller by following the leader hints in responses and by trying each controller.
+ * The circuit breakers stop repeated requests to an unresponsive controller, and each attempt has a timeout. Idempotent
+ * requests are retried until the request's overall timeout. Other requests, such as deleting a topic or creating one
+ * without a preassigned id, are retried only while no controller can have received them.
+ *
+ * <p>After the active controller has died, its successor is elected within tens of milliseconds. One of the waiting
+ * requests polls the controllers with short pauses. The other requests, including those that are waiting for a stalled
+ * controller, resume as soon as the new active controller is known.
+ *
+ * <p>This class is thread-safe. Its methods block.
  */
 public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerClient.class);
@@ -75,12 +79,12 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Duration ADMIN_LIMIT = Duration.ofSeconds(15);
   private static final Duration REGISTER_LIMIT = Duration.ofSeconds(5);
   /**
-   * The other calls wait for the new controller to become known, and one of them takes over when the searching call has
-   * given up.
+   * How often a request that is waiting for the new controller to be discovered checks whether it should take over the
+   * search, because the searching request may have given up.
    */
   private static final long MAY_SEARCH_CHECK_MS = 100;
 
-  /** A controller with its connections and its breaker. */
+  /** A controller's address, HTTP client and circuit breaker. */
   private record Controller(Address address, PeerClient client, CircuitBreaker breaker) {}
 
   private final List<Address> bootstrap;
@@ -95,12 +99,13 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * @param bootstrap INTERNAL addresses of controllers
-   * @param sessionMs broker session; one attempt takes at most half of it, so that one dead controller cannot use it up
-   * @param clock for limits of whole calls
-   * @param active what is known of the active controller, shared with others who hear of it
-   * @param faults what is done to calls in tests
-   * @param credentials of this node
+   * @param bootstrap the INTERNAL addresses of the controllers
+   * @param sessionMs the broker session timeout; the base timeout of an attempt is a third of it, clamped to 100 to
+   *     1,000 ms, so that one dead controller cannot consume the whole session
+   * @param clock the clock for the overall timeouts of requests
+   * @param active the cached address of the active controller, shared with other components that learn the address
+   * @param faults the faults that tests inject into requests
+   * @param credentials this node's credentials
    * @param resilience the circuit breakers and the retry policy
    */
   public ControllerClient(List<Listener> bootstrap, int sessionMs, MonotonicClock clock, ActiveController active,
@@ -131,13 +136,13 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   @Override
   public AlterPartitionsResponse alterPartitions(AlterPartitionsRequest request) {
-    // Not repeated here: the leader must know that an attempt's outcome is unknown.
+    // Not retried here, because the partition leader must know when the outcome of an attempt is unknown.
     return call(new Call<>("/cluster/v1/partitions/alter", request, AlterPartitionsResponse.class,
         attemptLimit.multipliedBy(2), attemptLimit, false));
   }
 
   @Override
-  @SuppressWarnings("unchecked") // the call names the answer that the request declares
+  @SuppressWarnings("unchecked") // AdminCall has the response type that the request declares
   public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
     AdminCall call = AdminCall.of(request);
     boolean repeatable = isRepeatable(request);
@@ -146,43 +151,45 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         repeatable ? attemptLimit : ADMIN_LIMIT, repeatable));
   }
 
-  /** Whether a repetition, after a lost answer, changes nothing more and is answered alike. */
+  /** Returns whether a retry after a lost response has no further effect and gets an equivalent response. */
   private static boolean isRepeatable(AdminRequest<?> request) {
     return switch (request) {
-      // by its id the topic is recognised
+      // The controller recognizes a retried creation by the topic id.
       case CreateTopicRequest create -> create.topicId() != null || create.validateOnly();
-      case CreatePartitionsRequest create -> create.validateOnly(); // refused when the topic has that many already
-      // unclean ones are all reported
+      case CreatePartitionsRequest create -> create.validateOnly(); // a retry fails once the partitions exist
+      // Every unclean election must be reported, and the response to a retry would omit those of the first attempt.
       case ElectLeadersRequest elect -> elect.type() == ElectLeadersRequest.Type.PREFERRED;
       case ReassignPartitionsRequest reassign ->
-          // a cancellation cannot be repeated
+          // a cancellation is not idempotent
           reassign.targets().stream().allMatch(target -> target.replicas() != null);
       // @formatter:off
       case AlterTopicConfigsRequest _, AlterClusterConfigsRequest _, CreateOffsetsTopicRequest _,
           DecommissionBrokerRequest _, AlterSecurityRequest _ ->
           true;
       // @formatter:on
-      case UpdateFeaturesRequest _ -> false; // takes as long as controllers that do not answer
+      case UpdateFeaturesRequest _ -> false; // may take long, because it waits for unresponsive controllers
       case DeleteTopicRequest _,UnregisterBrokerRequest _ -> false;
     };
   }
 
   @Override
   public AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request) {
-    // A lost answer costs a block of ids, of which there are plenty.
+    // A lost response wastes one block of producer ids, which are plentiful.
     return call(new Call<>("/cluster/v1/producer-ids", request, AllocateProducerIdsResponse.class, REGISTER_LIMIT,
         attemptLimit, true));
   }
 
   /**
-   * @param limit of the whole call
-   * @param attempt limit of one attempt
-   * @param repeatable whether an attempt whose answer was lost may be made again
+   * A request to the active controller, with its timeouts.
+   *
+   * @param limit the overall timeout, including retries
+   * @param attempt the timeout of one attempt
+   * @param repeatable whether the request may be retried after its response was lost
    */
   private record Call<T>(String path, Object request, Class<T> type, Duration limit, Duration attempt,
       boolean repeatable) {}
 
-  /** How far a call has come. */
+  /** The state of one request across its attempts. */
   private static final class Progress {
     private final long deadlineMs;
     private boolean uncertain;
@@ -201,7 +208,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       retry.onComplete();
       return value;
     } catch (OttlaException e) {
-      if (!progress.attemptsExhausted) { // otherwise the failure is counted already
+      if (!progress.attemptsExhausted) { // otherwise the retry context has already counted the failure
         retry.onError(e);
       }
       throw e;
@@ -236,11 +243,14 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       }
     }
     throw progress.uncertain
-        ? new OttlaException(ErrorCode.INDETERMINATE, "no controller answered in " + call.limit().toMillis() + " ms")
+        ? new OttlaException(ErrorCode.INDETERMINATE, "no controller responded within " + call.limit().toMillis() + " ms")
         : new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "no active controller could be reached");
   }
 
-  /** Asks each controller once, the one named as leader first; null when none gave an answer. */
+  /**
+   * Tries each controller at most once, preferring a controller that is named as the leader. Returns the response, or
+   * null if no controller returned a successful response.
+   */
   private <T> @Nullable T round(Call<T> call, Progress progress, int round) {
     Deque<Address> next = candidates(round);
     Set<Address> tried = new HashSet<>();
@@ -255,7 +265,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       }
       progress.uncertain |= attempt.uncertain();
       if (attempt.uncertain() && !call.repeatable()) {
-        throw new OttlaException(ErrorCode.INDETERMINATE, "the controller's answer was lost: " + attempt.reason());
+        throw new OttlaException(ErrorCode.INDETERMINATE, "the controller's response was lost: " + attempt.reason());
       }
       Address hint = attempt.hint();
       if (hint != null) {
@@ -265,7 +275,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     return null;
   }
 
-  /** The active controller when it is known, and all that are configured, from another one on in each round. */
+  /**
+   * Returns the controllers to try: the active controller if it is known, followed by all configured controllers. Each
+   * round starts at a different configured controller.
+   */
   private Deque<Address> candidates(int round) {
     Deque<Address> all = new ArrayDeque<>();
     Address known = active.address();
@@ -279,9 +292,11 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   }
 
   /**
-   * @param value the answer, null for none
-   * @param uncertain whether the controller may have acted on it all the same
-   * @param hint the controller that the answer names as active
+   * The result of one attempt.
+   *
+   * @param value the response, or null if the attempt failed
+   * @param uncertain whether the controller may have executed the request although the attempt failed
+   * @param hint the controller that is reported to be active, or null
    */
   private record Attempt<T>(@Nullable T value, boolean uncertain, @Nullable Address hint, String reason) {
     static <T> Attempt<T> failed(String reason) {
@@ -296,10 +311,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private <T> Attempt<T> attempt(Call<T> call, Controller controller, Progress progress) {
     long left = progress.deadlineMs - clock.millis();
     if (left <= 0) {
-      return Attempt.failed("time is up");
+      return Attempt.failed("the request timed out");
     }
     if (!controller.breaker().tryAcquirePermission()) {
-      return Attempt.failed(controller.client().address() + " failed just now");
+      return Attempt.failed(controller.client().address() + " failed recently, and its circuit breaker is open");
     }
     long startNanos = System.nanoTime();
     try {
@@ -313,7 +328,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       return understand(call, controller, response, progress);
     } catch (PeerException e) {
       if (e.wasRefused()) {
-        // costs nothing and may be over any moment: nothing to be protected from
+        // A refused connection fails fast and the controller may be back at any moment, so the circuit breaker does not
+        // count it.
         controller.breaker().releasePermission();
       } else {
         controller.breaker().onError(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS, e);
@@ -328,8 +344,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   }
 
   /**
-   * The answer; null when the call may be repeated and it became known meanwhile that another controller is the active
-   * one.
+   * Sends the request and waits for the response. Returns null if the request is idempotent and another controller is
+   * discovered to be active before the response arrives.
    */
   private @Nullable PeerResponse exchange(Call<?> call, Controller controller, Duration limit)
       throws PeerException, InterruptedException {
@@ -354,7 +370,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     try {
       CompletableFuture.anyOf(answer, news).get();
     } catch (ExecutionException e) {
-      LOG.trace("event=controller_call_failed", e); // the caller gets the failure from the answer itself
+      LOG.trace("event=controller_call_failed", e); // the caller gets the failure from the response future
     }
   }
 
@@ -365,7 +381,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         active.answered(controller.address());
         return new Attempt<>(value, false, null, "");
       } catch (IOException e) {
-        return Attempt.uncertain("answer is not understood: " + e.getMessage());
+        return Attempt.uncertain("cannot parse the response: " + e.getMessage());
       }
     }
     ErrorReply error = response.error();
@@ -390,11 +406,11 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     }
     if (error.code() == ErrorCode.STALE_TOPIC_ID && progress.uncertain) {
       throw new OttlaException(ErrorCode.INDETERMINATE,
-          "the controller's answer was lost, and a topic was deleted since: it may have been this one");
+          "the controller's response was lost, and a topic has since been deleted; this request may have created that topic");
     }
     if (error.code() == ErrorCode.NOT_AUTHORIZED && progress.uncertain) {
       throw new OttlaException(ErrorCode.INDETERMINATE,
-          "the controller's answer was lost, and the right to this is gone since: it may be this change that took it");
+          "the controller's response was lost, and the retry was not authorized; this request itself may have removed the permission");
     }
     throw new OttlaException(error.code(), error.message());
   }
@@ -406,7 +422,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
             resilience.breaker(at.host(), at.port())));
   }
 
-  /** Whether there was news in that time. */
+  /** Waits for an active controller to be discovered. Returns whether that happened before the timeout. */
   private static boolean await(CompletableFuture<Void> news, long millis) {
     try {
       news.get(millis, TimeUnit.MILLISECONDS);
@@ -414,7 +430,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw new IllegalStateException("news never fail", e);
+      throw new IllegalStateException("the controller discovery future must never fail", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new OttlaException(ErrorCode.INDETERMINATE, "interrupted while waiting for a controller");

@@ -12,8 +12,8 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 
 /**
- * The circuit breakers and the retry policy for requests to the controllers, taken from Resilience4j's registries.
- * Thread-safe.
+ * The circuit breakers and the retry policy for requests to the controllers, taken from Resilience4j's registries. This
+ * class is thread-safe.
  */
 public final class ControllerResilience {
   private static final String NAME = "controller";
@@ -30,8 +30,8 @@ public final class ControllerResilience {
   }
 
   /**
-   * @param clock replaces the wall clock in the circuit breakers: setting that clock back by an hour would keep one
-   * open for an hour
+   * @param clock the clock for the circuit breakers; with the wall clock, setting the time back by an hour would keep a
+   *     breaker open for an hour
    */
   public ControllerResilience(CircuitBreakerRegistry breakers, RetryRegistry retries, MonotonicClock clock) {
     InstantSource time = () -> Instant.ofEpochMilli(clock.millis());
@@ -49,8 +49,8 @@ public final class ControllerResilience {
   }
 
   /**
-   * Starts counting the attempts of one request. The context only computes delays, so the caller can stop waiting when
-   * a leader is elected.
+   * Returns a retry context that counts the attempts of one request. The context computes delays but does not sleep, so
+   * the caller can stop waiting when a leader is elected.
    */
   <T> Retry.AsyncContext<T> newRequest() {
     return retry.asyncContext();

@@ -14,7 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import reactor.netty.resources.LoopResources;
 
-/** Asks other brokers how far they have applied the metadata, over connections that no bulk delays. Any thread. */
+/**
+ * An HTTP client that queries other brokers for the index up to which they have applied the metadata log. It uses its
+ * own connections, so that bulk data cannot delay the queries. This class is thread-safe.
+ */
 public final class HttpAppliedCalls implements AppliedEverywhere.Peers, AutoCloseable {
   private static final int CONNECTIONS_PER_PEER = 16;
 
@@ -24,8 +27,8 @@ public final class HttpAppliedCalls implements AppliedEverywhere.Peers, AutoClos
   private final NodeCredentials credentials;
 
   /**
-   * @param faults what is done to calls in tests
-   * @param credentials of this node
+   * @param faults the faults that tests inject into requests
+   * @param credentials this node's credentials
    */
   public HttpAppliedCalls(NodeFaults faults, NodeCredentials credentials) {
     this.credentials = credentials;
@@ -43,7 +46,7 @@ public final class HttpAppliedCalls implements AppliedEverywhere.Peers, AutoClos
 
   private static boolean hasApplied(PeerResponse answer, long index) {
     try {
-      // A broker of an earlier release knows no such question, and is not waited for.
+      // A broker of an earlier release lacks this endpoint and returns 404. Do not wait for that broker.
       return answer.status() == 404 || (answer.ok() && answer.json(AppliedResponse.class).index() >= index);
     } catch (IOException e) {
       return false;

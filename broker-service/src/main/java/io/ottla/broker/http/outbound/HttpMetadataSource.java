@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Committed metadata over HTTP, from one controller at a time. A new leader's first entry comes this way too, so each
- * answer names the leader. Used by one thread.
+ * Fetches committed metadata over HTTP, from one controller at a time. A new leader's first entry also arrives through
+ * these fetches, so each response names the leader. This class is not thread-safe.
  */
 public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HttpMetadataSource.class);
@@ -37,23 +37,23 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   private record Source(Address address, PeerClient client) {}
 
   /**
-   * How long answers may take.
+   * The timeouts of metadata requests.
    *
-   * @param graceMs for a page, beyond the wait that was asked for
-   * @param snapshotMs until a controller begins to send a snapshot
-   * @param stallMs between two parts of it
-   * @param totalMs until the whole is read
+   * @param graceMs the time allowed for a page in addition to the requested long-poll wait
+   * @param snapshotMs the time until a controller must start to send a snapshot
+   * @param stallMs the maximum pause between two chunks of a snapshot
+   * @param totalMs the time allowed for reading a whole snapshot
    */
   record Timeouts(long graceMs, long snapshotMs, long stallMs, long totalMs) {
     static final Timeouts DEFAULT = new Timeouts(1_000, 2_000, 2_000, 60_000);
   }
 
   /**
-   * @param bootstrap INTERNAL addresses of controllers
-   * @param first where to begin, so that brokers spread over the controllers
-   * @param active is told the leader
-   * @param faults what is done to calls in tests
-   * @param credentials of this node
+   * @param bootstrap the INTERNAL addresses of the controllers
+   * @param first the index of the controller to try first, so that brokers spread over the controllers
+   * @param active the cache that is updated with the leader that each response names
+   * @param faults the faults that tests inject into requests
+   * @param credentials this node's credentials
    */
   public HttpMetadataSource(List<Listener> bootstrap, int first, ActiveController active, NodeFaults faults,
       NodeCredentials credentials) {
@@ -81,12 +81,12 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
       awaitEither(answer, news);
       if (!answer.isDone() && active.isElsewhere(source.address())) {
         answer.cancel(false);
-        throw new IOException(source.client().address() + " lost its leadership without a word; it may stand still");
+        throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be stalled");
       }
     }
     PeerResponse response = PeerClient.await(answer);
     if (!response.ok()) {
-      throw new IOException(source.client().address() + " answered " + response.status() + ": "
+      throw new IOException(source.client().address() + " returned HTTP " + response.status() + ": "
           + response.error().message());
     }
     MetadataPageReader.Answer understood = MetadataPageReader.read(response.body());
@@ -98,7 +98,7 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
     try {
       CompletableFuture.anyOf(answer, news).get();
     } catch (ExecutionException e) {
-      LOG.trace("event=metadata_call_failed", e); // the caller gets the failure from the answer itself
+      LOG.trace("event=metadata_call_failed", e); // the caller gets the failure from the response future
     }
   }
 
@@ -122,7 +122,7 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
     String clusterId = stream.header(MetadataSnapshotCall.CLUSTER_HEADER);
     if (stream.status() != 200 || clusterId == null) {
       throw new IOException(
-          controllers.get(at).client().address() + " has no snapshot to give: HTTP " + stream.status());
+          controllers.get(at).client().address() + " did not return a snapshot: HTTP " + stream.status());
     }
     return new MetadataSnapshot(clusterId, number(stream.header(MetadataSnapshotCall.INDEX_HEADER)),
         number(stream.header(MetadataSnapshotCall.TERM_HEADER)),
@@ -133,7 +133,7 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
     try {
       return Long.parseLong(header == null ? "" : header);
     } catch (NumberFormatException e) {
-      throw new IOException("a snapshot does not say what it is of: " + header, e);
+      throw new IOException("the snapshot's index or term header is missing or invalid: " + header, e);
     }
   }
 

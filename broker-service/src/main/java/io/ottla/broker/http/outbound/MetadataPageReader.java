@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a {@link MetadataFetchResponse} without making a tree of it: the records of an entry stay bytes until the
- * answer is known to be of the right cluster and place. Unknown fields are passed over, as everywhere in calls between
- * nodes. Used once.
+ * A streaming parser for a {@link MetadataFetchResponse}. It builds no JSON tree: an entry's records stay unparsed
+ * until the response is known to be for the right cluster and log position. Unknown fields are skipped, as in all
+ * messages between nodes. An instance is used only once.
  */
 final class MetadataPageReader {
   private final byte[] body;
@@ -27,9 +27,9 @@ final class MetadataPageReader {
   }
 
   /**
-   * The page in a body.
+   * Parses a response body.
    *
-   * @throws IOException when it is none
+   * @throws IOException if the body is not a valid metadata response
    */
   static Answer read(byte[] body) throws IOException {
     try (JsonParser json = WireJson.mapper().getFactory().createParser(body)) {
@@ -38,14 +38,14 @@ final class MetadataPageReader {
   }
 
   /**
-   * A page, and what else the answer says.
+   * A parsed response: a page of the metadata log, and the current leader.
    *
-   * @param leader the leader, when the controller knows it
+   * @param leader the leader, or null if the controller knows no leader
    */
   record Answer(MetadataPage page, @Nullable LeaderAddress leader) {}
 
   private Answer page() throws IOException {
-    require(json.nextToken() == JsonToken.START_OBJECT, "an answer about metadata is no object");
+    require(json.nextToken() == JsonToken.START_OBJECT, "the metadata response is not a JSON object");
     String clusterId = null;
     Long term = null;
     Long commitIndex = null;
@@ -69,10 +69,10 @@ final class MetadataPageReader {
   }
 
   private List<MetadataPage.Entry> entries() throws IOException {
-    require(json.currentToken() == JsonToken.START_ARRAY, "entries are no array");
+    require(json.currentToken() == JsonToken.START_ARRAY, "'entries' in the metadata response is not an array");
     List<MetadataPage.Entry> entries = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
-      require(json.currentToken() == JsonToken.START_OBJECT, "an entry is no object");
+      require(json.currentToken() == JsonToken.START_OBJECT, "an entry in the metadata response is not an object");
       entries.add(entry());
     }
     return entries;
@@ -94,9 +94,9 @@ final class MetadataPageReader {
     return new MetadataPage.Entry(present(index), present(term), present(records));
   }
 
-  /** The bytes of the array that begins here. */
+  /** Returns the raw bytes of the array that starts at the current token. */
   private byte[] array() throws IOException {
-    require(json.currentToken() == JsonToken.START_ARRAY, "records are no array");
+    require(json.currentToken() == JsonToken.START_ARRAY, "'records' in the metadata response is not an array");
     int from = (int) json.currentTokenLocation().getByteOffset();
     json.skipChildren();
     return Arrays.copyOfRange(body, from, (int) json.currentLocation().getByteOffset());
@@ -104,7 +104,7 @@ final class MetadataPageReader {
 
   private static <T> T present(@Nullable T value) throws IOException {
     if (value == null) {
-      throw new IOException("an answer about metadata lacks a field");
+      throw new IOException("the metadata response lacks a required field");
     }
     return value;
   }

@@ -16,11 +16,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Fetches over the streams to the leaders. Nothing guards or repeats these calls. Any thread. */
+/**
+ * Sends follower fetch requests over the streams to the partition leaders, without a circuit breaker or retries. This
+ * class is thread-safe.
+ */
 public final class PeerFetchCalls implements LeaderFetchCalls {
   private final StreamLoop peers;
 
-  /** @param peers the way to the leaders */
+  /**
+   * @param peers provides the streams to the leaders
+   */
   public PeerFetchCalls(StreamLoop peers) {
     this.peers = peers;
   }
@@ -46,7 +51,7 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
       BinaryHeaders.WithBatches<FetchResponse> answer = BinaryHeaders.fetchResponse(response.body());
       return new Reply(answer.header(), answer.batches());
     } catch (IOException e) {
-      throw new CompletionException("the leader's answer is not a fetch answer", e);
+      throw new CompletionException("the leader's response is not a valid fetch response", e);
     }
   }
 }

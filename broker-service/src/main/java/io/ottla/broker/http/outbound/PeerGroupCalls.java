@@ -27,14 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinators at a peer. A call travels as a read of the peer's partitions, which brokers from before there were
- * groups answer without harm. Any thread.
+ * A remote proxy for the group coordinators on another broker. A group request is embedded in a partition read request,
+ * which an older broker without consumer groups handles harmlessly. This class is thread-safe.
  */
 public final class PeerGroupCalls implements GroupCalls {
   private static final UUID NO_TOPIC = new UUID(0, 0);
   /** The size of a parsed response, as a multiple of its JSON. */
   private static final int PARSED = 4;
-  /** How a released broker rejects a kind of call that it does not know. */
+  /**
+   * The start of the error message with which released brokers reject a type of group request that they do not know.
+   */
   private static final String UNKNOWN_CALL = "not a call for a group's coordinator";
 
   private final StreamClient peer;
@@ -44,7 +46,7 @@ public final class PeerGroupCalls implements GroupCalls {
 
   /**
    * @param clients the callers that the peer must authorize, or null if there are none
-   * @param memory is charged with large responses while they are received and parsed
+   * @param memory the budget that is charged for large responses while they are received and parsed
    */
   public PeerGroupCalls(StreamClient peer, String clusterId, @Nullable List<Caller> clients,
       MemoryBudget memory) {
@@ -80,7 +82,7 @@ public final class PeerGroupCalls implements GroupCalls {
         return new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The group's coordinator cannot be reached.");
       }
     }
-    return new OttlaException(ErrorCode.INDETERMINATE, "The answer of the group's coordinator was lost.");
+    return new OttlaException(ErrorCode.INDETERMINATE, "The response from the group's coordinator was lost.");
   }
 
   private static <A> A answer(GroupCall<A> call, PeerResponse response) {
@@ -96,11 +98,11 @@ public final class PeerGroupCalls implements GroupCalls {
       ForwardGroupResponse reply = BinaryFrame.parse(response.body()).header(ForwardGroupResponse.class);
       if (reply.answer() == null) {
         throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
-            "The group's coordinator is an older broker, which has to be upgraded first.");
+            "The group's coordinator runs an older version without consumer groups. Upgrade that broker first.");
       }
       return GroupCallJson.readAnswer(call, reply.answer());
     } catch (IOException e) {
-      throw new OttlaException(ErrorCode.INDETERMINATE, "The answer of the group's coordinator cannot be read.");
+      throw new OttlaException(ErrorCode.INDETERMINATE, "The response from the group's coordinator cannot be parsed.");
     }
   }
 }

@@ -39,8 +39,10 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions a peer leads, over the stream to it. A call that certainly never reached the peer is reported as
- * LEADER_NOT_AVAILABLE, so that it may be tried again; one that may have is INDETERMINATE for appends. Any thread.
+ * A remote proxy for the partitions that another broker leads. It sends requests over the stream to that broker.
+ *
+ * <p>A request that certainly did not reach the broker fails with LEADER_NOT_AVAILABLE, so that it can be retried. An
+ * append that may have reached the broker fails with INDETERMINATE. This class is thread-safe.
  */
 public final class PeerPartitionService implements PartitionService {
   private static final long GRACE_MS = 500;
@@ -53,7 +55,7 @@ public final class PeerPartitionService implements PartitionService {
   private final @Nullable List<Caller> clients;
 
   /**
-   * @param fromBroker this broker
+   * @param fromBroker the id of this broker
    * @param clients the callers that the peer must authorize, or null if there are none
    */
   public PeerPartitionService(StreamClient peer, int fromBroker, String clusterId,
@@ -79,7 +81,7 @@ public final class PeerPartitionService implements PartitionService {
     if (response == null) {
       return mayHaveBeenSent(failure)
           ? new AppendOutcome.Failed(ErrorCode.INDETERMINATE,
-              "The leader's answer was lost; the records may have been written.")
+              "The leader's response was lost; the records may have been written.")
           : new AppendOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader cannot be reached.");
     }
     if (!response.ok()) {
@@ -89,7 +91,7 @@ public final class PeerPartitionService implements PartitionService {
     try {
       List<ForwardAppendResponse.Item> items = BinaryHeaders.appendResponse(response.body()).items();
       if (items.size() != 1) {
-        throw new IOException(items.size() + " answers for one batch");
+        throw new IOException("expected one result for one batch, but got " + items.size());
       }
       ForwardAppendResponse.Item item = items.getFirst();
       return item.error() == null
@@ -97,7 +99,7 @@ public final class PeerPartitionService implements PartitionService {
           : failed(item.error(), item);
     } catch (IOException e) {
       return new AppendOutcome.Failed(ErrorCode.INDETERMINATE,
-          "The leader's answer cannot be read; the records may have been written.");
+          "The leader's response cannot be parsed; the records may have been written.");
     }
   }
 
@@ -143,12 +145,12 @@ public final class PeerPartitionService implements PartitionService {
       BinaryFrame frame = BinaryFrame.parse(response.body());
       ForwardReadResponse header = frame.header(ForwardReadResponse.class);
       if (header.recordsLength() != frame.payload().remaining()) {
-        throw new IOException("a read of " + header.recordsLength() + " bytes brought " + frame.payload().remaining());
+        throw new IOException("the read response declares " + header.recordsLength() + " bytes, but contains " + frame.payload().remaining());
       }
       return new ReadOutcome.Ok(header.startOffset(), frame.payload(), header.highWatermark(), header.logStartOffset(),
           header.leaderEpoch());
     } catch (IOException e) {
-      return new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's answer cannot be read.");
+      return new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader's response cannot be parsed.");
     }
   }
 
@@ -179,7 +181,10 @@ public final class PeerPartitionService implements PartitionService {
     }).thenCompose(outcomes -> outcomes);
   }
 
-  /** Other refusals may be for the first partition only, from a peer from before such reads. */
+  /**
+   * Returns whether an error applies to all partitions of a multi-partition read. Any other error may come from an
+   * older broker that does not support such reads and has read only the first partition.
+   */
   private static boolean isForAll(ErrorCode refusal) {
     return refusal == ErrorCode.BUSY || refusal == ErrorCode.NOT_AUTHORIZED;
   }
@@ -199,7 +204,7 @@ public final class PeerPartitionService implements PartitionService {
         .map(one -> new ForwardReadRequest.Position(one.partition(), one.from().wire())).toList();
     ForwardReadRequest request = new ForwardReadRequest(clusterId, topicId, wire.getFirst().partition(),
         wire.getFirst().offset(), 1, 1, 0, new ForwardReadRequest.Many(wire, maxBytes, newsWithinMs), null,
-        newsWithinMs > 0 ? null : clients); // readers share their waits
+        newsWithinMs > 0 ? null : clients); // a wait is shared by several clients, so it names none
     return peer.call(ReplicaCalls.READ, Duration.ofMillis(newsWithinMs + READ_GRACE_MS), memory,
         ByteBuffer.wrap(WireJson.write(request)));
   }
@@ -218,15 +223,18 @@ public final class PeerPartitionService implements PartitionService {
       return response.json(DeleteRecordsResponse.class).logStartOffset();
     } catch (ExecutionException | IOException e) {
       throw mayHaveBeenSent(e)
-          ? new OttlaException(ErrorCode.INDETERMINATE, "The leader's answer was lost; the records may be deleted.")
+          ? new OttlaException(ErrorCode.INDETERMINATE, "The leader's response was lost; the records may have been deleted.")
           : new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The leader cannot be reached.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new OttlaException(ErrorCode.INDETERMINATE, "This broker is stopping; the records may be deleted.");
+      throw new OttlaException(ErrorCode.INDETERMINATE, "This broker is stopping; the records may have been deleted.");
     }
   }
 
-  /** Null when the peer is from before such reads, and has answered for the first partition only. */
+  /**
+   * Parses the response to a multi-partition read. Returns null if the response cannot be parsed, or if the peer is an
+   * older broker that does not support such reads and has read only the first partition.
+   */
   private static @Nullable List<ReadOutcome> outcomes(PeerResponse response) {
     try {
       BinaryFrame frame = BinaryFrame.parse(response.body());

@@ -9,8 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Opens the streams from and to a broker when it enters service. The first of a process take tens of milliseconds, and
- * a broker that leads nothing would else get them in a failover, while clients wait.
+ * Opens the streams between two brokers eagerly, when either broker enters service. Opening the first streams of a
+ * process takes tens of milliseconds. A broker that leads no partitions would otherwise incur this delay during a
+ * failover, while clients are waiting.
  */
 public final class StreamOpener implements MetadataListener {
   private final int brokerId;
@@ -18,8 +19,9 @@ public final class StreamOpener implements MetadataListener {
   private final Consumer<Endpoint> open;
 
   /**
-   * @param brokerEpoch of this process: metadata from before it may name addresses that are long gone
-   * @param open opens the stream to a peer, and returns at once
+   * @param brokerEpoch returns this process's broker epoch; metadata from before this epoch may contain obsolete
+   *     addresses
+   * @param open opens the stream to a peer without blocking
    */
   public StreamOpener(int brokerId, LongSupplier brokerEpoch, Consumer<Endpoint> open) {
     this.brokerId = brokerId;

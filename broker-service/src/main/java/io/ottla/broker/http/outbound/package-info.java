@@ -1,4 +1,4 @@
-/** Calls this broker makes to other nodes: controllers, and leaders it follows. */
+/** Clients for the requests that this broker sends to the controllers and to other brokers. */
 @NullMarked
 package io.ottla.broker.http.outbound;
 

@@ -49,7 +49,10 @@ public final class AclsController {
       'cluster_id':'c1','resource_type':'TOPIC','resource_name':'orders','pattern_type':'LITERAL',
       'principal':'User:alice','host':'*','operation':'READ','permission':'ALLOW'}""";
 
-  /** One warning for all ACLs keeps the response headers bounded. The broker's log names each ACL. */
+  /**
+   * Lists the matching ACLs. A single {@code Warning} header covers all ineffective ACLs, so that the response headers
+   * stay bounded. The broker's log names each of those ACLs.
+   */
   @Operation(operationId = "listAcls", summary = "List ACLs")
   @ApiResponse(responseCode = "200", description = "The ACLs that match all given parameters.",
       useReturnTypeSchema = true, headers = @Header(name = "Warning", schema = @Schema(type = "string"),
@@ -114,7 +117,7 @@ public final class AclsController {
         acl.name(), acl.pattern(), acl.principal(), acl.host(), acl.operation(), acl.permission());
   }
 
-  /** An ACL has no name, so its URL is the query that matches only this ACL. */
+  /** Returns the query string that matches only this ACL. An ACL has no name, so this query identifies it in URLs. */
   private static String query(Acl acl) {
     return "?resource_type=" + acl.type() + "&resource_name=" + encoded(acl.name()) + "&pattern_type=" + acl.pattern()
         + "&principal=" + encoded(acl.principal()) + "&host=" + encoded(acl.host()) + "&operation=" + acl.operation()
