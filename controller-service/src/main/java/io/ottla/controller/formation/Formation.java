@@ -23,24 +23,27 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One controller's part in forming the quorum. The configured voter with the lowest id coordinates: when it sees every
- * configured voter unformatted and configured the same, it proposes cluster id and directory ids, has all of them agree
- * durably, and decides by formatting its own directory. The others format theirs when told, or when they see a formed
- * peer whose voters include their own directory: its id can only be there because they have agreed durably. Any other
- * directory beside formed peers is formatted as an observer's, under an id of its own that has no vote: only an
- * operator can make it a voter.
+ * Runs one controller's side of cluster bootstrap (formation), a two-phase commit among the configured initial voters.
  *
- * <p>Initial voters whose disks were all emptied look like a first start, and a single one has no other to ask: it
- * would form a second cluster beside the one that has grown meanwhile. So nothing is proposed or agreed to before every
- * contact that the settings name beside them has answered, and a contact that is formed counts as any formed peer does.
- * Silence is no answer: it may be a member that is down.
+ * <p>The initial voter with the lowest id is the coordinator. When all initial voters are unformatted and have the same
+ * configuration, the coordinator proposes a cluster id and the directory ids. After every voter has durably accepted
+ * the proposal, the coordinator commits it by formatting its own directory. Each other voter formats its directory when
+ * it receives the commit, or when it finds a formed peer whose voter set includes its directory id. That id can be in
+ * the set only because the voter durably accepted the proposal. Any other directory that finds a formed peer is
+ * formatted as an observer under its own id. Only an operator can make that observer a voter.
  *
- * <p>{@link #round} makes blocking calls and is for one thread; the other methods are for any thread, and the disk is
- * only touched under this object's lock.
+ * <p>If the disks of all initial voters were wiped, the situation looks like a first start, and a single initial voter
+ * has no other voter to query. The initial voters would then form a second cluster next to the existing one, which may
+ * have gained other controllers. To prevent this, a controller neither makes nor accepts a proposal until every other
+ * configured contact has responded. A formed contact counts like any other formed peer. A contact that does not respond
+ * blocks the bootstrap, because it may be a cluster member that is down.
  *
- * <p>The first exception of the store is passed on, and is the last thing that is tried: what the disk holds is unknown
- * then, so every later call that would agree, decide or write throws {@link IllegalStateException}, and the node has to
- * end.
+ * <p>{@link #round} makes blocking calls and must be called by a single thread. The other methods are thread-safe. The
+ * disk is accessed only under this object's lock.
+ *
+ * <p>The first exception from the store is propagated, and no write is attempted afterwards, because the state of the
+ * disk is unknown. Every later call that would accept, commit or write throws {@link IllegalStateException}, and the
+ * node must stop.
  */
 public final class Formation {
   private final int nodeId;
@@ -55,17 +58,17 @@ public final class Formation {
   private long version;
   private @Nullable Throwable failure;
   /**
-   * Why a contact may belong to a cluster, or form another one, for all that the latest round knew; null when none
-   * does.
+   * The reason why a contact may already belong to a cluster or may form another one, as of the latest round. Null if
+   * there is no such contact.
    */
   private @Nullable String doubt;
 
   /**
-   * @param configuredClusterId the setting {@code cluster.id}, or null to have one made up
-   * @param initialVoters the setting of that name, this controller among them; empty for one that joins a cluster,
-   *     never forms one
-   * @param contacts where controllers answer that may belong to a cluster already, each at an address of its own; only
-   *     the addresses matter. Those of initial voters say nothing more
+   * @param configuredClusterId the {@code cluster.id} setting, or null to generate an id
+   * @param initialVoters the configured initial voters, including this controller; empty if this controller only joins
+   *     an existing cluster and never bootstraps one
+   * @param contacts the distinct addresses of controllers that may already belong to a cluster. Only the addresses are
+   *     used, and those of initial voters are ignored
    */
   public Formation(int nodeId, @Nullable String configuredClusterId, List<QuorumMember> initialVoters,
       List<QuorumMember> contacts, FormationStore store, RandomSource random) {
@@ -92,7 +95,7 @@ public final class Formation {
     }
   }
 
-  /** What this controller tells the others. */
+  /** Returns the identity and bootstrap stage that this controller reports to its peers. */
   public synchronized PeerIdentity identity() {
     RaftIdentity identity = formed;
     Proposal agreed = prepared;
@@ -107,42 +110,43 @@ public final class Formation {
   }
 
   /**
-   * A proposal arrives. Agreeing twice to the same one is fine; an older one than agreed to already is refused.
+   * Handles a proposal from the coordinator. Accepting the same proposal again succeeds. A proposal older than the
+   * accepted one is rejected.
    *
-   * @throws RuntimeException when the agreement cannot be made durable now, or a write failed earlier; the node has to
-   *     end
+   * @throws RuntimeException if the acceptance cannot be persisted, or an earlier write failed; the node must stop
    */
   public synchronized PrepareAnswer onPrepare(Proposal proposal) {
     requireNoFailure();
     Proposal agreed = prepared;
     if (formed != null) {
-      return PrepareAnswer.refuse("controller " + nodeId + " belongs to a cluster already");
+      return PrepareAnswer.refuse("controller " + nodeId + " already belongs to a cluster");
     }
     if (agreed != null && proposal.ballot() <= agreed.ballot()) {
       return agreed.equals(proposal)
           ? PrepareAnswer.agree()
-          : PrepareAnswer.refuse("ballot " + proposal.ballot() + " is outdated by " + agreed.ballot());
+          : PrepareAnswer.refuse("ballot " + proposal.ballot() + " is superseded by ballot " + agreed.ballot());
     }
     if (!proposal.voters().contains(self())) {
       return PrepareAnswer.refuse("controller " + nodeId + " has directory " + directoryId + ", not the one proposed");
     }
     if (!addresses(proposal.voters()).equals(initialVoters)) {
-      return PrepareAnswer.refuse("controller " + nodeId + " is configured with other initial voters");
+      return PrepareAnswer.refuse("controller " + nodeId + " is configured with different initial voters");
     }
     if (configuredClusterId != null && !configuredClusterId.equals(proposal.clusterId())) {
       return PrepareAnswer.refuse("controller " + nodeId + " is configured with cluster.id=" + configuredClusterId);
     }
     if (doubt != null) {
-      return PrepareAnswer.refuse("controller " + nodeId + " does not agree yet: " + doubt);
+      return PrepareAnswer.refuse("controller " + nodeId + " cannot accept the proposal yet: " + doubt);
     }
     prepare(proposal);
     return PrepareAnswer.agree();
   }
 
   /**
-   * The decision arrives. True when this controller is a voter of that cluster afterwards.
+   * Handles the coordinator's commit of a proposal. Returns true if this controller is a voter of the proposed cluster
+   * afterwards.
    *
-   * @throws RuntimeException when it cannot be made durable now, or a write failed earlier; the node has to end
+   * @throws RuntimeException if the commit cannot be persisted, or an earlier write failed; the node must stop
    */
   public synchronized boolean onCommit(Proposal proposal) {
     requireNoFailure();
@@ -157,9 +161,9 @@ public final class Formation {
   }
 
   /**
-   * Looks at all others and does what can be done now.
+   * Queries all peers once and advances the bootstrap as far as their responses allow.
    *
-   * @throws RuntimeException when something cannot be made durable now, or a write failed earlier; the node has to end
+   * @throws RuntimeException if a write cannot be persisted, or an earlier write failed; the node must stop
    */
   public FormationStatus round(FormationPeers peers) {
     long seenVersion;
@@ -173,7 +177,7 @@ public final class Formation {
     SortedMap<Integer, PeerIdentity> seen = new TreeMap<>();
     if (initialVoters.size() > 1) {
       for (QuorumMember member : initialVoters) {
-        // Its own address as well: what others reach there must be this very process.
+        // Query this controller's own address too, to verify that the peers reach this process there.
         peers.identity(member).ifPresent(identity -> seen.put(member.nodeId(), identity));
       }
     }
@@ -189,8 +193,8 @@ public final class Formation {
       }
     }
     if (initialVoters.isEmpty()) {
-      return new FormationStatus.Waiting("waiting for a controller of the cluster to join, at " + contacts
-          + "; to form a cluster, set controller.quorum.initial.voters");
+      return new FormationStatus.Waiting("waiting to join an existing cluster through a controller at " + contacts
+          + "; to bootstrap a new cluster, set controller.quorum.initial.voters");
     }
     String doubtful = doubt(heard);
     synchronized (this) {
@@ -216,17 +220,17 @@ public final class Formation {
       if (member.nodeId() != nodeId) {
         Optional<PrepareAnswer> answer = peers.prepare(member, proposal);
         if (answer.isEmpty()) {
-          return new FormationStatus.Waiting("waiting for controller " + member.nodeId() + " to agree");
+          return new FormationStatus.Waiting("waiting for controller " + member.nodeId() + " to accept the proposal");
         }
         if (!answer.get().agreed()) {
-          return new FormationStatus.Waiting("not agreed: " + answer.get().reason());
+          return new FormationStatus.Waiting("the proposal was rejected: " + answer.get().reason());
         }
       }
     }
-    // Formatting this controller's own directory is the decision: before it there are no voters, after it the others
-    // can learn of them.
+    // Formatting this controller's own directory is the commit point. No voter set exists before it, and the peers can
+    // discover the voter set after it.
     if (!onCommit(proposal)) {
-      return new FormationStatus.Waiting("the proposal was overtaken");
+      return new FormationStatus.Waiting("the proposal was superseded");
     }
     for (QuorumMember member : initialVoters) {
       if (member.nodeId() != nodeId) {
@@ -265,24 +269,25 @@ public final class Formation {
       return new FormationStatus.Formed(identity);
     }
     if (version != seenVersion) {
-      return new FormationStatus.Waiting("looking again: a proposal arrived meanwhile");
+      return new FormationStatus.Waiting("retrying, because a proposal arrived while the peers were being queried");
     }
     if (configuredClusterId != null && !configuredClusterId.equals(clusterId)) {
       return new FormationStatus.LeftOut("controller " + peer.nodeId() + " belongs to cluster " + clusterId
           + ", not to cluster.id=" + configuredClusterId
           + "; correct the setting, or the addresses of the controllers");
     }
-    // Its own id among the voters can only come from its own durable agreement; any other directory gets no vote here.
+    // The voter set can contain this directory's id only if this controller durably accepted the proposal. Any other
+    // directory joins as an observer.
     RaftIdentity joined = new RaftIdentity(clusterId, self(), voters);
     if (voters.contains(self()) && prepared == null) {
       return new FormationStatus.LeftOut("directory " + directoryId + " of controller " + nodeId
-          + " votes in cluster " + clusterId + " but has never agreed to; empty it");
+          + " is a voter of cluster " + clusterId + " but never accepted the bootstrap proposal; empty the directory");
     }
     form(joined);
     return new FormationStatus.Formed(joined);
   }
 
-  /** Why nothing can be proposed now, or null. */
+  /** Returns the reason why the state of the initial voters prevents a proposal, or null if it does not. */
   private @Nullable String obstacle(SortedMap<Integer, PeerIdentity> seen) {
     Set<String> clusterIds = new HashSet<>();
     if (configuredClusterId != null) {
@@ -294,22 +299,23 @@ public final class Formation {
         return "waiting for controller " + member.nodeId() + " at " + member.host() + ":" + member.port();
       }
       if (peer != null && peer.nodeId() != member.nodeId()) {
-        return "controller " + peer.nodeId() + " answers at " + member.host() + ":" + member.port()
+        return "controller " + peer.nodeId() + " responds at " + member.host() + ":" + member.port()
             + ", where controller "
             + member.nodeId() + " is configured";
       }
       if (peer != null && member.nodeId() == nodeId && !peer.directoryId().equals(directoryId)) {
-        return "another process answers as controller " + nodeId + " at " + member.host() + ":" + member.port()
+        return "another process responds as controller " + nodeId + " at " + member.host() + ":" + member.port()
             + "; every controller needs its own node.id and address";
       }
       if (peer != null && !peer.initialVoters().equals(initialVoters)) {
-        return "controller " + member.nodeId() + " is configured with other initial voters, "
-            + peer.initialVoters() + "; make them the same everywhere";
+        return "controller " + member.nodeId() + " is configured with different initial voters, "
+            + peer.initialVoters() + "; configure the same initial voters on all controllers";
       }
       if (peer != null && !peer.levels().equals(MetadataLevel.SUPPORTED)) {
-        // A cluster begins with the newest level of its active controller, and each of them may become that.
+        // A new cluster starts at the highest metadata level that its active controller supports, and any initial voter
+        // may become the active controller.
         return "controller " + peer.nodeId() + " supports " + MetadataLevel.FEATURE + " " + peer.levels()
-            + ", and controller " + nodeId + " " + MetadataLevel.SUPPORTED + ": begin a cluster with one version";
+            + ", but controller " + nodeId + " supports " + MetadataLevel.SUPPORTED + "; bootstrap a cluster with the same software version on all controllers";
       }
       if (peer != null && peer.configuredClusterId() != null) {
         clusterIds.add(peer.configuredClusterId());
@@ -319,8 +325,8 @@ public final class Formation {
   }
 
   /**
-   * Why a cluster may exist, or come to exist, of which the initial voters know nothing; null when every contact
-   * answered otherwise.
+   * Returns the reason why a cluster unknown to the initial voters may exist or be forming, or null if the responses of
+   * all contacts rule that out.
    */
   private @Nullable String doubt(Map<QuorumMember, PeerIdentity> heard) {
     List<String> silent = new ArrayList<>();
@@ -330,14 +336,14 @@ public final class Formation {
       if (peer == null) {
         silent.add(address);
       } else if (!peer.initialVoters().isEmpty() && !peer.initialVoters().equals(initialVoters)) {
-        return "controller " + peer.nodeId() + " at " + address + " is configured with other initial voters, "
-            + peer.initialVoters() + "; make them the same, or none where a controller is to join";
+        return "controller " + peer.nodeId() + " at " + address + " is configured with different initial voters, "
+            + peer.initialVoters() + "; configure the same initial voters, or none on a controller that is to join the cluster";
       }
     }
     return silent.isEmpty()
         ? null
-        : "waiting for an answer from " + String.join(", ", silent) + ", which may belong to a cluster already; "
-            + "take out of controller.quorum.bootstrap.servers what is no controller, or none any more";
+        : "waiting for a response from " + String.join(", ", silent) + ", which may already belong to a cluster; "
+            + "if an address does not belong to a current controller, remove it from controller.quorum.bootstrap.servers";
   }
 
   private void prepare(Proposal proposal) {
@@ -350,13 +356,15 @@ public final class Formation {
     formed = identity;
   }
 
-  /** A second force proves nothing about what the first one lost: whatever fails here is not tried again. */
+  /**
+   * Runs a write. A failed write is never retried, because a second flush can succeed although the first one lost data.
+   */
   private void write(Runnable change) {
     requireNoFailure();
     version++;
     try {
       change.run();
-    } catch (Throwable e) { // whatever it is, what the disk holds is unknown
+    } catch (Throwable e) { // after any failure, the state of the disk is unknown
       failure = e;
       throw e;
     }
@@ -364,7 +372,7 @@ public final class Formation {
 
   private void requireNoFailure() {
     if (failure != null) {
-      throw new IllegalStateException("controller " + nodeId + " could not write its directory earlier; it must end",
+      throw new IllegalStateException("controller " + nodeId + " must stop, because an earlier write to its directory failed",
           failure);
     }
   }
@@ -387,15 +395,15 @@ public final class Formation {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
   }
 
-  /** Where a controller stands after a round. */
+  /** The outcome of one bootstrap round. */
   public sealed interface FormationStatus {
-    /** It belongs to a cluster, as voter or as observer. */
+    /** The controller belongs to a cluster, as a voter or an observer. */
     record Formed(RaftIdentity identity) implements FormationStatus {}
 
-    /** It keeps trying: the reason may go away by itself. */
+    /** The bootstrap is blocked for a reason that may be temporary, so the controller keeps retrying. */
     record Waiting(String reason) implements FormationStatus {}
 
-    /** The others are another cluster than the settings name; only an operator can change that. */
+    /** The peers' cluster conflicts with this controller's settings or directory. An operator must intervene. */
     record LeftOut(String reason) implements FormationStatus {}
   }
 }

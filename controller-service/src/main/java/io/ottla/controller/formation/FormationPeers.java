@@ -4,15 +4,16 @@ import io.ottla.common.config.QuorumMember;
 import java.util.Optional;
 
 /**
- * Calls to the other controllers while a quorum forms. Each blocks for a bounded time; no answer is an empty result.
+ * The client for requests to other controllers during cluster bootstrap. Each call blocks for a bounded time and
+ * returns an empty result if no response arrives.
  */
 public interface FormationPeers {
-  /** The controller that answers at this address, and how far it is. */
+  /** Returns the identity and bootstrap stage of the controller at the member's address. */
   Optional<PeerIdentity> identity(QuorumMember member);
 
-  /** Asks it to agree durably. */
+  /** Requests that the member durably accept the proposal. */
   Optional<PrepareAnswer> prepare(QuorumMember member, Proposal proposal);
 
-  /** Tells it that the proposal is decided. True when it is a voter now. */
+  /** Notifies the member that the proposal is committed. Returns true if the member is now a voter. */
   Optional<Boolean> commit(QuorumMember member, Proposal proposal);
 }

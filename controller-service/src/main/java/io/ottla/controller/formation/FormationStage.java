@@ -1,11 +1,11 @@
 package io.ottla.controller.formation;
 
-/** How far a controller's directory has come. */
+/** The stage of cluster bootstrap that a controller's directory has reached. */
 public enum FormationStage {
-  /** Nothing durable; its directory id lives in memory and changes with the next start. */
+  /** Nothing has been persisted. The directory id exists only in memory and changes on restart. */
   UNFORMATTED,
-  /** It has durably agreed to a proposal and waits for the decision. */
+  /** The controller has durably accepted a proposal and is waiting for the commit. */
   PREPARED,
-  /** It is a voter of a cluster, for good. */
+  /** The directory is formatted and permanently belongs to a cluster. */
   FORMED
 }

@@ -5,29 +5,29 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What formation makes durable in a controller's directory. Every write is durable on return and atomic under crashes.
- * After an exception of a write it is unknown what is durable: no other may follow in this process.
+ * Persists the state of cluster bootstrap in a controller's directory. Every write is atomic across crashes and durable
+ * on return. If a write throws, the state of the disk is unknown, and this process must not write again.
  */
 public interface FormationStore {
-  /** What was agreed to, if anything. */
+  /** Returns the proposal that this controller has accepted, if any. */
   Optional<Prepared> prepared();
 
-  /** The quorum this directory belongs to, if any. */
+  /** Returns the identity of this directory in its cluster, or empty if the directory is not formatted. */
   Optional<RaftIdentity> formed();
 
-  /** Agrees to a proposal under this directory id. */
+  /** Persists the accepted proposal together with this directory's id. */
   void storePrepared(Prepared prepared);
 
   /**
-   * Formats the directory: an empty log, term 0, and last the identity, which makes it a voter if it names itself among
-   * them.
+   * Formats the directory by writing an empty log, term 0, and finally the identity. The directory becomes a voter if
+   * the identity's voter set includes it.
    */
   void storeFormed(RaftIdentity identity);
 
   /**
-   * An agreement.
+   * A proposal that this controller has accepted.
    *
-   * @param directoryId the id of this directory, which it keeps from now on
+   * @param directoryId the id of this directory, which no longer changes
    */
   record Prepared(UUID directoryId, Proposal proposal) {}
 }

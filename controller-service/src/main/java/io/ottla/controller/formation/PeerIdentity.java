@@ -8,25 +8,24 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a controller says about itself while a quorum forms.
+ * The identity and state that a controller reports to its peers during cluster bootstrap.
  *
- * @param directoryId id of its directory; on an unformatted one a tentative id
- * @param ballot ballot it has agreed to, 0 for none
- * @param configuredClusterId its setting {@code cluster.id}, or null
- * @param initialVoters its setting {@code controller.quorum.initial.voters}
- * @param clusterId id of the cluster it belongs to; null unless formed
+ * @param directoryId the id of the controller's directory; tentative if the directory is unformatted
+ * @param ballot the ballot of the proposal that the controller has accepted, or 0 for none
+ * @param configuredClusterId the controller's {@code cluster.id} setting, or null
+ * @param initialVoters the controller's {@code controller.quorum.initial.voters} setting
+ * @param clusterId the id of the controller's cluster; null unless formed
  * @param voters the voters of that cluster; null unless formed
- * @param levels the levels of the metadata that it supports
+ * @param levels the metadata levels that the controller supports
  */
 public record PeerIdentity(int nodeId, UUID directoryId, FormationStage stage, long ballot,
     @Nullable String configuredClusterId, List<QuorumMember> initialVoters, @Nullable String clusterId,
     @Nullable VoterSet voters, FeatureRange levels) {
-  /** Copies the list. */
   public PeerIdentity {
     initialVoters = List.copyOf(initialVoters);
   }
 
-  /** The same with the voters of now. */
+  /** Returns a copy of this identity with the given, current voter set. */
   public PeerIdentity withVoters(VoterSet now) {
     return new PeerIdentity(nodeId, directoryId, stage, ballot, configuredClusterId, initialVoters, clusterId, now,
         levels);

@@ -1,10 +1,10 @@
 package io.ottla.controller.formation;
 
 /**
- * Answer to a proposal.
+ * The response to a cluster bootstrap proposal.
  *
- * @param agreed whether the proposal is durable at the answering controller
- * @param reason why not; empty when agreed
+ * @param agreed whether the responding controller has accepted and persisted the proposal
+ * @param reason the reason for a rejection; empty if the proposal was accepted
  */
 public record PrepareAnswer(boolean agreed, String reason) {
   static PrepareAnswer agree() {

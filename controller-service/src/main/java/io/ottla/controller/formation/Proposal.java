@@ -3,10 +3,10 @@ package io.ottla.controller.formation;
 import io.ottla.controller.raft.VoterSet;
 
 /**
- * The quorum that the coordinator proposes.
+ * The initial quorum that the coordinator proposes during cluster bootstrap.
  *
- * @param ballot grows with each attempt, so that a delayed older one is recognised
- * @param clusterId id of the cluster to be
- * @param voters all initial voters with their directories
+ * @param ballot a number that increases with each attempt, so that a delayed older proposal can be detected
+ * @param clusterId the id of the new cluster
+ * @param voters all initial voters with their directory ids
  */
 public record Proposal(long ballot, String clusterId, VoterSet voters) {}

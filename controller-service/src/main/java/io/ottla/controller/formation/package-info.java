@@ -1,4 +1,7 @@
-/** How configured controllers become one quorum, by unanimity and once; pure, over ports for disk and peers. */
+/**
+ * Cluster bootstrap (formation): the one-time procedure in which the configured controllers unanimously form a quorum.
+ * The package does no I/O itself and reaches the disk and the peers through interfaces.
+ */
 @NullMarked
 package io.ottla.controller.formation;
 

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A candidate in a term of its own making, counting votes per voter, each once. */
+/** The state of a Raft candidate: the votes, one per voter, received in the term that the candidate started. */
 public final class CandidateState implements RoleState {
   private final Set<ReplicaKey> granted = new TreeSet<>();
   private final Set<ReplicaKey> refused = new TreeSet<>();
@@ -29,35 +29,35 @@ public final class CandidateState implements RoleState {
     return null;
   }
 
-  /** Counts a voter once. */
+  /** Records a voter's response. A duplicate response is not counted again. */
   public void count(ReplicaKey voter, boolean grants) {
     (grants ? granted : refused).add(voter);
     unreachable.remove(voter);
   }
 
-  /** A request to this voter of the current round did not arrive. */
+  /** Records that a vote request of the current round did not reach the voter. */
   void unreachable(ReplicaKey voter) {
     if (!hasAnswered(voter)) {
       unreachable.add(voter);
     }
   }
 
-  /** How many voters could not be asked in this round. */
+  /** Returns the number of voters that could not be reached in this round. */
   int unreachable() {
     return unreachable.size();
   }
 
-  /** Voters that voted for this one, itself included, in order of identity. */
+  /** Returns the voters that voted for this candidate, including the candidate itself, sorted by key. */
   public Set<ReplicaKey> granted() {
     return granted;
   }
 
-  /** Voters that refused in this term. */
+  /** Returns the number of voters that rejected this candidate in this term. */
   public int refusals() {
     return refused.size();
   }
 
-  /** Whether the leader asked for this election. */
+  /** Returns whether the leader requested this election to transfer leadership. */
   boolean isTransfer() {
     return transfer;
   }
@@ -79,7 +79,7 @@ public final class CandidateState implements RoleState {
     unreachable.clear();
   }
 
-  /** After a stall: answers that wait to be read still count. */
+  /** Extends the deadlines after a process stall, so that responses that have not been read yet still count. */
   void restart(long newRoundEndsMs, long newElectionDeadlineMs) {
     roundEndsMs = newRoundEndsMs;
     electionDeadlineMs = newElectionDeadlineMs;

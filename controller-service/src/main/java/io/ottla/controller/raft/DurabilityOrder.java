@@ -4,24 +4,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The order in which a driver does what the core asks for: the one place that knows what must be durable before what.
- * The real driver and the simulator's both execute these lists, one element after the other.
+ * Defines the order in which a driver executes the output of the Raft core. Only this class encodes which writes must
+ * be durable before which effects. The production driver and the simulator both execute the returned lists in order.
  *
- * <table>
- * <caption>Durability before effect (semantics of Raft's persistent state, paper figure 2)</caption>
- * <tr><th>before</th><th>durable</th></tr>
- * <tr><td>a message of a new term, a vote request, a granted vote</td><td>term and vote</td></tr>
- * <tr><td>entries after a conflict</td><td>the truncation</td></tr>
- * <tr><td>{@code Persisted}, and so an append's reply or the leader counting itself</td><td>the entries</td></tr>
- * <tr><td>{@code SnapshotReceived}, and so the snapshot's last reply and the reset of the log</td><td>the
- * snapshot</td></tr>
- * </table>
+ * <p>The rules follow from Raft's persistent state (Raft paper, figure 2):
+ * <ul>
+ * <li>The term and vote are durable before a message of a new term, a vote request or a granted vote is sent.
+ * <li>A truncation is durable before the entries that replace the conflicting ones are appended.
+ * <li>Entries are durable before {@code Persisted} is reported, and therefore before a follower acknowledges them or
+ * the leader counts its own copy.
+ * <li>A snapshot is durable before {@code SnapshotReceived} is reported, and therefore before its last chunk is
+ * acknowledged and the log is reset.
+ * </ul>
  */
 public final class DurabilityOrder {
   private DurabilityOrder() {
   }
 
-  /** What the Raft thread does with an output: hard state, storage tasks handed over, messages, notices. */
+  /**
+   * Returns the effects that the Raft thread must execute for an output, in order: persist the hard state, enqueue the
+   * storage tasks, send the messages, and deliver the notices.
+   */
   public static List<RaftEffect> effects(RaftOutput output) {
     var effects = new ArrayList<RaftEffect>(3 + output.messages().size() + output.notices().size());
     HardState hardState = output.hardState();
@@ -45,10 +48,11 @@ public final class DurabilityOrder {
   }
 
   /**
-   * What the storage thread does with all tasks it found waiting: every truncation is forced before the next append,
-   * all appends share the last force, and only then is the newest write reported.
+   * Returns the steps that the storage thread must execute for a batch of tasks (group commit). Every truncation is
+   * flushed before the next append. All appends share the final flush, after which the latest write is reported as
+   * persisted.
    *
-   * @param tasks at least one, in the order the core made them
+   * @param tasks at least one task, in the order in which the core created them
    */
   public static List<StorageStep> storageSteps(List<StorageTask> tasks) {
     var steps = new ArrayList<StorageStep>();

@@ -1,6 +1,6 @@
 package io.ottla.controller.raft;
 
-/** Rounds of pre-votes and votes: sends the requests and acts on the count. */
+/** Runs Raft elections: sends the pre-vote and vote requests and acts on the vote counts. */
 public final class Election {
   private final QuorumState quorum;
   private final Replication replication;
@@ -10,7 +10,7 @@ public final class Election {
     this.replication = replication;
   }
 
-  /** No leader was heard within the election timeout. */
+  /** Handles a follower's election timeout, which elapses when the follower has not heard from a leader. */
   void electionTimeoutElapsed(FollowerState follower) {
     if (quorum.rules().asksBeforeCampaigning(follower.knowsLeaderIsGone())) {
       startPreVote();
@@ -19,7 +19,7 @@ public final class Election {
     }
   }
 
-  /** Starts asking whether an election could be won. */
+  /** Becomes a pre-candidate and starts the first pre-vote round. */
   private void startPreVote() {
     startPreVoteRound(quorum.becomePreCandidate());
   }
@@ -37,7 +37,10 @@ public final class Election {
     preVoteCounted(preCandidate);
   }
 
-  /** A (pre-)vote was counted: campaign with a majority; with a majority against, pause before asking again. */
+  /**
+   * Checks the pre-vote count. Starts an election if a majority has granted the pre-vote, and backs off if a majority
+   * can no longer be reached.
+   */
   public void preVoteCounted(PreCandidateState preCandidate) {
     if (preCandidate.grants() >= quorum.voters().majority()) {
       startElection(false);
@@ -46,7 +49,10 @@ public final class Election {
     }
   }
 
-  /** Asks again after a pause. A node that may no longer campaign by itself becomes a follower again. */
+  /**
+   * Backs off before the next pre-vote round. A node that may no longer start elections on its own becomes a follower
+   * instead.
+   */
   private void pause(PreCandidateState preCandidate) {
     long retryMs = quorum.nowMs() + quorum.retryPause();
     if (quorum.mayCampaign()) {
@@ -60,7 +66,7 @@ public final class Election {
     pause(quorum.becomePreCandidate());
   }
 
-  /** The leader transfers leadership: this node campaigns without a pre-vote. */
+  /** Starts an election without a pre-vote, because the leader is transferring leadership to this node. */
   public void takeOver() {
     startElection(true);
   }
@@ -74,7 +80,10 @@ public final class Election {
     voteCounted(candidate);
   }
 
-  /** Asks the voters that have not answered, so that a lost packet costs one round and not the election. */
+  /**
+   * Sends a vote request to each voter that has not responded, so that a lost packet costs one round and not the whole
+   * election.
+   */
   private void askForVotes(CandidateState candidate) {
     LogView log = quorum.log();
     for (ReplicaKey peer : quorum.voters().peersOf(quorum.self())) {
@@ -85,7 +94,10 @@ public final class Election {
     }
   }
 
-  /** A vote was counted: lead with a majority; with a majority against, go back to asking. */
+  /**
+   * Checks the vote count. Becomes leader if a majority has granted its vote, and returns to the pre-vote phase if a
+   * majority can no longer be reached.
+   */
   public void voteCounted(CandidateState candidate) {
     if (candidate.granted().size() >= quorum.voters().majority()) {
       replication.startTerm(candidate.granted());
@@ -99,9 +111,11 @@ public final class Election {
   }
 
   /**
-   * The leader's process has ended: the leader is no longer protected, and the voters campaign one after the other, in
-   * order of identity, so that they do not split the votes. A voter that learns of it late may have refused the first
-   * candidate for the dead leader's sake; that candidate cannot win its round, so the voter campaigns at once.
+   * Handles a report that the leader's process has exited. This follower stops rejecting candidates in favor of that
+   * leader. The voters start elections one after another, in key order, to avoid a split vote.
+   *
+   * <p>A voter that receives the report late may already have rejected the first candidate in favor of the dead leader.
+   * That candidate cannot win its round, so the voter starts an election immediately.
    */
   void leaderGone(FollowerState follower, ReplicaKey leader) {
     int rank = 0;
@@ -119,7 +133,7 @@ public final class Election {
     }
   }
 
-  /** This voter refused a pre-vote: the candidate's round cannot win with it. */
+  /** Records that this voter rejected a pre-vote, so the candidate cannot count on it in the current round. */
   public void refusedCandidate() {
     if (quorum.role() instanceof FollowerState follower) {
       follower.refusedCandidate(quorum.nowMs());
@@ -127,10 +141,14 @@ public final class Election {
   }
 
   /**
-   * This node's log is ahead of the candidate's, so the candidate cannot win. If the leader's process has ended, this
-   * voter campaigns now instead of waiting for its place in the order. A node that its own log has removed from the
-   * voters is asked by a candidate that does not know of the removal yet and needs this vote: if no leader is heard,
-   * the node campaigns itself, without counting its own vote (dissertation §4.2.2).
+   * Starts an election in place of a candidate that cannot win because its log is behind this node's log. This happens
+   * in two cases:
+   * <ul>
+   * <li>The leader's process has exited. This voter then does not wait for its position in the staggered order.
+   * <li>This node's log has removed it from the voters, but the candidate does not know of the removal and needs this
+   * node's vote. If the election timeout has elapsed, this node starts an election without counting its own vote (Raft
+   * dissertation §4.2.2).
+   * </ul>
    */
   public void campaignInsteadOf(ReplicaKey candidate) {
     if (quorum.role() instanceof FollowerState follower) {
@@ -143,8 +161,8 @@ public final class Election {
   }
 
   /**
-   * Two pre-candidates at the same time would split the votes: the one with the higher id pauses. A follower that was
-   * about to campaign waits while the other candidate counts its answers.
+   * Yields to another pre-candidate to avoid a split vote. Of two concurrent pre-candidates, the one with the higher id
+   * backs off. A follower that was about to start an election waits while the other node counts its responses.
    */
   public void deferTo(ReplicaKey other) {
     if (quorum.role() instanceof FollowerState follower) {
@@ -155,7 +173,10 @@ public final class Election {
     }
   }
 
-  /** A vote request did not reach its voter. Together with refusals that can decide the election before its timeout. */
+  /**
+   * Records that a vote request did not reach a voter. If unreachable voters and rejections together rule out a
+   * majority, the election is lost before its timeout.
+   */
   void unreachable(CandidateState candidate, ReplicaKey peer) {
     candidate.unreachable(peer);
     if (candidate.refusals() > 0 && cannotWin(candidate.refusals() + candidate.unreachable())) {
@@ -163,7 +184,7 @@ public final class Election {
     }
   }
 
-  /** Timers of a pre-candidate. */
+  /** Runs a pre-candidate's timers. */
   void tick(PreCandidateState preCandidate) {
     if (!preCandidate.deadlinePassed(quorum.nowMs())) {
       return;
@@ -175,7 +196,7 @@ public final class Election {
     }
   }
 
-  /** Timers of a candidate. */
+  /** Runs a candidate's timers. */
   void tick(CandidateState candidate) {
     long now = quorum.nowMs();
     if (candidate.electionIsOver(now)) {
@@ -190,7 +211,10 @@ public final class Election {
     }
   }
 
-  /** After a stall of this process timers start anew: what it did not hear meanwhile proves nothing. */
+  /**
+   * Restarts the timers after this process has stalled, because the absence of messages during the stall does not
+   * indicate a failed peer.
+   */
   void restartTimers() {
     long now = quorum.nowMs();
     switch (quorum.role()) {

@@ -1,12 +1,12 @@
 package io.ottla.controller.raft;
 
-/** What a log entry is for. The number is the one on disk and never changes its meaning. */
+/** The type of a metadata log entry. The numeric code is stored on disk, so its meaning must never change. */
 public enum EntryType {
   /** Metadata records; the payload is opaque to Raft. */
   DATA(0),
   /** The no-op that opens a leader's term; the payload names the leader and the voters that elected it. */
   LEADER_CHANGE(1),
-  /** A new voter set; written by membership changes. */
+  /** A new voter set, written by a membership change. */
   VOTER_SET(2);
 
   private final int code;
@@ -15,12 +15,12 @@ public enum EntryType {
     this.code = code;
   }
 
-  /** The number on disk. */
+  /** Returns the code that is stored on disk. */
   public int code() {
     return code;
   }
 
-  /** The type with this number on disk; an unknown number is a format from the future and must not be guessed at. */
+  /** Returns the type with the given on-disk code. Throws on an unknown code, which indicates a newer format. */
   public static EntryType ofCode(int code) {
     for (EntryType type : values()) {
       if (type.code == code) {

@@ -1,17 +1,17 @@
 package io.ottla.controller.raft;
 
 /**
- * What every message carries. A receiver that finds another cluster's id, or is not exactly the node and disk named in
- * {@code to}, changes no state.
+ * The header of every Raft message. The receiver changes no state if the cluster id is not its own, or if {@code to}
+ * does not match both its node id and its directory id.
  *
- * @param clusterId id of the cluster the sender belongs to
- * @param from sender
- * @param to intended receiver
+ * @param clusterId the id of the sender's cluster
+ * @param from the sender
+ * @param to the intended receiver
  * @param term the sender's current term when it sent the message
- * @param requestId chosen by the requester; a reply repeats it
+ * @param requestId an id chosen by the requester and repeated in the reply
  */
 public record Envelope(String clusterId, ReplicaKey from, ReplicaKey to, long term, long requestId) {
-  /** The envelope of the reply to this request, sent by its receiver in the given term. */
+  /** Returns the envelope for a reply to this request, from the given node in the given term. */
   public Envelope reply(ReplicaKey replier, long replierTerm) {
     return new Envelope(clusterId, replier, from, replierTerm, requestId);
   }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** A follower: its leader, its election timeout, and the appends it cannot acknowledge yet. */
+/** The state of a Raft follower: its leader, its election deadline, and the appends that it cannot acknowledge yet. */
 public final class FollowerState implements RoleState {
   private static final long NEVER = Long.MIN_VALUE;
 
@@ -29,7 +29,7 @@ public final class FollowerState implements RoleState {
     return leader;
   }
 
-  /** Valid traffic of the term's leader. */
+  /** Records a valid request from the leader of the current term and resets the election deadline. */
   void heardLeader(ReplicaKey sender, long nowMs, long newDeadlineMs) {
     leader = sender;
     lastContactMs = nowMs;
@@ -37,17 +37,19 @@ public final class FollowerState implements RoleState {
     leaderIsGone = false;
   }
 
-  /** Whether a leader is alive as far as this follower can tell, and so protected from elections. */
+  /**
+   * Returns whether this follower has heard from a leader within the window. If so, the follower considers the leader
+   * alive and does not support other candidates.
+   */
   boolean hearsLeader(long nowMs, long windowMs) {
     return lastContactMs != NEVER && nowMs - lastContactMs < windowMs;
   }
 
-  /** Milliseconds since the leader was heard, or -1. */
+  /** Returns the milliseconds since the last contact with the leader, or -1 if there is none. */
   long sinceContactMs(long nowMs) {
     return lastContactMs == NEVER ? -1 : nowMs - lastContactMs;
   }
 
-  /** When the election timeout elapses. */
   long electionDeadlineMs() {
     return electionDeadlineMs;
   }
@@ -57,8 +59,8 @@ public final class FollowerState implements RoleState {
   }
 
   /**
-   * The leader's process has ended: the leader is not protected any more, and this follower campaigns no later than
-   * this.
+   * Records that the leader's process has exited. This follower stops rejecting candidates in favor of that leader, and
+   * starts an election no later than the given deadline.
    */
   void leaderGone(long deadlineMs) {
     lastContactMs = NEVER;
@@ -66,19 +68,22 @@ public final class FollowerState implements RoleState {
     leaderIsGone = true;
   }
 
-  /** Whether the leader's process was reported to have ended, and nothing was heard of it since. */
+  /** Returns whether the leader's process was reported to have exited and the leader has not been heard from since. */
   boolean knowsLeaderIsGone() {
     return leaderIsGone;
   }
 
-  /** Another voter campaigns after the leader's process has ended: wait for its election. Any other deadline stays. */
+  /**
+   * Postpones this follower's election to let another voter's election finish. Has no effect unless the leader's
+   * process has exited.
+   */
   void deferCampaign(long untilMs) {
     if (leaderIsGone) {
       electionDeadlineMs = Math.max(electionDeadlineMs, untilMs);
     }
   }
 
-  /** A candidate was refused while the leader was protected. */
+  /** Records the time at which this follower rejected a candidate's pre-vote request. */
   void refusedCandidate(long nowMs) {
     lastRefusalMs = nowMs;
   }
@@ -91,7 +96,7 @@ public final class FollowerState implements RoleState {
     electionDeadlineMs = newDeadlineMs;
   }
 
-  /** Keeps the answer to this append until the log is durable up to the verified index. */
+  /** Defers the reply to an append until the log is durable up to the verified index. */
   public void hold(Envelope request, long verifiedIndex) {
     heldReplies.add(new HeldReply(request, verifiedIndex));
   }
@@ -101,9 +106,9 @@ public final class FollowerState implements RoleState {
   }
 
   /**
-   * An append that matched, but whose entries are not durable yet.
+   * A deferred reply to an append that matched the log but whose entries are not durable yet.
    *
-   * @param request envelope of the append
+   * @param request the envelope of the append request
    * @param verifiedIndex the index to acknowledge
    */
   record HeldReply(Envelope request, long verifiedIndex) {}

@@ -3,20 +3,20 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a voter has promised and must never forget: the newest term it has seen and its vote in that term. Durable
- * before anything that depends on it leaves the node.
+ * Raft's persistent state: the latest term that a voter has seen and its vote in that term. It must be durable before
+ * the node sends any message that depends on it.
  *
- * @param term newest term seen, 0 before the first
- * @param votedFor the candidate that has this voter's vote in {@code term}, or null while the vote is free
+ * @param term the latest term seen, or 0 before the first term
+ * @param votedFor the candidate that received this voter's vote in {@code term}, or null if the voter has not voted
  */
 public record HardState(long term, @Nullable ReplicaKey votedFor) {
-  /** A freshly formatted voter. */
+  /** The state of a newly formatted voter. */
   public static final HardState INITIAL = new HardState(0, null);
 
-  /** Terms start at 0 and term 0 has no election. */
+  /** Rejects a negative term, and a vote in term 0, which has no election. */
   public HardState {
     if (term < 0 || (term == 0 && votedFor != null)) {
-      throw new IllegalArgumentException("hard state term=" + term + " votedFor=" + votedFor);
+      throw new IllegalArgumentException("invalid hard state: term=" + term + " votedFor=" + votedFor);
     }
   }
 }

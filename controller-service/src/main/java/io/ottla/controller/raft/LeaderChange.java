@@ -5,8 +5,8 @@ import java.util.Collection;
 import java.util.Iterator;
 
 /**
- * Payload of the entry that opens a term: the leader, the voters, and those that elected it. JSON for people; nothing
- * reads it back.
+ * Builds the payload of the first entry of a term, which lists the leader, the voters, and the voters that elected the
+ * leader. The JSON is for human readers; no code parses it.
  */
 final class LeaderChange {
   private LeaderChange() {

@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A leader: the progress of followers and observers, and what clients are waiting for. */
+/** The state of a Raft leader: the replication progress of followers and observers, and pending proposals and reads. */
 public final class LeaderState implements RoleState {
   private static final int MAX_TOLERATED_STALLS = 5;
 
@@ -32,14 +32,14 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * A node that gets the log without a vote.
+   * A node that replicates the log but does not vote.
    *
-   * @param address where it answers
-   * @param seenMs when it last showed itself
+   * @param address the observer's address
+   * @param seenMs the time at which the observer last announced itself
    */
   record Observer(Voter address, long seenMs) {}
 
-  /** A transfer of leadership under way. */
+  /** A leadership transfer in progress. */
   static final class PendingTransfer {
     private final ReplicaKey target;
     private final long deadlineMs;
@@ -78,12 +78,12 @@ public final class LeaderState implements RoleState {
     return self;
   }
 
-  /** Index of this term's first entry. */
+  /** Returns the index of this term's first entry. */
   long termStartIndex() {
     return termStartIndex;
   }
 
-  /** Whether that entry is committed. */
+  /** Returns whether this term's first entry is committed. */
   boolean isActive() {
     return active;
   }
@@ -101,7 +101,7 @@ public final class LeaderState implements RoleState {
     pendingTransfer = started;
   }
 
-  /** Followers and observers, in order of identity. */
+  /** Returns the progress of all followers and observers, sorted by key. */
   List<PeerProgress> peers() {
     return peers;
   }
@@ -116,8 +116,8 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Makes the peers equal to the voters in force and the observers; what is known of a peer stays known whatever it
-   * becomes.
+   * Updates the tracked peers to match the current voters and observers. A peer keeps its progress when it changes
+   * between voter and observer.
    */
   void syncPeers(VoterSet voters, long nextIndex, long nowMs) {
     progress.keySet().removeIf(key -> !voters.contains(key) && !observers.containsKey(key));
@@ -138,7 +138,10 @@ public final class LeaderState implements RoleState {
     return reads;
   }
 
-  /** Of these voters, how many have answered this request or a later one; this leader counts, if it is one of them. */
+  /**
+   * Returns how many of the given voters have responded to the given request or a later one. This leader counts if it
+   * is one of the voters.
+   */
   int confirmations(long requestId, VoterSet voters) {
     int confirmations = voters.contains(self) ? 1 : 0;
     for (PeerProgress peer : peers) {
@@ -150,8 +153,8 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of
-   * them.
+   * Returns, for check-quorum, how many of the given voters have responded to a request sent at or after the given
+   * time. This leader counts if it is one of the voters.
    */
   int contactsSince(long sentMs, VoterSet voters) {
     int contacts = voters.contains(self) ? 1 : 0;
@@ -164,8 +167,9 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * Of these voters, how many have answered a request sent at this time or later; this leader counts, if it is one of
-   * them. Unlike for check-quorum, a new term or a stall does not count as contact.
+   * Returns how many of the given voters have responded to a request sent at or after the given time. This leader
+   * counts if it is one of the voters. Unlike in {@link #contactsSince}, the start of a term or a stall does not count
+   * as contact.
    */
   int answersSince(long sentMs, VoterSet voters) {
     int answers = voters.contains(self) ? 1 : 0;
@@ -177,12 +181,15 @@ public final class LeaderState implements RoleState {
     return answers;
   }
 
-  /** Whether a peer has answered, in this term and after the last stall, a request sent at this time or later. */
+  /**
+   * Returns whether the peer has responded, in this term and since the last stall, to a request sent at or after the
+   * given time.
+   */
   boolean hasAnsweredSince(PeerProgress peer, long sentMs) {
     return peer.lastAckedSendTimeMs() >= sentMs && peer.lastAckedRequestId() >= Math.max(1, stallFloorRequestId);
   }
 
-  /** Addresses of the observers, in order of identity. */
+  /** Returns the addresses of the observers, sorted by key. */
   List<Voter> observerAddresses() {
     var addresses = new ArrayList<Voter>();
     observers.values().forEach(observer -> addresses.add(observer.address()));
@@ -203,9 +210,9 @@ public final class LeaderState implements RoleState {
   }
 
   /**
-   * The process stood still: until a majority has answered this request or a later one, leadership is in doubt. A stall
-   * restarts the check-quorum window, but only a few times while no majority answers: a leader whose every tick is late
-   * must notice that it has lost its quorum.
+   * Records that this process has stalled. Leadership is unconfirmed until a majority has responded to the request
+   * {@code nextRequestId} or a later one. A stall restarts the check-quorum window, but only a few times without a
+   * response from a majority, so that a leader whose ticks are all late still notices that it has lost its quorum.
    */
   void stalled(long nowMs, long nextRequestId, VoterSet voters) {
     stallFloorRequestId = nextRequestId;

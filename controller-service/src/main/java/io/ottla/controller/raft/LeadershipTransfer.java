@@ -3,8 +3,9 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers leadership (dissertation §3.10): stop accepting proposals, wait until the target has the whole log, tell it
- * to campaign at once. If it has not won within an election timeout, this leader goes on as if nothing had happened.
+ * Implements Raft leadership transfer (Raft dissertation §3.10). The leader stops accepting proposals, waits until the
+ * target has the whole log, and sends the target a TimeoutNow request. If the target has not won within an election
+ * timeout, the leader abandons the transfer and resumes normal operation.
  */
 final class LeadershipTransfer {
   private final QuorumState quorum;
@@ -13,7 +14,10 @@ final class LeadershipTransfer {
     this.quorum = quorum;
   }
 
-  /** Starts a transfer; without a voter that answers nothing happens. */
+  /**
+   * Starts a transfer to the given voter or, if it is null, to the most up-to-date responsive voter. Does nothing if
+   * there is no such voter.
+   */
   void start(LeaderState leader, @Nullable ReplicaKey wanted) {
     if (!leader.isActive() || leader.pendingTransfer() != null) {
       return;
@@ -27,7 +31,9 @@ final class LeadershipTransfer {
     advance(leader);
   }
 
-  /** The voter that answers and has the most of the log; of equals, the one that has been there longest. */
+  /**
+   * Returns the responsive voter with the highest match index. A tie goes to the voter that has been connected longest.
+   */
   private @Nullable ReplicaKey furthest(LeaderState leader) {
     long heardSinceMs = quorum.nowMs() - quorum.config().checkQuorumMs();
     PeerProgress best = null;
@@ -40,7 +46,10 @@ final class LeadershipTransfer {
     return best == null ? null : best.key();
   }
 
-  /** More of the log, or as much and connected for longer: a process that has just started is slow. */
+  /**
+   * Returns whether the first peer has a higher match index, or the same index and an older connection. A process that
+   * has just started is slow.
+   */
   private static boolean isBetter(PeerProgress one, PeerProgress other) {
     return one.matchIndex() != other.matchIndex()
         ? one.matchIndex() > other.matchIndex()
@@ -48,8 +57,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Asks the target to campaign once it has the whole log; asks again while it does not win, since the request may get
-   * lost.
+   * Sends a TimeoutNow request once the target has the whole log. The request may be lost, so it is repeated until the
+   * transfer ends.
    */
   void advance(LeaderState leader) {
     LeaderState.PendingTransfer running = leader.pendingTransfer();
@@ -79,7 +88,10 @@ final class LeadershipTransfer {
     }
   }
 
-  /** This leader's own removal is committed: it steps down, and the voter that has the whole log campaigns at once. */
+  /**
+   * Steps down after this leader's own removal is committed, and requests that the most up-to-date voter start an
+   * election immediately.
+   */
   void leaveAfterRemoval(LeaderState leader) {
     ReplicaKey successor = furthest(leader);
     if (successor != null) {

@@ -3,25 +3,25 @@ package io.ottla.controller.raft;
 import java.util.Arrays;
 
 /**
- * One entry of the metadata log. The payload is shared, not copied, and must not be changed.
+ * An entry of the metadata log. The payload is shared, not copied, and must not be modified.
  *
- * @param index position, from 1, without gaps
- * @param term term of the leader that made the entry
- * @param type what the payload is
+ * @param index the position in the log, starting at 1 and without gaps
+ * @param term the term of the leader that created the entry
+ * @param type the type of the payload
  * @param payload opaque bytes
  */
 public record LogEntry(long index, long term, EntryType type, byte[] payload) {
-  /** Bytes counted for an entry besides its payload, so that empty entries are not free in limits. */
+  /** The bytes added to each entry's payload size, so that empty entries also count towards size limits. */
   public static final int OVERHEAD_BYTES = 32;
 
-  /** Rejects positions and terms before the first: they are a caller's bug. */
+  /** Rejects an index or term below 1, which indicates a bug in the caller. */
   public LogEntry {
     if (index < 1 || term < 1) {
-      throw new IllegalArgumentException("entry index=" + index + " term=" + term + ": both start at 1");
+      throw new IllegalArgumentException("entry index=" + index + " term=" + term + ": both must be at least 1");
     }
   }
 
-  /** Size used for all limits in bytes. */
+  /** Returns the size that counts towards all byte limits. */
   public int sizeInBytes() {
     return payload.length + OVERHEAD_BYTES;
   }

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log as the core sees it: what is on disk plus what has been handed to the storage thread and is not done yet.
- * Entries up to {@link #durableIndex} come from the {@link RaftLog}, which no pending write touches there; above it
- * from memory. The first index moves here before the storage thread drops anything, so that nothing dropped is ever
- * asked for.
+ * The Raft core's view of the log: the entries on disk plus an in-memory tail that the storage thread has not persisted
+ * yet. Entries up to {@link #durableIndex} are read from the {@link RaftLog}, where no pending write affects them.
+ * Later entries are read from memory. The first index advances here before the storage thread deletes anything, so the
+ * core never reads a deleted entry.
  *
  * <p>Invariant: {@code firstIndex - 1 <= durableIndex <= lastIndex}.
  */
@@ -34,11 +34,13 @@ public final class LogView {
     this.termBeforeFirst = log.termAt(firstIndex - 1);
     this.durableIndex = log.lastIndex();
     if (log.durableIndex() != durableIndex) {
-      throw new RaftInvariantException("log opened with durable " + log.durableIndex() + " of " + durableIndex);
+      throw new RaftInvariantException("log opened with durable index " + log.durableIndex() + " but last index " + durableIndex);
     }
   }
 
-  /** Index up to which everything is certainly committed when the log is opened: what the newest snapshot includes. */
+  /**
+   * Returns the index known to be committed at startup: the last index of the newest snapshot, or 0 if there is none.
+   */
   long committedAtStart(@Nullable Snapshot newest) {
     if (newest == null) {
       if (firstIndex != 1) {
@@ -49,51 +51,52 @@ public final class LogView {
     SnapshotId id = newest.id();
     if (id.lastIndex() < firstIndex - 1 || id.lastIndex() > lastIndex() || !matches(id.lastIndex(), id.lastTerm())) {
       throw new RaftInvariantException(
-          "snapshot " + id + " does not fit the log [" + firstIndex + ", " + lastIndex() + "]");
+          "snapshot " + id + " is inconsistent with the log [" + firstIndex + ", " + lastIndex() + "]");
     }
     return id.lastIndex();
   }
 
-  /** First index held. */
   public long firstIndex() {
     return firstIndex;
   }
 
-  /** Last index, durable or not. */
+  /** Returns the index of the last entry, whether or not the entry is durable. */
   public long lastIndex() {
     return durableIndex + tail.size();
   }
 
-  /** Term of the last entry. */
   public long lastTerm() {
     return termAt(lastIndex());
   }
 
-  /** Last index that is certainly on disk, in the log or in a snapshot. */
+  /** Returns the last index known to be on disk, in the log or in a snapshot. */
   public long durableIndex() {
     return durableIndex;
   }
 
-  /** Term at an index in {@code [firstIndex - 1, lastIndex]}. */
+  /** Returns the term at an index in {@code [firstIndex - 1, lastIndex]}. */
   public long termAt(long index) {
     if (index == firstIndex - 1) {
       return termBeforeFirst;
     }
     if (index < firstIndex) {
-      throw new IndexOutOfBoundsException("index " + index + " is before the log's first, " + firstIndex);
+      throw new IndexOutOfBoundsException("index " + index + " is before the log's first index " + firstIndex);
     }
     return index > durableIndex ? tail.get((int) (index - durableIndex - 1)).term() : log.termAt(index);
   }
 
-  /** Whether this log has an entry of this term at this index; what precedes the log is committed and matches. */
+  /**
+   * Returns whether the log has an entry of the given term at the given index. An index below {@code firstIndex - 1} is
+   * committed and always matches.
+   */
   public boolean matches(long index, long term) {
     return index < firstIndex - 1 || (index <= lastIndex() && termAt(index) == term);
   }
 
-  /** Entries from an index on within both limits, at least one if there is one. */
+  /** Returns the entries starting at {@code fromIndex} that fit both limits, and at least one entry if any exists. */
   public List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes) {
     if (fromIndex < firstIndex) {
-      throw new IndexOutOfBoundsException("index " + fromIndex + " is before the log's first, " + firstIndex);
+      throw new IndexOutOfBoundsException("index " + fromIndex + " is before the log's first index " + firstIndex);
     }
     if (fromIndex <= durableIndex) {
       return log.read(fromIndex, (int) Math.min(maxEntries, durableIndex - fromIndex + 1), maxBytes);
@@ -110,7 +113,10 @@ public final class LogView {
     return found;
   }
 
-  /** First index of the run of entries that share the term at {@code index}, not looking at or before {@code floor}. */
+  /**
+   * Returns the first index of the consecutive entries that have the same term as the entry at {@code index}. The
+   * search does not go back to {@code floor} or below.
+   */
   public long firstIndexOfTermAt(long index, long floor) {
     long term = termAt(index);
     long first = index;
@@ -120,7 +126,7 @@ public final class LogView {
     return first;
   }
 
-  /** Adds an entry behind the last one, to be written with this step's output. */
+  /** Appends an entry, which is written with this step's output. */
   void append(LogEntry entry) {
     if (entry.index() != lastIndex() + 1 || entry.term() < lastTerm()) {
       throw new RaftInvariantException("entry " + entry + " cannot follow " + lastIndex() + ":" + lastTerm());
@@ -129,7 +135,10 @@ public final class LogView {
     appended.add(entry);
   }
 
-  /** Removes this index and all after it, before anything else is written with this step's output. */
+  /**
+   * Removes the entry at the given index and all later entries. The truncation precedes any other write in this step's
+   * output.
+   */
   void truncateFrom(long index) {
     if (index < firstIndex || index > lastIndex() || truncateFrom != 0 || resetTo != null || !appended.isEmpty()) {
       throw new RaftInvariantException(
@@ -142,7 +151,7 @@ public final class LogView {
     pending.forEach(write -> write.lastIndex = Math.min(write.lastIndex, index - 1));
   }
 
-  /** A durable snapshot takes the place of everything here, whatever is still on its way to disk. */
+  /** Replaces the whole log, including entries that are still being written, with a durable snapshot. */
   public void reset(SnapshotId snapshot) {
     if (truncateFrom != 0 || !appended.isEmpty()) {
       throw new RaftInvariantException("cannot reset to " + snapshot + " in a step that writes entries");
@@ -156,22 +165,22 @@ public final class LogView {
   }
 
   /**
-   * Everything up to this index is in a durable snapshot and no longer needed; a value before the first index changes
-   * nothing.
+   * Discards the entries up to and including the given index, which a durable snapshot must cover. An index below the
+   * first index has no effect.
    */
   void dropTo(long index) {
     if (index < firstIndex) {
       return;
     }
     if (index > durableIndex) {
-      throw new RaftInvariantException("cannot drop up to " + index + ", durable is " + durableIndex);
+      throw new RaftInvariantException("cannot drop entries up to " + index + ": the durable index is " + durableIndex);
     }
     termBeforeFirst = termAt(index);
     firstIndex = index + 1;
     dropTo = index;
   }
 
-  /** The write to hand out with this step's output, or null for none. */
+  /** Returns this step's log changes as one write and tracks it as pending, or returns null if there are no changes. */
   @Nullable
   LogWrite takeWrite() {
     if (resetTo == null && truncateFrom == 0 && appended.isEmpty() && dropTo == 0) {
@@ -186,10 +195,10 @@ public final class LogView {
     return write;
   }
 
-  /** The write with this id and all before it are durable. */
+  /** Marks the write with the given id and all earlier writes as durable. */
   void persisted(long writeId) {
     if (writeId >= nextWriteId) {
-      throw new RaftInvariantException("write " + writeId + " was never handed out");
+      throw new RaftInvariantException("write " + writeId + " was reported as persisted but was never issued");
     }
     for (PendingWrite write = pending.peek(); write != null && write.writeId <= writeId; write = pending.peek()) {
       pending.remove();
@@ -200,7 +209,9 @@ public final class LogView {
     }
   }
 
-  /** A write on its way to disk, and the last index that will be durable with it unless a later write removes it. */
+  /**
+   * A write that is not durable yet, and the last index that it makes durable unless a later write removes that entry.
+   */
   private static final class PendingWrite {
     private final long writeId;
     private long lastIndex;

@@ -4,18 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of the log, to be carried out by the storage thread in the order of {@code writeId}.
+ * A change to the log. The storage thread applies writes in {@code writeId} order.
  *
- * @param writeId counts writes of this process from 1
- * @param resetTo discard the whole log first, and go on behind this durable snapshot; null for none
- * @param truncateFrom first index to remove before appending, or 0 for none; the removal is forced before anything is
- *     appended
- * @param entries entries to append afterwards, contiguous with what remains
- * @param dropTo last index that need not be kept, since a durable snapshot includes it, or 0 for none
+ * @param writeId the sequence number of the write within this process, starting at 1
+ * @param resetTo if not null, a durable snapshot: the whole log is discarded first and continues after this snapshot
+ * @param truncateFrom the first index to remove, or 0 for none; the truncation is flushed before anything is appended
+ * @param entries the entries to append afterwards, contiguous with the remaining log
+ * @param dropTo the last index that may be deleted because a durable snapshot covers it, or 0 for none
  */
 public record LogWrite(long writeId, @Nullable SnapshotId resetTo, long truncateFrom, List<LogEntry> entries,
     long dropTo) {
-  /** A write that changes nothing is a bug of the core. */
+  /** Rejects an empty write, which indicates a bug in the core. */
   public LogWrite {
     entries = List.copyOf(entries);
     if (resetTo == null && truncateFrom == 0 && entries.isEmpty() && dropTo == 0) {
@@ -23,7 +22,7 @@ public record LogWrite(long writeId, @Nullable SnapshotId resetTo, long truncate
     }
   }
 
-  /** Whether entries are removed from the end first. */
+  /** Returns whether this write truncates the end of the log before appending. */
   public boolean truncates() {
     return truncateFrom != 0;
   }

@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Voters and observers: changes of the voter set one member at a time (dissertation §4.1 to §4.2). */
+/**
+ * Handles Raft membership: changes the voter set one member at a time (Raft dissertation §4.1 to §4.2), and registers
+ * observers.
+ */
 public final class Membership {
   private final QuorumState quorum;
   private final Replication replication;
@@ -18,7 +21,7 @@ public final class Membership {
     this.lastLedMs = quorum.nowMs();
   }
 
-  /** Appends the new voter set, or refuses before anything is appended. */
+  /** Appends the new voter set, or rejects the change without appending anything. */
   void change(RaftInput.ChangeVoters request) {
     Refusal refusal = quorum.role() instanceof LeaderState leader
         ? refusal(leader, request.change())
@@ -34,7 +37,7 @@ public final class Membership {
     }
   }
 
-  /** Why the change must not be made now, or null. */
+  /** Returns the reason to reject the change, or null if the change is allowed. */
   private @Nullable Refusal refusal(LeaderState leader, VoterChange change) {
     boolean pending = quorum.votersIndex() > quorum.commitIndex();
     if (!quorum.rules().mayChangeVoters(leader.isActive(), pending)) {
@@ -63,13 +66,19 @@ public final class Membership {
     };
   }
 
-  /** A set of which no majority answers would stop the cluster by our own hand; what fails by itself is bad enough. */
+  /**
+   * Rejects a new voter set in which no majority is responsive, because the change itself would make the cluster
+   * unavailable.
+   */
   private @Nullable Refusal losing(LeaderState leader, VoterSet changed) {
     int answering = leader.answersSince(quorum.nowMs() - quorum.config().checkQuorumMs(), changed);
     return answering < changed.majority() ? Refusal.WOULD_LOSE_QUORUM : null;
   }
 
-  /** A removed follower is served on as an observer, at least until it has the entry that removes it. */
+  /**
+   * Returns the voter set without the given voter. A removed follower becomes an observer, so that it receives the log
+   * at least up to the entry that removes it.
+   */
   private VoterSet removed(LeaderState leader, ReplicaKey key) {
     VoterSet voters = quorum.voters();
     if (!key.equals(quorum.self())) {
@@ -80,9 +89,9 @@ public final class Membership {
   }
 
   /**
-   * An observer asks all voters it knows for the log, until a leader sends it, and then to keep it sending. So does a
-   * voter that has had no leader for long: there may be one whose voter set does not name it, since a change that added
-   * it was undone or one that removed it never arrived.
+   * Periodically announces an observer to all voters that it knows, so that the leader starts and keeps replicating to
+   * it. A voter that has had no leader for a long time announces itself too. It may be missing from the current
+   * leader's voter set, because the change that added it was truncated or the change that removed it never arrived.
    */
   void tick() {
     if (quorum.leader() != null) {
@@ -105,7 +114,7 @@ public final class Membership {
     });
   }
 
-  /** An observer asks for the log. Its term is not adopted, since it does not vote. */
+  /** Handles an observer's request to receive the log. The observer's term is not adopted, because it does not vote. */
   public void onRequest(RaftMessage.ObserveRequest request) {
     ReplicaKey from = request.envelope().from();
     boolean accepted = quorum.role() instanceof LeaderState leader && accept(leader, from, request);
@@ -116,8 +125,9 @@ public final class Membership {
   }
 
   /**
-   * Passes the request on to the leader, in its sender's name: an observer that was away for long may know none of
-   * today's voters. A request cannot go in circles, since terms do not fall from hop to hop and a term has one leader.
+   * Forwards the request to the leader on behalf of its sender, because an observer that was offline for a long time
+   * may know none of the current voters. A request cannot loop, because terms never decrease from hop to hop and each
+   * term has one leader.
    */
   private void relay(RaftMessage.ObserveRequest request) {
     Envelope asked = request.envelope();
@@ -131,7 +141,7 @@ public final class Membership {
 
   private boolean accept(LeaderState leader, ReplicaKey from, RaftMessage.ObserveRequest request) {
     if (quorum.voters().contains(from)) {
-      return true; // it votes and does not know it yet: it gets the log anyway
+      return true; // the sender is a voter but does not know it yet, and already receives the log
     }
     var address = new Voter(from, request.host(), request.port());
     LeaderState.Observer known = leader.observers().put(from, new LeaderState.Observer(address, quorum.nowMs()));
@@ -141,7 +151,7 @@ public final class Membership {
     return true;
   }
 
-  /** An answer to a request to be sent the log; what follows from it arrives as appends. */
+  /** Handles the reply to an observer's request. Only the term matters, because the log itself arrives in appends. */
   public void onReply(RaftMessage.ObserveReply reply) {
     if (reply.envelope().term() > quorum.term()) {
       quorum.adoptTerm(reply.envelope().term());

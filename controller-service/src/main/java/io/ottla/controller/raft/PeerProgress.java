@@ -6,21 +6,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader knows of a follower.
+ * The leader's record of one follower's replication progress, as a state machine.
  *
  * <pre>
  *            success of an append with entries
  *   PROBE ------------------------------------------> REPLICATE
  *   one append in flight                              a window of appends in flight
  *         <------------------------------------------
- *            refusal, timeout or transport failure
+ *            rejection, timeout or transport failure
  *
  *   PROBE or REPLICATE  -- the next entry is no longer in the log -->  SNAPSHOT  -- installed -->  REPLICATE
  *                                                                      one chunk in flight
  * </pre>
  *
- * Invariant: {@code matchIndex < nextIndex}; {@code matchIndex} never falls within a term, unless the follower's disk
- * lost what it had confirmed.
+ * Invariant: {@code matchIndex < nextIndex}; {@code matchIndex} never decreases within a term, unless the follower's
+ * disk has lost entries that the follower acknowledged.
  */
 final class PeerProgress {
   private final ReplicaKey key;
@@ -47,14 +47,13 @@ final class PeerProgress {
   }
 
   /**
-   * Since when no connection to it has failed: a process that has just started is slower than one that has run for
-   * long.
+   * Returns the time since which no connection to the peer has failed. It approximates the peer's uptime; a process
+   * that has just started is slower than one that has run for a long time.
    */
   long connectedSinceMs() {
     return connectedSinceMs;
   }
 
-  /** A connection to it has failed. */
   void connectionFailed(long nowMs) {
     connectedSinceMs = nowMs;
   }
@@ -71,7 +70,7 @@ final class PeerProgress {
     return nextIndex;
   }
 
-  /** The newest commit index that was sent to it. */
+  /** Returns the latest commit index that was sent to the peer. */
   long toldCommitIndex() {
     return toldCommitIndex;
   }
@@ -92,13 +91,13 @@ final class PeerProgress {
     return lastAckedRequestId;
   }
 
-  /** The snapshot being sent, or null. */
+  /** Returns the snapshot transfer in progress, or null. */
   @Nullable
   Transfer transfer() {
     return transfer;
   }
 
-  /** The follower lacks what the log no longer has: it gets a snapshot first. */
+  /** Starts sending a snapshot, because the follower needs entries that are no longer in the log. */
   Transfer startTransfer(Snapshot snapshot) {
     var started = new Transfer(snapshot);
     probeFrom(matchIndex + 1);
@@ -110,13 +109,16 @@ final class PeerProgress {
     transfer = null;
   }
 
-  /** The follower refused the whole snapshot; to begin again at once would be a loop. */
+  /**
+   * Ends a transfer whose complete snapshot the follower rejected. The next transfer waits until {@code retryMs} to
+   * avoid a tight retry loop.
+   */
   void transferRefused(long retryMs) {
     transfer = null;
     nextTransferMs = retryMs;
   }
 
-  /** Whether another append with entries may be sent now. */
+  /** Returns whether another append with entries may be sent now. */
   boolean hasRoom(RaftConfig config) {
     if (pausedUntilAnswered || transfer != null) {
       return false;
@@ -125,13 +127,15 @@ final class PeerProgress {
     return bulkInFlight < window && (bulkInFlight == 0 || bytesInFlight < config.maxInFlightBytes());
   }
 
-  /** Whether a chunk of the snapshot may be sent now; what was just lost is not sent again in a loop. */
+  /**
+   * Returns whether a snapshot chunk may be sent now. A lost chunk is not resent immediately, to avoid a tight loop.
+   */
   boolean mayTransfer(long nowMs, int timeoutMs) {
     return !pausedUntilAnswered
         && (transfer == null ? nowMs >= nextTransferMs : transfer.maySend(nowMs, timeoutMs));
   }
 
-  /** Bytes that may still be put in flight, at least those of one entry. */
+  /** Returns the byte limit for the next append. The limit is always positive, so that at least one entry is sent. */
   int roomInBytes(RaftConfig config) {
     return (int) Math.max(1, Math.min(config.maxAppendBytes(), config.maxInFlightBytes() - bytesInFlight));
   }
@@ -149,15 +153,15 @@ final class PeerProgress {
     }
   }
 
-  /** A chunk of a snapshot was answered: that is contact as well. */
+  /** Records the reply to a snapshot chunk, which also counts as contact with the peer. */
   void chunkAnswered(long requestId, long sentAtMs) {
     lastAckedSendTimeMs = Math.max(lastAckedSendTimeMs, sentAtMs);
     lastAckedRequestId = Math.max(lastAckedRequestId, requestId);
   }
 
   /**
-   * Takes a request out of flight because it was answered; null if it is not known any more. Any answer, however late,
-   * shows that the follower can be sent entries.
+   * Removes and returns the in-flight request that a reply belongs to, or returns null if the request is no longer
+   * tracked. Any reply, however late, shows that the follower is reachable and resumes the sending of entries.
    */
   @Nullable
   InFlight answered(long requestId) {
@@ -172,9 +176,9 @@ final class PeerProgress {
   }
 
   /**
-   * Takes a request out of flight because its answer will not come, and falls back to probing if it carried entries.
-   * Until the follower answers something, such as the next heartbeat, entries and snapshots would be read and sent in
-   * vain.
+   * Removes an in-flight request that will get no reply, and falls back to probing if the request carried entries.
+   * Entries and snapshots are then paused until the follower replies to any request, such as the next heartbeat,
+   * because reading and sending them would be wasted work.
    */
   void lost(long requestId) {
     if (transfer != null && transfer.lost(requestId)) {
@@ -190,7 +194,7 @@ final class PeerProgress {
     }
   }
 
-  /** Counts requests as lost that have had no answer for as long as their size allows. */
+  /** Treats in-flight requests as lost if they have exceeded their timeout, which depends on their size. */
   void expire(long nowMs, RaftConfig config) {
     boolean bulkLost = false;
     for (Iterator<InFlight> oldest = inFlight.values().iterator(); oldest.hasNext();) {
@@ -207,16 +211,18 @@ final class PeerProgress {
   }
 
   /**
-   * A lost probe says nothing about where the logs part; lost entries have to be sent again from the matching point.
+   * Returns the index to resend from after a lost append. Lost pipelined entries are resent from the match index. A
+   * lost probe is repeated, because it reveals nothing about where the logs diverge.
    */
   private long lostFrom() {
     return replicating ? matchIndex + 1 : nextIndex;
   }
 
   /**
-   * The follower's log is known to match, durably, up to here.
+   * Records that the follower's log matches the leader's, and is durable, up to the given index.
    *
-   * @param nextRequestId id of the next request to any peer: this one and those after it are sent knowing of the match
+   * @param nextRequestId the id of the next request to any peer; requests from this id on are sent after the match is
+   *     known
    */
   void matched(long index, boolean bulk, long nextRequestId) {
     if (index > matchIndex) {
@@ -231,20 +237,21 @@ final class PeerProgress {
   }
 
   /**
-   * Whether a refusal shows that the follower no longer has what it confirmed: it refuses an entry at or below the
-   * matching point in a request that was sent after the match was known, so nothing can have been overtaken.
+   * Returns whether a rejected append shows that the follower has lost entries that it acknowledged. This is the case
+   * if the rejected index is at or below the match index and the request was sent after the match was known, which
+   * rules out reordering.
    */
   boolean hasLostConfirmedEntries(long requestId, long prevIndex) {
     return prevIndex <= matchIndex && requestId >= matchedBeforeRequestId;
   }
 
-  /** The follower's disk lost confirmed entries: what it holds has to be found out from the start. */
+  /** Resets the match index and restarts probing, because the follower's disk has lost acknowledged entries. */
   void confirmedEntriesLost(long firstToTry) {
     matchIndex = 0;
     probeFrom(firstToTry);
   }
 
-  /** Looks for the matching point one append at a time, starting with this entry. */
+  /** Switches to probing, which searches for the match index one append at a time, starting at the given index. */
   void probeFrom(long index) {
     replicating = false;
     nextIndex = Math.max(index, matchIndex + 1);
@@ -253,7 +260,10 @@ final class PeerProgress {
     bytesInFlight = 0;
   }
 
-  /** After a stall of this process silence proves nothing: the check-quorum window starts anew. */
+  /**
+   * Restarts the check-quorum window after this process has stalled, because missing replies during the stall do not
+   * indicate a failed peer.
+   */
   void restartContact(long nowMs) {
     lastAckedSendTimeMs = nowMs;
   }
@@ -272,7 +282,7 @@ final class PeerProgress {
     }
   }
 
-  /** A snapshot on its way to a follower, one chunk at a time. */
+  /** The state of a snapshot that is being sent to a follower, one chunk at a time. */
   static final class Transfer {
     private final Snapshot snapshot;
     private long position;
@@ -304,8 +314,9 @@ final class PeerProgress {
     }
 
     /**
-     * Whether the follower, by asking for the snapshot from its start, says that the one it got is damaged. When the
-     * last chunk was sent twice the follower may have restarted in between and lost the others: that is assumed once.
+     * Returns whether a reply that requests position 0 after the last chunk means that the follower found the snapshot
+     * corrupt. If the last chunk was sent twice, the follower may instead have restarted in between and lost the
+     * earlier chunks. A restart is assumed only once per transfer.
      */
     boolean isRefusedBy(long nextPosition) {
       boolean refused = nextPosition == 0 && sentAll && (!sentAllAgain || begunAnew);
@@ -326,12 +337,12 @@ final class PeerProgress {
       waiting = false;
     }
 
-    /** Whether the next chunk, or the last one again, may be sent. */
+    /** Returns whether the next chunk may be sent, or the previous chunk resent after its timeout. */
     private boolean maySend(long nowMs, int timeoutMs) {
       return !waiting || nowMs - sentAtMs >= timeoutMs;
     }
 
-    /** The chunk in flight is lost, if it is this one. */
+    /** Marks the in-flight chunk as lost if it has the given request id, and returns whether it does. */
     private boolean lost(long id) {
       boolean mine = awaits(id);
       waiting &= !mine;
@@ -340,12 +351,12 @@ final class PeerProgress {
   }
 
   /**
-   * A request that waits for its answer.
+   * An append request that is waiting for its reply.
    *
-   * @param sentAtMs when it was sent
-   * @param prevIndex its previous index
-   * @param bulk whether it carries entries
-   * @param bytes their size
+   * @param sentAtMs the time at which the request was sent
+   * @param prevIndex the request's previous log index
+   * @param bulk whether the request carries entries
+   * @param bytes the size of those entries
    */
   record InFlight(long sentAtMs, long prevIndex, boolean bulk, long bytes) {}
 }

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** Proposals of this leader that wait for commit, in log order, and the bytes they hold. */
+/** The queue of this leader's uncommitted proposals, in log order, and their total size in bytes. */
 final class PendingProposals {
   private final Deque<Pending> queue = new ArrayDeque<>();
   private long bytes;
@@ -18,7 +18,7 @@ final class PendingProposals {
     bytes += size;
   }
 
-  /** Takes out what is committed with this index. */
+  /** Removes the proposals up to the commit index and adds a commit notice for each. */
   void committed(long commitIndex, List<RaftNotice> notices) {
     for (Pending first = queue.peek(); first != null && first.lastIndex <= commitIndex; first = queue.peek()) {
       queue.remove();
@@ -27,7 +27,10 @@ final class PendingProposals {
     }
   }
 
-  /** Leadership is lost: their outcome is unknown here. */
+  /**
+   * Reports all pending proposals as indeterminate, because this node has lost leadership and cannot know their
+   * outcome.
+   */
   void abandon(List<RaftNotice> notices) {
     queue.forEach(pending -> notices.add(new RaftNotice.ProposalIndeterminate(pending.proposalId)));
     queue.clear();

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that wait for proof that this node still led after they arrived; one round of heartbeats serves all that came
- * before it.
+ * The queue of linearizable reads (Raft's ReadIndex) that wait for a majority to confirm that this node was still the
+ * leader after they arrived. One round of heartbeats confirms all reads that arrived before it.
  */
 final class PendingReads {
   private final Deque<Pending> queue = new ArrayDeque<>();
@@ -16,21 +16,21 @@ final class PendingReads {
     return queue.isEmpty();
   }
 
-  /** A read is answered by acknowledgements of this request or later ones only. */
+  /** Adds a read that only replies to the request {@code firstRequestId} or later requests can confirm. */
   void add(long readId, long readIndex, long firstRequestId) {
     queue.add(new Pending(readId, readIndex, firstRequestId));
   }
 
   /**
-   * The read that has waited longest, as the first request that can confirm it; {@link Long#MAX_VALUE} if there is
-   * none.
+   * Returns the id of the first request that can confirm the oldest read, or {@link Long#MAX_VALUE} if no read is
+   * pending.
    */
   long oldestFirstRequestId() {
     Pending oldest = queue.peek();
     return oldest == null ? Long.MAX_VALUE : oldest.firstRequestId;
   }
 
-  /** Answers the read that has waited longest. */
+  /** Removes the oldest read and reports it as ready. */
   void confirmOldest(List<RaftNotice> notices) {
     Pending oldest = queue.remove();
     notices.add(new RaftNotice.ReadReady(oldest.readId, oldest.readIndex));

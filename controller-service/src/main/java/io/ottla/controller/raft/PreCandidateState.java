@@ -4,7 +4,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A voter that asks for pre-votes, without touching term or vote. It alternates between a round and a pause. */
+/**
+ * The state of a voter that requests pre-votes, which change neither its term nor its vote. The voter alternates
+ * between a pre-vote round and a back-off pause.
+ */
 public final class PreCandidateState implements RoleState {
   private final Set<ReplicaKey> granted = new TreeSet<>();
   private final Set<ReplicaKey> refused = new TreeSet<>();
@@ -31,7 +34,7 @@ public final class PreCandidateState implements RoleState {
     deadlineMs = endsMs;
   }
 
-  /** Ends the round without success; the next one starts at the given time. */
+  /** Ends the round without success and schedules the next round for the given time. */
   void pauseUntil(long retryMs) {
     pausing = true;
     deadlineMs = retryMs;
@@ -41,7 +44,7 @@ public final class PreCandidateState implements RoleState {
     return pausing;
   }
 
-  /** Whether a reply to this request belongs to the running round. */
+  /** Returns whether a reply to the given request belongs to the current round. */
   public boolean awaits(long requestId) {
     return !pausing && requestId >= roundFirstRequestId;
   }
@@ -50,17 +53,17 @@ public final class PreCandidateState implements RoleState {
     return nowMs >= deadlineMs;
   }
 
-  /** Counts a voter once. */
+  /** Records a voter's response. A duplicate response is not counted again. */
   public void count(ReplicaKey voter, boolean grants) {
     (grants ? granted : refused).add(voter);
   }
 
-  /** Voters that would vote for this one, itself included. */
+  /** Returns the number of voters that granted the pre-vote, including this voter. */
   public int grants() {
     return granted.size();
   }
 
-  /** Voters that would not vote for it. */
+  /** Returns the number of voters that rejected the pre-vote. */
   public int refusals() {
     return refused.size();
   }

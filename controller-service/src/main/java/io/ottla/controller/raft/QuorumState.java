@@ -8,28 +8,30 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term, vote, role, log and commit index of one voter, and the one owner of every transition between roles.
+ * Holds a Raft node's term, vote, role, log and commit index. All role transitions go through this class.
  *
  * <pre>
  *   from            on                                                   to
  *   FOLLOWER        election deadline passed, if it may campaign         PRE_CANDIDATE   (term and vote untouched)
- *   FOLLOWER        its leader asks it to take over                      CANDIDATE       (term + 1, votes for itself)
- *   FOLLOWER        asked by one who needs its vote and lacks entries    PRE_CANDIDATE   (term and vote untouched)
- *   PRE_CANDIDATE   it may not campaign by itself, and its round failed  FOLLOWER        (of nobody)
- *   PRE_CANDIDATE   majority would vote for it                           CANDIDATE       (term + 1, votes for itself)
+ *   FOLLOWER        TimeoutNow request from its leader                   CANDIDATE       (term + 1, votes for itself)
+ *   FOLLOWER        a candidate with a stale log needs its vote          PRE_CANDIDATE   (term and vote untouched)
+ *   PRE_CANDIDATE   round failed, and it may not start elections         FOLLOWER        (no leader)
+ *   PRE_CANDIDATE   majority of pre-votes                                CANDIDATE       (term + 1, votes for itself)
  *   CANDIDATE       majority of votes                                    LEADER
- *   CANDIDATE       majority refused, or election timeout                PRE_CANDIDATE   (same term)
- *   LEADER          no majority heard within the window, resignation,    FOLLOWER        (same term)
+ *   CANDIDATE       rejected by a majority, or election timeout          PRE_CANDIDATE   (same term)
+ *   LEADER          check-quorum failed, resignation,                    FOLLOWER        (same term)
  *                   or its own removal committed
- *   any but LEADER  append of the current term                           FOLLOWER        (of its sender)
- *   any             a higher term (but from a pre-vote request, or a     FOLLOWER        (of nobody, vote free)
- *                   vote request while it hears a leader)
+ *   any but LEADER  append of the current term                           FOLLOWER        (sender is leader)
+ *   any             a higher term (except in a pre-vote request, or in   FOLLOWER        (no leader, no vote)
+ *                   a vote request while it has a live leader)
  * </pre>
  *
- * A follower that the voter set in force does not name is an observer: the same state, since a truncation may undo
- * that, but it does not campaign by itself once its removal is committed; see {@link Election#campaignInsteadOf}.
- * Invariants, asserted here: terms and commit index never fall; a leader's log is never truncated; what is committed is
- * never truncated. Used by the core and its handlers on the Raft thread only.
+ * <p>A follower that is not in the effective voter set is an observer. It uses the same state, because a truncation may
+ * undo its removal. Once the removal is committed, it no longer starts elections on its own; see
+ * {@link Election#campaignInsteadOf}.
+ *
+ * <p>This class asserts that the term and the commit index never decrease, and that neither a leader's log nor a
+ * committed entry is ever truncated. Only the core and its handlers use it, on the Raft thread.
  */
 public final class QuorumState {
   private final RaftIdentity identity;
@@ -68,7 +70,7 @@ public final class QuorumState {
     this.nowMs = nowMs;
     this.voterHistory = VoterHistory.recover(log, newest, identity.voters());
     this.announcedPeers = new RaftNotice.PeersChanged(voters(), List.of());
-    // Replies to an earlier life of this process must not look like replies to this one.
+    // Start at a random id, so that replies to requests sent before a restart do not match new requests.
     this.nextRequestId = 1 + ((long) random.nextInt(1 << 30) << 20);
     this.role = new FollowerState(nowMs + electionTimeout());
     if (log.lastTerm() > hardState.term()) {
@@ -79,7 +81,7 @@ public final class QuorumState {
 
   void begin(long now) {
     if (now < nowMs) {
-      throw new RaftInvariantException("time went back from " + nowMs + " to " + now);
+      throw new RaftInvariantException("the clock moved backwards from " + nowMs + " to " + now);
     }
     nowMs = now;
   }
@@ -94,7 +96,6 @@ public final class QuorumState {
     return output;
   }
 
-  /** This voter. */
   public ReplicaKey self() {
     return identity.self();
   }
@@ -103,90 +104,83 @@ public final class QuorumState {
     return identity.clusterId();
   }
 
-  /** The voters in force: those of the newest entry that says so, committed or not. */
+  /** Returns the effective voter set, which comes from the latest voter set entry, whether or not it is committed. */
   public VoterSet voters() {
     return rules.votersInForce(voterHistory.newest(), voterHistory.at(commitIndex));
   }
 
-  /** Index of the entry that put them into force. */
+  /** Returns the index of the entry that contains the effective voter set. */
   long votersIndex() {
     return voterHistory.newestIndex();
   }
 
-  /** The voters in force at an index not after the last one. */
+  /** Returns the voter set in effect at the given index, which must not be beyond the last index. */
   VoterSet votersAt(long index) {
     return voterHistory.at(index);
   }
 
-  /** Where this node answers, if it may observe. */
+  /** Returns the address that this node announces as an observer, or empty if it never observes. */
   Optional<Voter> observerAddress() {
     return Optional.ofNullable(address);
   }
 
-  /** Whether this node votes. */
   public boolean isVoter() {
     return voters().contains(self());
   }
 
   /**
-   * Whether this node may campaign: as a voter, or, without counting itself, while its own removal is not known to be
-   * committed. The others may be unable to elect a leader until they have that entry (dissertation §4.2.2).
+   * Returns whether this node may start an election. A voter may. A removed voter also may, without counting its own
+   * vote, until its removal is known to be committed, because the other voters may be unable to elect a leader until
+   * they have that entry (Raft dissertation §4.2.2).
    */
   boolean mayCampaign() {
     return isVoter() || voterHistory.namesSince(commitIndex, self());
   }
 
-  /** The snapshots on disk. */
   SnapshotStore snapshots() {
     return snapshots;
   }
 
-  /** Has the storage thread do something with them, after this step's log write. */
+  /** Adds a snapshot operation to this step's output. The storage thread runs it after the step's log write. */
   public void write(SnapshotWrite write) {
     snapshotWrites.add(write);
   }
 
-  /** Timings and limits. */
   public RaftConfig config() {
     return config;
   }
 
-  /** The decisions on which safety rests. */
   public RaftRules rules() {
     return rules;
   }
 
-  /** The log, including what is not durable yet. */
+  /** Returns the log, including the entries that are not durable yet. */
   public LogView log() {
     return log;
   }
 
-  /** Current term. */
   public long term() {
     return hardState.term();
   }
 
-  /** Term and vote. */
   public HardState hardState() {
     return hardState;
   }
 
-  /** The role and what belongs to it. */
   public RoleState role() {
     return role;
   }
 
-  /** Commit index. */
   public long commitIndex() {
     return commitIndex;
   }
 
-  /** Monotonic milliseconds of this step. */
+  /** Returns the monotonic time of this step in milliseconds. */
   public long nowMs() {
     return nowMs;
   }
 
-  /** News of this step, to add to. */
+  /** Returns the mutable list of this step's notices. */
   List<RaftNotice> notices() {
     return notices;
   }
@@ -195,33 +189,39 @@ public final class QuorumState {
     return nextRequestId;
   }
 
-  /** Sends with this step's output. */
+  /** Adds a message to this step's output. */
   public void send(RaftMessage message) {
     messages.add(message);
   }
 
-  /** The envelope of a new request. */
+  /** Returns the envelope for a new request. */
   Envelope request(ReplicaKey to) {
     return requestFor(identity.self(), to);
   }
 
-  /** The envelope of a new request in another node's name; the answer goes to that one. */
+  /** Returns the envelope for a new request on behalf of another node, to which the reply is addressed. */
   Envelope requestFor(ReplicaKey from, ReplicaKey to) {
     return new Envelope(identity.clusterId(), from, to, hardState.term(), nextRequestId++);
   }
 
-  /** The envelope of the reply to a request, in the current term. */
+  /** Returns the envelope for the reply to a request, in the current term. */
   public Envelope reply(Envelope request) {
     return request.reply(identity.self(), hardState.term());
   }
 
-  /** Whether this voter leads, or has heard the term's leader within the minimum election timeout. */
+  /**
+   * Returns whether this node is the leader, or has heard from the leader within the minimum election timeout. If so,
+   * it does not support other candidates (leader stickiness).
+   */
   public boolean protectsLeader() {
     return role instanceof LeaderState
         || (role instanceof FollowerState follower && follower.hearsLeader(nowMs, config.electionMinMs()));
   }
 
-  /** A higher term was seen: adopt it, with a free vote and no known leader. A follower's election timeout goes on. */
+  /**
+   * Becomes a follower in a higher term, with no vote and no known leader. A node that is already a follower keeps its
+   * election deadline.
+   */
   public void adoptTerm(long term) {
     if (term <= hardState.term()) {
       throw new RaftInvariantException("cannot adopt term " + term + " in term " + hardState.term());
@@ -232,7 +232,7 @@ public final class QuorumState {
     become(new FollowerState(deadlineMs));
   }
 
-  /** Valid append traffic of the current term: its sender leads it. */
+  /** Follows the sender of a valid request in the current term, and resets the election deadline. */
   public FollowerState follow(ReplicaKey leader) {
     ReplicaKey known = role.leader();
     if (known != null && !known.equals(leader)) {
@@ -247,7 +247,7 @@ public final class QuorumState {
     return follower;
   }
 
-  /** Gives this term's vote; the candidate gets a full election timeout to win. */
+  /** Votes for the candidate in this term, and resets the election deadline so that the candidate has time to win. */
   public void grantVote(ReplicaKey candidate) {
     hardState = rules.withVote(hardState, candidate);
     long deadline = nowMs + electionTimeout();
@@ -258,14 +258,14 @@ public final class QuorumState {
     }
   }
 
-  /** The election timeout elapsed: ask for pre-votes before raising the term. */
+  /** Becomes a pre-candidate, which requests pre-votes before it increments the term. */
   PreCandidateState becomePreCandidate() {
     var preCandidate = new PreCandidateState();
     become(preCandidate);
     return preCandidate;
   }
 
-  /** A new term, with this voter's vote for itself. */
+  /** Becomes a candidate: increments the term and votes for this node. */
   CandidateState becomeCandidate(boolean transfer) {
     hardState = rules.withVote(new HardState(hardState.term() + 1, null), identity.self());
     var candidate = new CandidateState(transfer, nowMs + config.voteRoundMs(), nowMs + electionTimeout());
@@ -280,7 +280,7 @@ public final class QuorumState {
     return leader;
   }
 
-  /** Leadership ends without a new term. */
+  /** Becomes a follower without a known leader, in the same term. */
   void stepDown(long electionDeadlineMs) {
     become(new FollowerState(electionDeadlineMs));
   }
@@ -299,12 +299,12 @@ public final class QuorumState {
     notices.add(new RaftNotice.RoleChanged(roleNow(), hardState.term(), role.leader()));
   }
 
-  /** The role as people see it: a follower without a vote observes. */
+  /** Returns the externally reported role, in which a follower that is not a voter is an observer. */
   Role roleNow() {
     return role instanceof FollowerState && !isVoter() ? Role.OBSERVER : role.role();
   }
 
-  /** Adds an entry behind the last one; a voter set takes effect now. */
+  /** Appends an entry to the log. A voter set entry takes effect immediately. */
   public void append(LogEntry entry) {
     log.append(entry);
     if (entry.type() == EntryType.VOTER_SET) {
@@ -313,7 +313,7 @@ public final class QuorumState {
     }
   }
 
-  /** The voters or the observers have changed. */
+  /** Updates and announces the peers after the voters or the observers have changed. */
   void votersChanged() {
     if (role instanceof LeaderState leader) {
       leader.observers().keySet().removeIf(voters()::contains);
@@ -325,8 +325,8 @@ public final class QuorumState {
   }
 
   /**
-   * Further nodes that an observer without a leader asks for the log: the voters its disk was formatted with, since
-   * those its log names may all be gone today.
+   * Returns the additional nodes that an observer without a leader contacts: the voters that its directory was
+   * formatted with. The voters in its log may all have left the cluster.
    */
   List<Voter> formerVoters() {
     if (!leaderUnknown || isVoter()) {
@@ -337,13 +337,13 @@ public final class QuorumState {
         .filter(voter -> !now.contains(voter.key()) && !voter.key().equals(self())).toList();
   }
 
-  /** Whether no leader has been heard for long. */
+  /** Sets whether this node has not heard from a leader for a long time. */
   void leaderUnknown(boolean now) {
     leaderUnknown = now;
     announcePeers();
   }
 
-  /** Announces the peers that messages may go to, if they have changed. */
+  /** Emits a notice with the peers that this node may send messages to, if they have changed. */
   private void announcePeers() {
     List<Voter> others = role instanceof LeaderState leader ? leader.observerAddresses() : formerVoters();
     var peers = new RaftNotice.PeersChanged(voters(), others);
@@ -353,7 +353,9 @@ public final class QuorumState {
     }
   }
 
-  /** Removes a part of the log that contradicts the leader's; never on a leader, never anything committed. */
+  /**
+   * Truncates entries that conflict with the leader's log. Throws if this node is the leader or an entry is committed.
+   */
   public void truncateFrom(long index) {
     if (role instanceof LeaderState) {
       throw new RaftInvariantException("leader of term " + term() + " would truncate from " + index);
@@ -369,8 +371,9 @@ public final class QuorumState {
   }
 
   /**
-   * A received snapshot is durable: it takes the log's place, or the part of the log that it includes is known to be
-   * committed. Nothing happens when that was known already.
+   * Installs a received snapshot that is already durable. If the log contains the snapshot's last entry, only the
+   * commit index advances. Otherwise, the snapshot replaces the log. Does nothing if that entry is already known to be
+   * committed.
    */
   public void install(Snapshot snapshot) {
     SnapshotId id = snapshot.id();
@@ -389,22 +392,22 @@ public final class QuorumState {
     voterHistory.reset(id.lastIndex(), snapshot.voters());
     notices.add(new RaftNotice.SnapshotInstalled(snapshot));
     if (role instanceof PreCandidateState || role instanceof CandidateState) {
-      // it asked with another log, perhaps another voter set: what was counted is void
+      // The votes were requested with a different log and possibly a different voter set, so they no longer count.
       stepDown(nowMs + electionTimeout());
     }
     votersChanged();
   }
 
-  /** A durable snapshot of this node includes the log up to here: drop what no slow follower needs. */
+  /** Drops the log up to the given index, which a durable local snapshot covers and slow followers no longer need. */
   void dropLogTo(long index) {
     if (index > commitIndex) {
-      throw new RaftInvariantException("cannot drop up to " + index + ", committed is " + commitIndex);
+      throw new RaftInvariantException("cannot drop entries up to " + index + ": the commit index is " + commitIndex);
     }
     log.dropTo(index);
     voterHistory.droppedTo(index);
   }
 
-  /** Raises the commit index; a value not above the present one changes nothing. */
+  /** Advances the commit index. An index at or below the current commit index has no effect. */
   public void commitTo(long index) {
     if (index <= commitIndex) {
       return;
@@ -416,17 +419,17 @@ public final class QuorumState {
     notices.add(new RaftNotice.CommitAdvanced(index));
   }
 
-  /** A random election timeout in milliseconds, drawn anew each time. */
+  /** Returns a new random election timeout in milliseconds. */
   long electionTimeout() {
     return (long) config.electionMinMs() + random.nextInt(config.electionMaxMs() - config.electionMinMs());
   }
 
-  /** A random pause between pre-vote rounds in milliseconds. */
+  /** Returns a random back-off between pre-vote rounds in milliseconds. */
   long retryPause() {
     return (long) config.retryMinMs() + random.nextInt(config.retryMaxMs() - config.retryMinMs());
   }
 
-  /** The leader of the term if known. */
+  /** Returns the leader of the current term, or null if it is unknown. */
   @Nullable
   ReplicaKey leader() {
     return role.leader();

@@ -1,27 +1,28 @@
 package io.ottla.controller.raft;
 
 /**
- * Timings and limits of the quorum (semantics of each: see the accessor's Q rule); relations are checked when made.
+ * The timeouts and limits of the Raft quorum. The constructor validates the relations between them.
  *
- * @param tickMs least distance of ticks in milliseconds; resolution of all timers
- * @param heartbeatMs distance of a leader's heartbeats to each peer
- * @param electionMinMs least time without a leader before an election; also how long a live leader is protected
- * @param electionMaxMs exclusive upper end of the random election timeout
- * @param voteRoundMs how long answers to one round of (pre-)vote requests are awaited
- * @param retryMinMs least random pause before a new pre-vote round
- * @param retryMaxMs exclusive upper end of that pause
- * @param checkQuorumMs a leader that has not heard a majority for this long resigns
- * @param appendTimeoutMs an append without answer for this long counts as lost
- * @param maxInFlight appends with entries in flight to one follower
- * @param maxInFlightBytes bytes in flight to one follower
- * @param maxAppendEntries entries in one append
- * @param maxAppendBytes bytes in one append, unless a single entry is larger
- * @param maxEntryBytes bytes of one entry
- * @param maxUncommittedBytes bytes waiting for commit before proposals are refused with BUSY
- * @param snapshotChunkBytes bytes of a snapshot in one message
- * @param snapshotChunkTimeoutMs such a message without answer for this long is sent again
- * @param logTailEntries entries kept in the log although a snapshot includes them, so that slow followers need no
- *     snapshot
+ * @param tickMs the minimum interval between ticks, and thus the resolution of all timers
+ * @param heartbeatMs the interval between a leader's heartbeats to each peer
+ * @param electionMinMs the minimum time without a leader before an election; also how long a follower rejects
+ *     candidates after it has heard from the leader
+ * @param electionMaxMs the exclusive upper bound of the random election timeout
+ * @param voteRoundMs how long a node waits for the replies to one round of pre-vote or vote requests
+ * @param retryMinMs the minimum random back-off before a new pre-vote round
+ * @param retryMaxMs the exclusive upper bound of that back-off
+ * @param checkQuorumMs the time after which a leader that has not heard from a majority resigns
+ * @param appendTimeoutMs the time after which an append without a reply is considered lost
+ * @param maxInFlight the maximum number of appends with entries in flight to one follower
+ * @param maxInFlightBytes the maximum bytes in flight to one follower
+ * @param maxAppendEntries the maximum number of entries in one append
+ * @param maxAppendBytes the maximum bytes in one append, unless a single entry is larger
+ * @param maxEntryBytes the maximum size of one entry
+ * @param maxUncommittedBytes the limit on uncommitted bytes, above which proposals are rejected with BUSY
+ * @param snapshotChunkBytes the maximum snapshot bytes in one message
+ * @param snapshotChunkTimeoutMs the time after which a snapshot chunk without a reply is resent
+ * @param logTailEntries the number of entries kept in the log although a snapshot covers them, so that slow followers
+ *     do not need a snapshot
  */
 public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int electionMaxMs, int voteRoundMs,
     int retryMinMs, int retryMaxMs, int checkQuorumMs, int appendTimeoutMs, int maxInFlight, int maxInFlightBytes,
@@ -31,11 +32,10 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
   private static final int MIB = 1024 * KIB;
   private static final int TIMEOUT_UNIT_BYTES = 64 * KIB;
 
-  /** Values for a local network. */
+  /** The defaults, suitable for a local network. */
   public static final RaftConfig DEFAULT = new RaftConfig(10, 50, 300, 600, 150, 50, 150, 500, 200, 8, 4 * MIB, 512,
       MIB, 5 * MIB, 16 * MIB, 512 * KIB, 2_000, 10_000);
 
-  /** Refuses values that cannot work together. */
   public RaftConfig {
     check(tickMs > 0 && tickMs * 2 <= heartbeatMs, "tick * 2 <= heartbeat");
     check(heartbeatMs * 5 <= electionMinMs, "heartbeat * 5 <= minimum election timeout");
@@ -59,26 +59,26 @@ public record RaftConfig(int tickMs, int heartbeatMs, int electionMinMs, int ele
   }
 
   /**
-   * How long an append of so many bytes may take: a large one on a slow machine is not lost, and sending it again would
-   * make it slower.
+   * Returns the timeout for an append of the given size. The timeout grows with the size, because resending a large
+   * append to a slow machine would delay it further.
    */
   long appendTimeoutMs(long bytes) {
     return appendTimeoutMs + appendTimeoutMs * (bytes / TIMEOUT_UNIT_BYTES);
   }
 
-  /** How long a leader sends the log to an observer that does not show itself any more. */
+  /** Returns how long a leader keeps replicating to an observer that has stopped announcing itself. */
   int observerTimeoutMs() {
     return 10 * electionMinMs;
   }
 
-  /** How often an observer shows itself, in milliseconds. */
+  /** Returns the interval at which an observer announces itself. */
   public int observeIntervalMs() {
     return electionMinMs;
   }
 
   /**
-   * Distance between the campaigns of voters that learn at once that their leader is gone: the first should be done
-   * before the next.
+   * Returns the delay between the elections of voters that learn simultaneously that their leader has exited. One
+   * election should finish before the next starts.
    */
   int campaignStaggerMs() {
     return voteRoundMs / 3;

@@ -14,9 +14,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine of one voter or observer: {@code step(input, now) -> output}. Same inputs, same log, same
- * random numbers: same outputs. See {@link RaftOutput} for what its driver owes it and {@link QuorumState} for the
- * roles. One thread.
+ * The deterministic Raft state machine of one voter or observer: {@code step(input, now) -> output}. The same inputs,
+ * log and random numbers produce the same outputs. See {@link RaftOutput} for the driver's obligations and
+ * {@link QuorumState} for the roles. This class is not thread-safe.
  */
 public final class RaftCore {
   private final QuorumState quorum;
@@ -32,16 +32,17 @@ public final class RaftCore {
   private boolean stalledBefore;
 
   /**
-   * Starts as a follower, or as an observer if the voter set in force does not name this disk.
+   * Creates a core that starts as a follower, or as an observer if the effective voter set does not include this
+   * directory.
    *
-   * @param identity this node, its disk, and the voters the disk was formatted with
-   * @param address where this node answers, for leaders that do not know it as a voter; null if it never observes
-   * @param config timings and limits
-   * @param hardState what was stored last, {@link HardState#INITIAL} for a freshly formatted disk
+   * @param identity this node, its directory, and the voters that the directory was formatted with
+   * @param address the address that this node announces to leaders that do not know it as a voter; null if it never
+   *     observes
+   * @param hardState the last stored term and vote, or {@link HardState#INITIAL} for a newly formatted directory
    * @param log the recovered log
-   * @param snapshots the recovered snapshots; the newest one ends inside the log, or right before it
-   * @param random source of election timeouts and of the first request id
-   * @param nowMs monotonic milliseconds
+   * @param snapshots the recovered snapshots; the newest one must end inside the log or immediately before it
+   * @param random the source of election timeouts and of the first request id
+   * @param nowMs the monotonic time in milliseconds
    */
   public RaftCore(RaftIdentity identity, @Nullable Voter address, RaftConfig config, HardState hardState, RaftLog log,
       SnapshotStore snapshots, RandomSource random, long nowMs) {
@@ -64,9 +65,9 @@ public final class RaftCore {
   }
 
   /**
-   * Takes one input and says what is to be done about it.
+   * Processes one input and returns the actions that the driver must execute.
    *
-   * @param nowMs monotonic milliseconds, never less than in the step before
+   * @param nowMs the monotonic time in milliseconds, never less than in the previous step
    */
   public RaftOutput step(RaftInput input, long nowMs) {
     quorum.begin(nowMs);
@@ -92,8 +93,8 @@ public final class RaftCore {
     boolean stalled = quorum.nowMs() - lastTickMs > quorum.config().electionMinMs() / 2;
     lastTickMs = quorum.nowMs();
     if (stalled && (!stalledBefore || quorum.role() instanceof LeaderState)) {
-      // The process stood still, so what it did not hear proves nothing. But when every tick is late, a voter must
-      // still campaign.
+      // This process stalled, so missing messages do not indicate a failed peer. Only a leader restarts its timers on
+      // consecutive stalls, because a voter whose ticks are all late must still start elections.
       election.restartTimers();
     }
     stalledBefore = stalled;
@@ -111,8 +112,8 @@ public final class RaftCore {
   }
 
   /**
-   * When the next tick is due: a follower that hears its leader has nothing to do before its election timeout. To be
-   * asked again after every step.
+   * Returns the time at which the next tick is due. A follower ticks less often, because it has nothing to do before
+   * its election timeout. The driver must call this method again after every step.
    */
   public long nextTickMs(long nowMs) {
     RaftConfig config = quorum.config();
@@ -145,7 +146,7 @@ public final class RaftCore {
     }
   }
 
-  /** Answers with the mismatch and changes nothing here. */
+  /** Replies to a request meant for another cluster, node or directory with the mismatch. Changes no state. */
   private void refuseMisaddressed(RaftMessage message) {
     if (message instanceof RaftMessage.Request) {
       Envelope envelope = message.envelope();
@@ -168,7 +169,7 @@ public final class RaftCore {
     }
   }
 
-  /** More of the log is durable: a leader may count itself further, a follower may acknowledge what it held back. */
+  /** Handles a durable log write: a leader may advance the commit index, and a follower may send deferred replies. */
   private void persisted(long writeId) {
     quorum.log().persisted(writeId);
     switch (quorum.role()) {
@@ -201,7 +202,7 @@ public final class RaftCore {
     }
   }
 
-  /** Only a durable snapshot lets entries go. */
+  /** Drops old log entries and snapshots, which is safe only now that the new snapshot is durable. */
   private void snapshotWritten(Snapshot snapshot) {
     LogView log = quorum.log();
     long upTo = quorum.rules().droppableTo(snapshot.id(), log.durableIndex(), quorum.config().logTailEntries());
@@ -221,11 +222,12 @@ public final class RaftCore {
   }
 
   /**
-   * Committed entries from {@code fromIndex} on, for applying; call on the Raft thread.
+   * Returns committed entries starting at {@code fromIndex}, for the caller to apply. Must be called on the Raft
+   * thread.
    *
    * @param fromIndex at least the log's first index and at most commit index + 1
-   * @param maxEntries limit on the number of entries
-   * @param maxBytes limit on their size; at least one is returned if there is one
+   * @param maxEntries the maximum number of entries
+   * @param maxBytes the maximum total size; at least one entry is returned if any exists
    */
   public List<LogEntry> readCommitted(long fromIndex, int maxEntries, int maxBytes) {
     long committed = quorum.commitIndex() - fromIndex + 1;
@@ -233,7 +235,7 @@ public final class RaftCore {
   }
 
   /**
-   * The voter set in force at an index from the commit index on or at it, for a snapshot taken there; call on the Raft
+   * Returns the voter set in effect at the given index, for a snapshot taken at that index. Must be called on the Raft
    * thread.
    */
   public VoterSet votersAt(long index) {
@@ -241,14 +243,14 @@ public final class RaftCore {
   }
 
   /**
-   * The peers this node may send messages to, before any {@link RaftNotice.PeersChanged} says otherwise; call on the
-   * Raft thread.
+   * Returns the effective voter set. These are the peers that this node may send messages to until the first
+   * {@link RaftNotice.PeersChanged}. Must be called on the Raft thread.
    */
   public VoterSet voters() {
     return quorum.voters();
   }
 
-  /** What this voter knows at the given monotonic time; call on the Raft thread. */
+  /** Returns this node's Raft state at the given monotonic time. Must be called on the Raft thread. */
   public QuorumReport report(long nowMs) {
     LogView log = quorum.log();
     boolean active = false;

@@ -1,16 +1,16 @@
 package io.ottla.controller.raft;
 
-/** One thing for the driver to do on the Raft thread; a crash may fall between any two of them. */
+/** A side effect that the driver executes on the Raft thread. A crash may occur between any two effects. */
 public sealed interface RaftEffect {
-  /** Make term and vote durable; blocks until they are. */
+  /** Persists the term and vote, blocking until they are durable. */
   record PersistHardState(HardState hardState) implements RaftEffect {}
 
-  /** Enqueue for the storage thread; does not wait. */
+  /** Enqueues a task for the storage thread without waiting for it. */
   record Store(StorageTask task) implements RaftEffect {}
 
-  /** Send, without waiting for anything. */
+  /** Sends a message without blocking. */
   record Send(RaftMessage message) implements RaftEffect {}
 
-  /** Tell the runtime. */
+  /** Delivers a notice to the runtime. */
   record Notify(RaftNotice notice) implements RaftEffect {}
 }

@@ -1,11 +1,11 @@
 package io.ottla.controller.raft;
 
 /**
- * Identity of a controller's disk, and the voters it was formatted with.
+ * The identity of a controller's directory, and the voters that it was formatted with.
  *
- * @param clusterId id of the cluster its disk was formatted for
- * @param self its node and disk
- * @param voters the voters when the disk was formatted: in force until a snapshot or the log says otherwise. Without
- *     {@code self} the disk began as an observer's
+ * @param clusterId the id of the cluster that the directory was formatted for
+ * @param self the node id and directory id
+ * @param voters the voter set at the time of formatting, which applies until a snapshot or a log entry replaces it. If
+ *     it does not include {@code self}, the controller started as an observer
  */
 public record RaftIdentity(String clusterId, ReplicaKey self, VoterSet voters) {}

@@ -3,35 +3,35 @@ package io.ottla.controller.raft;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that can happen to the core. Inputs are handed in one at a time on the Raft thread. */
+/** An input event of the Raft core. Inputs are processed one at a time on the Raft thread. */
 public sealed interface RaftInput {
-  /** Time has passed; given when {@link RaftCore#nextTickMs} says. All timers run on ticks only. */
+  /** A clock tick, delivered at the time that {@link RaftCore#nextTickMs} returns. Timers fire only on ticks. */
   record Tick() implements RaftInput {}
 
-  /** A request from a peer, or a reply to one of our requests. */
+  /** A request from a peer, or a reply to one of this node's requests. */
   record MessageReceived(RaftMessage message) implements RaftInput {}
 
   /**
-   * A request certainly got no reply and never will (refused connection, timeout). Optional: the core times requests
-   * out by itself.
+   * Reports that a request will never get a reply, for example after a refused connection or a timeout. This input is
+   * optional, because the core also times out requests.
    *
-   * @param to the peer it was meant for
-   * @param requestId the request
+   * @param to the peer that the request was sent to
+   * @param requestId the id of the request
    */
   record TransportFailed(ReplicaKey to, long requestId) implements RaftInput {}
 
   /**
-   * Append these payloads as consecutive DATA entries, all or none. Answered by {@link RaftNotice.ProposalRefused}, or
-   * by {@link RaftNotice.ProposalAppended} followed by exactly one of {@link RaftNotice.ProposalCommitted} and
-   * {@link RaftNotice.ProposalIndeterminate}.
+   * Proposes to append the payloads as consecutive DATA entries, either all or none. The core responds with
+   * {@link RaftNotice.ProposalRefused}, or with {@link RaftNotice.ProposalAppended} followed by exactly one of
+   * {@link RaftNotice.ProposalCommitted} and {@link RaftNotice.ProposalIndeterminate}.
    *
-   * @param proposalId chosen by the caller, unique within this process
-   * @param term the term in which the decision was made; in any other term it is refused, since the decision may be
-   *     outdated
-   * @param payloads at least one; each at most {@link RaftConfig#maxEntryBytes()}
+   * @param proposalId an id chosen by the caller, unique within this process
+   * @param term the term in which the payloads were computed; in any other term the proposal may be stale and is
+   *     rejected
+   * @param payloads at least one payload, each at most {@link RaftConfig#maxEntryBytes()}
    */
   record Propose(long proposalId, long term, List<byte[]> payloads) implements RaftInput {
-    /** An empty proposal has no entry whose commit could answer it. */
+    /** Rejects an empty proposal, which has no entry whose commit could complete it. */
     public Propose {
       payloads = List.copyOf(payloads);
       if (payloads.isEmpty()) {
@@ -41,59 +41,67 @@ public sealed interface RaftInput {
   }
 
   /**
-   * The storage thread has made a log write, and all before it, durable.
+   * Reports that the storage thread has made a log write and all earlier writes durable.
    *
-   * @param writeId {@link LogWrite#writeId()} of the newest durable write
+   * @param writeId the {@link LogWrite#writeId()} of the latest durable write
    */
   record Persisted(long writeId) implements RaftInput {}
 
   /**
-   * Ask for a linearizable read point. Answered by {@link RaftNotice.ReadReady} or {@link RaftNotice.ReadRefused}.
+   * Requests the index for a linearizable read. The core responds with {@link RaftNotice.ReadReady} or
+   * {@link RaftNotice.ReadRefused}.
    *
-   * @param readId chosen by the caller, unique within this process
+   * @param readId an id chosen by the caller, unique within this process
    */
   record ReadIndex(long readId) implements RaftInput {}
 
   /**
-   * Change the voters by one. Answered like a proposal; refused unless the leader is active, no other change is
-   * pending, and a majority of the changed set answers.
+   * Requests to add or remove one voter. The core responds as it does to {@link Propose}. It rejects the change unless
+   * the leader is active, no other change is pending, and a majority of the new voter set is responsive.
    *
    * @param changeId a proposal id
    */
   record ChangeVoters(long changeId, VoterChange change) implements RaftInput {}
 
   /**
-   * Transfer leadership to another voter; without effect on others than the leader.
+   * Requests a leadership transfer to another voter. Has no effect unless this node is the leader.
    *
-   * @param target the voter, or null for the one that has most of the log
+   * @param target the new leader, or null to choose the most up-to-date voter
    */
   record TransferLeadership(@Nullable ReplicaKey target) implements RaftInput {}
 
   /**
-   * A hint that a peer's process has ended: its connection broke and its port refuses new ones. A follower of that peer
-   * campaigns soon instead of waiting for its election timeout; every rule of elections still applies.
+   * Reports that a peer's process appears to have exited: its connection broke and its port refuses new connections. A
+   * follower of that peer starts an election soon instead of waiting for its election timeout. All election rules still
+   * apply.
    */
   record PeerGone(ReplicaKey peer) implements RaftInput {}
 
-  /** This node has written a snapshot of its state, durably: the log before it may go. */
+  /**
+   * Reports that this node has written a durable snapshot of its state, so the log entries that it covers may be
+   * dropped.
+   */
   record SnapshotWritten(Snapshot snapshot) implements RaftInput {}
 
   /**
-   * A chunk of a snapshot that is being received is written, not durable yet: the next one may come.
+   * Reports that a chunk of an incoming snapshot has been written, but not flushed, so the next chunk can be accepted.
    *
    * @param id the snapshot
-   * @param endPosition where the next chunk begins
+   * @param endPosition the position at which the next chunk starts
    */
   record SnapshotChunkStored(SnapshotId id, long endPosition) implements RaftInput {}
 
   /**
-   * What became of a snapshot that was received whole.
+   * Reports the result of verifying a completely received snapshot.
    *
    * @param id the snapshot
-   * @param snapshot the verified, durable snapshot; null when it was damaged and has been removed
+   * @param snapshot the verified, durable snapshot, or null if it was corrupt and has been deleted
    */
   record SnapshotReceived(SnapshotId id, @Nullable Snapshot snapshot) implements RaftInput {}
 
-  /** Step down if leading, and do not campaign before the others could: an orderly shutdown. */
+  /**
+   * Prepares a graceful shutdown: the node steps down if it is the leader, and lets the other voters start elections
+   * first.
+   */
   record Resign() implements RaftInput {}
 }

@@ -1,11 +1,13 @@
 package io.ottla.controller.raft;
 
 /**
- * Something happened that the protocol excludes: a bug here or at a peer, or lost storage. The node stops at once,
- * loudly.
+ * Thrown when a Raft invariant is violated, which indicates a bug in this node or a peer, or lost data on disk. The
+ * node reports the error and stops immediately.
  */
 public final class RaftInvariantException extends IllegalStateException {
-  /** Says what was expected and what was found. */
+  /**
+   * @param message the expected state and the actual state
+   */
   public RaftInvariantException(String message) {
     super(message);
   }

@@ -3,63 +3,67 @@ package io.ottla.controller.raft;
 import java.util.List;
 
 /**
- * The messages of the quorum. Each request gets at most one reply; a lost reply is a lost message and nothing else. Any
- * of them may be lost, repeated, delayed or overtaken.
+ * A Raft RPC message between controllers. Each request gets at most one reply, and a lost reply is treated like any
+ * other lost message. Messages may be lost, duplicated, delayed or reordered.
  */
 public sealed interface RaftMessage {
-  /** Addresses, term and request id. */
+  /** Returns the header with the sender, receiver, term and request id. */
   Envelope envelope();
 
-  /** A message that asks for a reply. */
+  /** A message that expects a reply. */
   sealed interface Request extends RaftMessage {}
 
-  /** A message that answers a request; its envelope repeats the request's id. */
+  /** A reply to a request. Its envelope repeats the request id. */
   sealed interface Reply extends RaftMessage {}
 
   /**
-   * "Would you vote for me?" The receiver does not adopt a term from it.
+   * A pre-vote request, which checks whether the receiver would vote for the sender. The receiver does not adopt a term
+   * from it.
    *
-   * @param proposedTerm the term the sender would campaign in
-   * @param lastLogIndex index of the sender's last entry
-   * @param lastLogTerm term of the sender's last entry
+   * @param proposedTerm the term in which the sender would run for election
+   * @param lastLogIndex the index of the sender's last entry
+   * @param lastLogTerm the term of the sender's last entry
    */
   record PreVoteRequest(Envelope envelope, long proposedTerm, long lastLogIndex, long lastLogTerm) implements Request {}
 
   /**
-   * Answer to a pre-vote; the envelope carries the receiver's real term, by which a lagging sender catches up.
+   * The reply to a pre-vote request. The envelope carries the voter's actual term, which lets a lagging pre-candidate
+   * catch up.
    *
-   * @param granted whether the receiver would vote
+   * @param granted whether the voter would grant its vote
    */
   record PreVoteReply(Envelope envelope, boolean granted) implements Reply {}
 
   /**
-   * A real vote request in the envelope's term.
+   * A request for a binding vote in the envelope's term (Raft's RequestVote).
    *
-   * @param lastLogIndex index of the candidate's last entry
-   * @param lastLogTerm term of the candidate's last entry
-   * @param transfer whether the leader itself has asked for this election, so that it is not protected from it
+   * @param lastLogIndex the index of the candidate's last entry
+   * @param lastLogTerm the term of the candidate's last entry
+   * @param transfer whether the leader requested this election, in which case voters consider the request even though
+   *     they have a live leader
    */
   record VoteRequest(Envelope envelope, long lastLogIndex, long lastLogTerm, boolean transfer) implements Request {}
 
   /**
-   * Answer to a vote request. A disregarded request is answered in the receiver's own, lower term.
+   * The reply to a vote request. If the voter disregarded the request, the reply carries the voter's own, lower term.
    *
-   * @param result granted, refused, or not looked at
+   * @param result whether the request was granted, rejected or disregarded
    */
   record VoteReply(Envelope envelope, VoteResult result) implements Reply {}
 
   /**
-   * Entries to append after {@code prevIndex}; also the heartbeat, with no entries.
+   * A request to append entries after {@code prevIndex} (Raft's AppendEntries). A request without entries is a
+   * heartbeat.
    *
-   * @param prevIndex index before the first entry
-   * @param prevTerm term at {@code prevIndex}
-   * @param entries contiguous, from {@code prevIndex + 1}
+   * @param prevIndex the index before the first entry
+   * @param prevTerm the term at {@code prevIndex}
+   * @param entries contiguous entries starting at {@code prevIndex + 1}
    * @param leaderCommit the leader's commit index
    */
   record AppendRequest(Envelope envelope, long prevIndex, long prevTerm, List<LogEntry> entries, long leaderCommit)
       implements
         Request {
-    /** Rejects entries that are not contiguous or newer than their sender: such a message is malformed. */
+    /** Rejects a malformed request whose entries are not contiguous or have a higher term than the sender. */
     public AppendRequest {
       entries = List.copyOf(entries);
       long index = prevIndex;
@@ -74,50 +78,53 @@ public sealed interface RaftMessage {
       }
     }
 
-    /** Whether this must not wait behind bulk traffic: transports send it on its own connection. */
+    /**
+     * Returns whether this request has no entries. Transports send heartbeats on a separate connection, so that they do
+     * not queue behind bulk traffic.
+     */
     public boolean isHeartbeat() {
       return entries.isEmpty();
     }
 
-    /** The last index this request speaks about. */
+    /** Returns the index of the request's last entry, or {@code prevIndex} if it has no entries. */
     public long lastIndex() {
       return prevIndex + entries.size();
     }
   }
 
   /**
-   * Answer to an append.
+   * The reply to an append request.
    *
-   * @param success whether {@code prevIndex} matched
-   * @param matchIndex on success: up to here the receiver's log is verified equal to the leader's AND durable;
-   *     otherwise 0
-   * @param conflictTerm on a refusal: term found at {@code prevIndex}, or 0 when the log ends before it
-   * @param conflictIndex on a refusal: first index of {@code conflictTerm}, or the receiver's last index + 1
+   * @param success whether the follower's log matched at {@code prevIndex}
+   * @param matchIndex on success, the index up to which the follower's log is both verified to equal the leader's and
+   *     durable; otherwise 0
+   * @param conflictTerm on rejection, the follower's term at {@code prevIndex}, or 0 if its log ends before that index
+   * @param conflictIndex on rejection, the first index of {@code conflictTerm}, or the follower's last index + 1
    */
   record AppendReply(Envelope envelope, boolean success, long matchIndex, long conflictTerm, long conflictIndex)
       implements
         Reply {}
 
   /**
-   * A chunk of a snapshot, for a follower that lacks entries the leader no longer has.
+   * A chunk of a snapshot (Raft's InstallSnapshot), for a follower that needs entries the leader no longer has.
    *
    * @param id the snapshot
-   * @param position where in its file the bytes begin; 0 begins the transfer
+   * @param position the chunk's position in the snapshot file; 0 starts the transfer
    * @param bytes the chunk
-   * @param totalBytes size of the whole file
+   * @param totalBytes the size of the whole file
    */
   record SnapshotRequest(Envelope envelope, SnapshotId id, long position, byte[] bytes, long totalBytes)
       implements
         Request {
-    /** Rejects chunks outside their file: such a message is malformed. */
+    /** Rejects a malformed request whose chunk is empty or lies outside the file. */
     public SnapshotRequest {
       if (position < 0 || bytes.length == 0 || position > totalBytes - bytes.length) {
         throw new IllegalArgumentException(
-            "bytes " + position + "+" + bytes.length + " of a snapshot of " + totalBytes + " bytes");
+            "invalid chunk of " + bytes.length + " bytes at position " + position + " of a snapshot of " + totalBytes + " bytes");
       }
     }
 
-    /** Whether nothing follows. */
+    /** Returns whether this is the last chunk of the snapshot. */
     public boolean isLast() {
       return position + bytes.length == totalBytes;
     }
@@ -129,43 +136,43 @@ public sealed interface RaftMessage {
   }
 
   /**
-   * Answer to a chunk of a snapshot.
+   * The reply to a snapshot chunk.
    *
    * @param id the snapshot
-   * @param nextPosition the position the receiver waits for; 0 also when what it received turned out to be damaged
-   * @param installed whether the receiver's log and state include everything the snapshot does, durably
+   * @param nextPosition the position that the follower expects next; also 0 if the received snapshot was corrupt
+   * @param installed whether the follower durably holds everything that the snapshot covers
    */
   record SnapshotReply(Envelope envelope, SnapshotId id, long nextPosition, boolean installed) implements Reply {}
 
-  /** "Campaign now": the leader transfers leadership. */
+  /** A request to start an election immediately, sent by a leader that is transferring leadership. */
   record TimeoutNowRequest(Envelope envelope) implements Request {}
 
   /**
-   * Answer to {@link TimeoutNowRequest}.
+   * The reply to a {@link TimeoutNowRequest}.
    *
-   * @param campaigning whether the receiver has started an election
+   * @param campaigning whether the target has started an election
    */
   record TimeoutNowReply(Envelope envelope, boolean campaigning) implements Reply {}
 
   /**
-   * "Send me the log": sent by a node that does not vote, or does not know that it does.
+   * A request to receive the log as an observer, sent by a node that is not a voter or does not know that it is one.
    *
-   * @param host host of its internal listener
-   * @param port port of its internal listener
+   * @param host the host of the sender's internal listener
+   * @param port the port of the sender's internal listener
    */
   record ObserveRequest(Envelope envelope, String host, int port) implements Request {}
 
   /**
-   * Answer to {@link ObserveRequest}.
+   * The reply to an {@link ObserveRequest}.
    *
-   * @param accepted whether the receiver leads and sends the log from now on
+   * @param accepted whether the replying node is the leader and now replicates the log to the observer
    */
   record ObserveReply(Envelope envelope, boolean accepted) implements Reply {}
 
   /**
-   * The request was meant for another cluster, node or disk; nothing was changed by it.
+   * The reply to a request that was addressed to another cluster, node or directory. The request had no effect.
    *
-   * @param reason what did not fit, for logs
+   * @param reason a description of the mismatch, for logging
    */
   record MisaddressedReply(Envelope envelope, String reason) implements Reply {}
 }

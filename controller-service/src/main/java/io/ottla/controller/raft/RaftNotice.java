@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the runtime has to know of a step, besides disk and network. Order within one output is the order in which
- * things happened.
+ * An event that the Raft core reports to the runtime, as opposed to a disk or network operation. The notices of one
+ * output are in the order in which the events occurred.
  */
 public sealed interface RaftNotice {
   /**
@@ -18,34 +18,34 @@ public sealed interface RaftNotice {
   record RoleChanged(Role role, long term, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
-   * This node leads {@code term} and its first entry is committed: after applying up to {@code index} the controller
-   * may act.
+   * This node is the leader of {@code term}, and the term's first entry is committed. The controller may become active
+   * once it has applied the log up to {@code index}.
    *
-   * @param term the term it leads
-   * @param index index of the term's first entry
+   * @param term the leader's term
+   * @param index the index of the term's first entry
    */
   record LeaderActivated(long term, long index) implements RaftNotice {}
 
   /**
-   * Entries up to here are committed; fetch them with {@link RaftCore#readCommitted}.
+   * The commit index has advanced. {@link RaftCore#readCommitted} returns the newly committed entries.
    *
    * @param commitIndex the new commit index
    */
   record CommitAdvanced(long commitIndex) implements RaftNotice {}
 
   /**
-   * A follower no longer has entries it had confirmed: its disk lost forced writes. It gets them again, and the
-   * operator has to look at that disk.
+   * A follower no longer has entries that it acknowledged, so its disk has lost flushed writes. The leader resends the
+   * entries, and the operator must check that disk.
    *
    * @param peer the follower
-   * @param confirmed index up to which it had confirmed
-   * @param missing where it wants to be sent entries from
+   * @param confirmed the index up to which the follower had acknowledged entries
+   * @param missing the index from which the follower needs entries
    */
   record ConfirmedEntriesLost(ReplicaKey peer, long confirmed, long missing) implements RaftNotice {}
 
   /**
-   * A follower refused a whole snapshot: most likely it is damaged here, where it is not read again before the next
-   * start.
+   * A follower rejected a completely transferred snapshot. The local file is probably corrupt, which this node would
+   * not detect before its next start.
    *
    * @param peer the follower
    * @param id the snapshot
@@ -63,19 +63,19 @@ public sealed interface RaftNotice {
   record ProposalAppended(long proposalId, long firstIndex, long lastIndex, long term) implements RaftNotice {}
 
   /**
-   * The proposal is committed; the caller is answered after {@code lastIndex} is applied.
+   * The proposal is committed. The runtime responds to the caller after it has applied {@code lastIndex}.
    *
    * @param proposalId the caller's id
-   * @param lastIndex index of its last entry
+   * @param lastIndex the index of the proposal's last entry
    */
   record ProposalCommitted(long proposalId, long lastIndex) implements RaftNotice {}
 
   /**
-   * The proposal was certainly not appended; a retry is safe.
+   * The proposal was rejected without being appended, so a retry is safe.
    *
    * @param proposalId the caller's id
-   * @param reason why
-   * @param leader the node to ask instead, if known
+   * @param reason the reason for the rejection
+   * @param leader the node to retry at, if known
    */
   record ProposalRefused(long proposalId, Refusal reason, @Nullable ReplicaKey leader) implements RaftNotice {}
 
@@ -87,62 +87,61 @@ public sealed interface RaftNotice {
   record ProposalIndeterminate(long proposalId) implements RaftNotice {}
 
   /**
-   * Leadership was confirmed after the read arrived: answer it once {@code readIndex} is applied.
+   * Leadership was confirmed after the read arrived. The runtime serves the read once it has applied {@code readIndex}.
    *
    * @param readId the caller's id
-   * @param readIndex the state to read is at least this one
+   * @param readIndex the minimum index of the state that the read must see
    */
   record ReadReady(long readId, long readIndex) implements RaftNotice {}
 
   /**
-   * The read cannot be served here; it had no effect.
+   * This node cannot serve the read. The request had no effect.
    *
    * @param readId the caller's id
-   * @param leader the node to ask instead, if known
+   * @param leader the node to retry at, if known
    */
   record ReadRefused(long readId, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
-   * The peers this node may send messages to, with their addresses: the voters in force and, on a leader, the
-   * observers.
+   * The set of peers that this node may send messages to, or one of their addresses, has changed.
    *
-   * @param voters the voter set in force
-   * @param observers on a leader, those it sends the log to, in order of identity; on an observer without a leader,
-   *     former voters that may know today's
+   * @param voters the effective voter set
+   * @param observers on a leader, the observers that it replicates to, sorted by key; on an observer without a leader,
+   *     former voters that may know the current ones
    */
   record PeersChanged(VoterSet voters, List<Voter> observers) implements RaftNotice {
-    /** Copies the list. */
     public PeersChanged {
       observers = List.copyOf(observers);
     }
   }
 
   /**
-   * A received snapshot has replaced the log up to its last entry: load the state from it, then apply what follows.
+   * A received snapshot has replaced the log up to the snapshot's last entry. The runtime must load the state from the
+   * snapshot and then apply the later entries.
    *
    * @param snapshot the newest snapshot in the store
    */
   record SnapshotInstalled(Snapshot snapshot) implements RaftNotice {}
 
-  /** Why a proposal was not appended. */
+  /** The reason why a proposal was rejected. */
   enum Refusal {
-    /** Not the active leader, or not in the proposal's term. */
+    /** This node is not the active leader, or the proposal belongs to another term. */
     NOT_LEADER,
-    /** Too many bytes wait for commit. */
+    /** Too many bytes are waiting to be committed. */
     BUSY,
-    /** A payload is larger than one append may be. */
+    /** A payload exceeds the maximum entry size. */
     TOO_LARGE,
-    /** Leadership is being transferred; there will be another leader, or this one again, in a moment. */
+    /** A leadership transfer is in progress. Another node will take over shortly, or this leader will resume. */
     TRANSFERRING,
-    /** Another change of the voters is not committed yet. */
+    /** Another voter change is not committed yet. */
     CHANGE_PENDING,
-    /** That disk votes already. */
+    /** The replica to add is already a voter. */
     ALREADY_VOTER,
-    /** That disk does not vote, or is the only one that does. */
+    /** The replica to remove is not a voter, or is the only voter. */
     NOT_REMOVABLE,
-    /** The node to be added does not follow this leader, or is too far behind. */
+    /** The node to add is not replicating from this leader, or lags too far behind. */
     NOT_CAUGHT_UP,
-    /** Too few of the voters that would remain answer: the change would leave the quorum without a majority. */
+    /** Too few members of the new voter set are responsive, so the change would leave the quorum without a majority. */
     WOULD_LOSE_QUORUM
   }
 }

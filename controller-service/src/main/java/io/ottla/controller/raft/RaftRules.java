@@ -1,68 +1,77 @@
 package io.ottla.controller.raft;
 
 /**
- * The decisions on which safety rests, each one a pure function with the rule and the section of the Raft paper it
- * comes from. Kept together so that they can be read side by side, and so that tests can plant a bug in exactly one of
- * them; only this package can subclass.
+ * Raft's safety rules, each a pure function that cites its section of the Raft paper. They are kept in one class so
+ * that they can be reviewed together, and so that mutation tests can inject a bug into exactly one rule. Only this
+ * package can subclass it.
  */
 public class RaftRules {
-  /** The rules as they are. */
+  /** The correct rules, used in production. */
   static final RaftRules PROTOCOL = new RaftRules();
 
   RaftRules() {
   }
 
   /**
-   * Whether a candidate's log is at least as up to date as the voter's: later last term, or same term and not shorter
-   * (Raft paper §5.4.1).
+   * Returns whether a candidate's log is at least as up to date as the voter's: it has a higher last term, or the same
+   * last term and at least the same length (Raft paper §5.4.1).
    */
   public boolean upToDate(long candidateTerm, long candidateIndex, long ownTerm, long ownIndex) {
     return candidateTerm > ownTerm || (candidateTerm == ownTerm && candidateIndex >= ownIndex);
   }
 
-  /** Whether the vote of this term is free or already this candidate's: one vote per term (Raft paper §5.2). */
+  /**
+   * Returns whether this voter has not voted in this term, or has voted for this candidate. A voter has one vote per
+   * term (Raft paper §5.2).
+   */
   public boolean voteIsFree(HardState state, ReplicaKey candidate) {
     return state.votedFor() == null || candidate.equals(state.votedFor());
   }
 
-  /** What must be durable before the vote is given. */
+  /** Returns the hard state that must be durable before the vote is granted. */
   public HardState withVote(HardState state, ReplicaKey candidate) {
     return new HardState(state.term(), candidate);
   }
 
-  /** The term of a receiver of a pre-vote request: its own, whatever the request proposes. */
+  /**
+   * Returns a node's term after it receives a pre-vote request. The term is unchanged, whatever the request proposes.
+   */
   public long termAfterPreVote(long ownTerm, RaftMessage.PreVoteRequest request) {
     return ownTerm;
   }
 
-  /** Whether a voter asks for pre-votes before it raises its term: always, also when its leader's process has ended. */
+  /**
+   * Returns whether a voter runs a pre-vote before it increments its term. It always does, even if its leader's process
+   * has exited.
+   */
   public boolean asksBeforeCampaigning(boolean leaderIsGone) {
     return true;
   }
 
   /**
-   * Whether a new leader opens its term with an entry of its own, and is not active before that is committed (Raft
-   * paper §5.4.2, §8).
+   * Returns whether a new leader starts its term by appending an entry, and becomes active only when that entry is
+   * committed (Raft paper §5.4.2, §8).
    */
   public boolean opensTermWithEntry() {
     return true;
   }
 
   /**
-   * Whether an entry of this term may be committed by counting replicas; older ones commit with it (Raft paper §5.4.2).
+   * Returns whether an entry may be committed by counting replicas, which is true only for entries of the current term.
+   * Older entries are committed together with such an entry (Raft paper §5.4.2).
    */
   public boolean commitsByCounting(long entryTerm, long currentTerm) {
     return entryTerm == currentTerm;
   }
 
-  /** How far a leader counts its own log: only what it has forced. */
+  /** Returns the index up to which a leader counts its own log towards a commit. Only flushed entries count. */
   public long ownMatchIndex(long durableIndex, long lastIndex) {
     return durableIndex;
   }
 
   /**
-   * First index at which the receiver's log differs from the request, or the index after the request's last entry (Raft
-   * paper §5.3).
+   * Returns the first index at which the follower's log differs from the request, or the index after the request's last
+   * entry if there is no difference (Raft paper §5.3).
    */
   public long firstDifference(RaftMessage.AppendRequest request, LogView log) {
     long index = request.prevIndex() + 1;
@@ -75,77 +84,96 @@ public class RaftRules {
     return index;
   }
 
-  /** How far a successful append has verified the receiver's log: not a step further than the request reaches. */
+  /**
+   * Returns the index up to which a successful append has verified the follower's log, which is the request's last
+   * index and never more.
+   */
   public long verifiedIndex(RaftMessage.AppendRequest request, long lastIndex) {
     return request.lastIndex();
   }
 
-  /** The receiver's commit index after a successful append (Raft paper §5.3). */
+  /** Returns the follower's commit index after a successful append (Raft paper §5.3). */
   public long commitAfterAppend(long ownCommit, long leaderCommit, long verifiedIndex, long lastIndex) {
     return Math.max(ownCommit, Math.min(leaderCommit, verifiedIndex));
   }
 
-  /** How much of the verified log may be acknowledged: what is durable. */
+  /** Returns the highest index that a follower may acknowledge. It must be both verified and durable. */
   public long acknowledgedIndex(long verifiedIndex, long durableIndex) {
     return Math.min(verifiedIndex, durableIndex);
   }
 
-  /** Which of the two voter sets counts: the newest in the log, committed or not (dissertation §4.1). */
+  /**
+   * Returns the effective voter set, which is the latest one in the log, whether or not it is committed (Raft
+   * dissertation §4.1).
+   */
   public VoterSet votersInForce(VoterSet newest, VoterSet committed) {
     return newest;
   }
 
-  /** Whether a truncated voter set stops being in force. */
+  /** Returns whether truncating a voter set entry reverts to the previous voter set. */
   public boolean truncationRevertsVoters() {
     return true;
   }
 
-  /** Whether a leader may change the voters: its term has committed an entry, and no other change is under way. */
+  /**
+   * Returns whether a leader may change the voters: it has committed an entry in its term, and no other change is
+   * pending.
+   */
   public boolean mayChangeVoters(boolean termHasCommitted, boolean changeIsPending) {
     return termHasCommitted && !changeIsPending;
   }
 
-  /** Whether a node that follows is close enough to become a voter (dissertation §4.2.1). */
+  /** Returns whether an observer has caught up enough to become a voter (Raft dissertation §4.2.1). */
   public boolean isCaughtUp(boolean replicating, long lag, int maxLag) {
     return replicating && lag <= maxLag;
   }
 
-  /**
-   * How many voters must hold an entry to commit it; a leader that is being removed does not count itself among them.
-   */
+  /** Returns how many voters must hold an entry to commit it. A leader that is being removed does not count itself. */
   public int commitMajority(VoterSet voters, boolean leaderVotes) {
     return voters.majority();
   }
 
-  /** Whether a vote request is disregarded: a live leader is not disturbed, unless it asked for the election itself. */
+  /**
+   * Returns whether a vote request is ignored because there is a live leader. An election that the leader itself
+   * requested is exempt.
+   */
   public boolean disregards(RaftMessage.VoteRequest request, boolean protectsLeader) {
     return protectsLeader && !request.transfer();
   }
 
-  /** Whether a request to campaign at once is obeyed: its sender must be the leader of the current term. */
+  /**
+   * Returns whether a node obeys a TimeoutNow request. The node must be a voter, and the request must come from the
+   * leader of the current term.
+   */
   public boolean obeysTimeoutNow(long requestTerm, long ownTerm, boolean isVoter) {
     return requestTerm == ownTerm && isVoter;
   }
 
   /**
-   * Whether an installed snapshot leaves the log alone: it leads up to the snapshot's last entry and beyond (Raft paper
-   * §7).
+   * Returns whether the log is kept when a snapshot is installed, which is the case if the log contains the snapshot's
+   * last entry (Raft paper §7).
    */
   public boolean snapshotKeepsLog(SnapshotId snapshot, LogView log) {
     return snapshot.lastIndex() <= log.lastIndex() && log.matches(snapshot.lastIndex(), snapshot.lastTerm());
   }
 
-  /** Whether a chunk of a snapshot continues what was received so far. */
+  /** Returns whether a snapshot chunk starts exactly where the bytes received so far end. */
   public boolean chunkFits(long receivedBytes, long position) {
     return position == receivedBytes;
   }
 
-  /** Last index that may be dropped once a snapshot is durable: all it includes but a tail for slow followers. */
+  /**
+   * Returns the last index that may be dropped once a snapshot is durable: everything that the snapshot covers, except
+   * a tail kept for slow followers.
+   */
   public long droppableTo(SnapshotId snapshot, long durableIndex, int tailEntries) {
     return Math.min(snapshot.lastIndex(), durableIndex) - tailEntries;
   }
 
-  /** Whether a leader may answer reads once this many voters, itself included, have confirmed it since they arrived. */
+  /**
+   * Returns whether a leader may serve a read after the given number of voters, including the leader, have confirmed
+   * its leadership since the read arrived.
+   */
   public boolean confirmsRead(int confirmations, VoterSet voters) {
     return confirmations >= voters.majority();
   }

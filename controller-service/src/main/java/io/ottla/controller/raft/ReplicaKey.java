@@ -5,18 +5,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One voter's disk: the node id that people know plus the random id written into its directory when it was formatted. A
- * wiped disk comes back under another directory id and so can never be mistaken for the voter that made promises on the
- * old one.
+ * Identifies a replica of the metadata log by its node id and by the random id that its directory received when it was
+ * formatted. A wiped disk gets a new directory id, so it cannot be mistaken for the voter that voted and acknowledged
+ * entries with the old directory.
  *
- * @param nodeId configured node id, not negative
- * @param directoryId id of the formatted directory
+ * @param nodeId the configured node id, not negative
+ * @param directoryId the id of the formatted directory
  */
 public record ReplicaKey(int nodeId, UUID directoryId) implements Comparable<ReplicaKey> {
   private static final Comparator<ReplicaKey> ORDER = Comparator.comparingInt(ReplicaKey::nodeId)
       .thenComparing(ReplicaKey::directoryId);
 
-  /** Rejects negative node ids: they are a caller's bug, not input. */
+  /** Rejects a negative node id, which indicates a bug in the caller rather than invalid input. */
   public ReplicaKey {
     if (nodeId < 0) {
       throw new IllegalArgumentException("node id " + nodeId + " is negative");
@@ -28,7 +28,10 @@ public record ReplicaKey(int nodeId, UUID directoryId) implements Comparable<Rep
     return ORDER.compare(this, other);
   }
 
-  /** Written out: every tick looks voters up by it, and a record's own is slow without the optimising compiler. */
+  /**
+   * Implemented explicitly, because every tick looks up voters by key, and a record's generated method is slow without
+   * the optimizing compiler.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ReplicaKey that && nodeId == that.nodeId && directoryId.equals(that.directoryId);

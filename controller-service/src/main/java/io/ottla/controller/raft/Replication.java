@@ -4,7 +4,10 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 
-/** What a leader does: opens its term, sends entries and heartbeats, counts replicas, answers proposals and reads. */
+/**
+ * Implements the Raft leader's log replication: starts the term, sends entries and heartbeats, advances the commit
+ * index, and completes proposals and reads.
+ */
 public final class Replication {
   private final QuorumState quorum;
   private final SnapshotSender snapshots;
@@ -20,7 +23,7 @@ public final class Replication {
     return transfer;
   }
 
-  /** The election is won: the first thing in the term is an entry of this term. */
+  /** Becomes leader after a won election and appends the first entry of the new term. */
   void startTerm(Collection<ReplicaKey> grantingVoters) {
     LeaderState leader = quorum.becomeLeader();
     if (quorum.rules().opensTermWithEntry()) {
@@ -33,7 +36,7 @@ public final class Replication {
     }
   }
 
-  /** Timers of a leader: lost requests, check-quorum, heartbeats. */
+  /** Runs a leader's timers: request timeouts, check-quorum and heartbeats. */
   void tick(LeaderState leader) {
     long now = quorum.nowMs();
     for (PeerProgress peer : leader.peers()) {
@@ -58,7 +61,7 @@ public final class Replication {
     }
   }
 
-  /** Appends a proposal, or refuses it before anything is appended. */
+  /** Appends a proposal, or rejects it without appending anything. */
   void propose(RaftInput.Propose proposal) {
     List<RaftNotice> notices = quorum.notices();
     long id = proposal.proposalId();
@@ -86,7 +89,7 @@ public final class Replication {
     appended(leader, id, firstIndex, bytes);
   }
 
-  /** A change of the voters that passed all guards: in force from now on. */
+  /** Appends a voter set that has passed all checks. The voter set takes effect immediately. */
   void changeVoters(LeaderState leader, long changeId, VoterSet voters) {
     byte[] payload = voters.encode();
     append(EntryType.VOTER_SET, payload);
@@ -101,7 +104,7 @@ public final class Replication {
     advanceCommit(leader);
   }
 
-  /** Registers a read, to be answered once leadership is confirmed from now on. */
+  /** Registers a read, which completes once a majority has replied to requests sent after this call. */
   void read(long readId) {
     if (!(quorum.role() instanceof LeaderState leader) || !leader.isActive()) {
       quorum.notices().add(new RaftNotice.ReadRefused(readId, quorum.leader()));
@@ -115,7 +118,7 @@ public final class Replication {
     answerReads(leader);
   }
 
-  /** A follower answered an append in the current term. */
+  /** Handles a follower's reply to an append in the current term. */
   public void answered(LeaderState leader, RaftMessage.AppendReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
@@ -130,18 +133,18 @@ public final class Replication {
       peer.matched(reply.matchIndex(), request != null && request.bulk(), quorum.nextRequestId());
       advanceCommit(leader);
     } else if (request != null && peer.hasLostConfirmedEntries(reply.envelope().requestId(), request.prevIndex())) {
-      // Only a disk that lost forced writes gets here: what it still holds of the committed entries must not be
-      // overstated.
+      // This happens only if the follower's disk has lost flushed writes. Reset its progress, so that the leader does
+      // not overestimate which committed entries the follower holds.
       quorum.notices().add(new RaftNotice.ConfirmedEntriesLost(peer.key(), peer.matchIndex(), reply.conflictIndex()));
       peer.confirmedEntriesLost(backUp(request.prevIndex(), reply));
     } else if (request != null && request.bulk()) {
-      // A refusal at or below the matching point was overtaken by a success: it says nothing about the log, but its
-      // entries are lost.
+      // A rejection at or below the match index is stale, because a later success arrived first. It reveals nothing
+      // about the follower's log, but the request's entries must be resent.
       boolean overtaken = request.prevIndex() <= peer.matchIndex();
       peer.probeFrom(overtaken ? peer.matchIndex() + 1 : backUp(request.prevIndex(), reply));
     }
     if (quorum.role() != leader) {
-      return; // this answer committed this leader's own removal
+      return; // this reply committed the leader's own removal
     }
     sendEntries(leader, peer);
     informIfIdle(peer); // the entries may have been committed without this follower
@@ -149,7 +152,7 @@ public final class Replication {
     answerReads(leader);
   }
 
-  /** A follower answered a chunk of a snapshot. */
+  /** Handles a follower's reply to a snapshot chunk. */
   public void answered(LeaderState leader, RaftMessage.SnapshotReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
@@ -161,7 +164,8 @@ public final class Replication {
   }
 
   /**
-   * Where to look next: behind our own last entry of the conflicting term, else where the follower's run of it starts.
+   * Returns the next index to probe after a rejected append: the index after the leader's last entry of the conflicting
+   * term or, if there is no such entry, the follower's first index of that term.
    */
   private long backUp(long prevIndex, RaftMessage.AppendReply reply) {
     long hinted = Math.min(reply.conflictIndex(), prevIndex);
@@ -176,7 +180,10 @@ public final class Replication {
     return index >= log.firstIndex() && log.termAt(index) == reply.conflictTerm() ? index + 1 : hinted;
   }
 
-  /** Our own log became durable further, or a follower's did: commit what a majority holds. */
+  /**
+   * Commits the entries that are durable on a majority. Called when more of the leader's or a follower's log is
+   * durable.
+   */
   void advanceCommit(LeaderState leader) {
     LogView log = quorum.log();
     VoterSet voters = quorum.voters();
@@ -213,7 +220,7 @@ public final class Replication {
     quorum.notices().add(new RaftNotice.LeaderActivated(quorum.term(), leader.termStartIndex()));
   }
 
-  /** A follower with nothing else in flight learns of the commit now rather than with the next heartbeat. */
+  /** Sends the new commit index to a follower with no entries in flight, instead of waiting for the next heartbeat. */
   private void informIfIdle(PeerProgress peer) {
     if (peer.isReplicating() && peer.bulkInFlight() == 0 && peer.nextIndex() > quorum.log().lastIndex()
         && peer.toldCommitIndex() < quorum.commitIndex()) {
@@ -225,19 +232,19 @@ public final class Replication {
     quorum.append(new LogEntry(quorum.log().lastIndex() + 1, quorum.term(), type, payload));
   }
 
-  /** A heartbeat to every peer, whatever else is in flight. */
+  /** Sends a heartbeat to every peer, regardless of other requests in flight. */
   private void broadcast(LeaderState leader) {
     leader.peers().forEach(this::heartbeat);
     leader.broadcastDone(quorum.nextRequestId() - 1, quorum.nowMs() + quorum.config().heartbeatMs());
   }
 
   /**
-   * An empty append at the known matching point: it can neither be refused nor move anything but time and the commit
-   * index.
+   * Sends an empty append at the peer's match index. A follower with an intact log cannot reject it, and it updates
+   * only the follower's election deadline and commit index.
    */
   private void heartbeat(PeerProgress peer) {
-    // What precedes the log matches nowhere but at its very beginning, which is why followers take that for a match
-    // everywhere.
+    // If the match index precedes the leader's log, its term is no longer known. Use index 0 instead, which every
+    // follower treats as a match.
     send(peer, peer.matchIndex() < quorum.log().firstIndex() - 1 ? 0 : peer.matchIndex(), List.of());
   }
 
@@ -247,7 +254,7 @@ public final class Replication {
     }
   }
 
-  /** Sends what the follower lacks, as far as its window allows. */
+  /** Sends the entries or the snapshot that the follower needs, as far as its in-flight window allows. */
   private void sendEntries(LeaderState leader, PeerProgress peer) {
     if (quorum.role() != leader) {
       return;
@@ -273,7 +280,9 @@ public final class Replication {
     quorum.send(request);
   }
 
-  /** Answers the reads whose round is complete, and starts another one for those that came after it. */
+  /**
+   * Completes the reads that a heartbeat round has confirmed, and starts another round for reads that arrived later.
+   */
   private void answerReads(LeaderState leader) {
     PendingReads reads = leader.reads();
     while (!reads.isEmpty()) {

@@ -1,15 +1,15 @@
 package io.ottla.controller.raft;
 
-/** The roles of a voter. A quarantined disk has no core at all: its driver never starts one. */
+/** The Raft role of a controller. A quarantined controller has no role, because it never starts a Raft core. */
 public enum Role {
-  /** Follows a leader without a vote: a follower that the voter set in force does not name. */
+  /** Replicates the log without voting: a follower that is not in the effective voter set. */
   OBSERVER,
   /** Follows a leader or waits for one. */
   FOLLOWER,
-  /** Asks whether an election could be won, without touching term or vote. */
+  /** Runs a pre-vote to check whether it could win an election, without changing its term or vote. */
   PRE_CANDIDATE,
-  /** Campaigns in a new term. */
+  /** Requests votes in a new term. */
   CANDIDATE,
-  /** Leads the term: the active controller once its first entry is committed. */
+  /** Leads the term, and becomes the active controller once the term's first entry is committed. */
   LEADER
 }

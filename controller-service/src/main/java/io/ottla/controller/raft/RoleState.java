@@ -3,14 +3,13 @@ package io.ottla.controller.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a voter holds because of its role; it is thrown away with the role, so nothing of an earlier role can leak into
- * a later one.
+ * The state that is specific to a node's current Raft role. It is discarded on every role change, so that no state
+ * leaks from one role into the next.
  */
 public sealed interface RoleState permits FollowerState, PreCandidateState, CandidateState, LeaderState {
-  /** The role. */
   Role role();
 
-  /** The leader of the current term, if known. */
+  /** Returns the leader of the current term, or null if it is unknown. */
   @Nullable
   ReplicaKey leader();
 }

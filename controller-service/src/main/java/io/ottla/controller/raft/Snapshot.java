@@ -1,10 +1,10 @@
 package io.ottla.controller.raft;
 
 /**
- * A whole, verified snapshot on disk.
+ * A complete, verified snapshot on disk.
  *
- * @param id what it includes
- * @param voters the voter set in force at its last entry
- * @param sizeInBytes size of the whole file, header and footer included
+ * @param id the index and term of the last entry that the snapshot covers
+ * @param voters the voter set in effect at that entry
+ * @param sizeInBytes the size of the whole file, including header and footer
  */
 public record Snapshot(SnapshotId id, VoterSet voters, long sizeInBytes) {}

@@ -3,20 +3,20 @@ package io.ottla.controller.raft;
 import java.util.Comparator;
 
 /**
- * Which snapshot: the state after applying everything up to an entry. What is committed at an index is the same
- * everywhere, so two snapshots of one id hold the same state.
+ * Identifies a snapshot by the last log entry that it covers. Committed entries are identical on all nodes, so two
+ * snapshots with the same id hold the same state.
  *
- * @param lastIndex index of the last entry it includes
- * @param lastTerm term of that entry
+ * @param lastIndex the index of the last entry that the snapshot covers
+ * @param lastTerm the term of that entry
  */
 public record SnapshotId(long lastIndex, long lastTerm) implements Comparable<SnapshotId> {
   private static final Comparator<SnapshotId> ORDER = Comparator.comparingLong(SnapshotId::lastIndex)
       .thenComparingLong(SnapshotId::lastTerm);
 
-  /** A snapshot includes at least one entry. */
+  /** Requires that the snapshot covers at least one entry. */
   public SnapshotId {
     if (lastIndex < 1 || lastTerm < 1) {
-      throw new IllegalArgumentException("snapshot " + lastIndex + ":" + lastTerm + ": both start at 1");
+      throw new IllegalArgumentException("snapshot " + lastIndex + ":" + lastTerm + ": index and term must be at least 1");
     }
   }
 

@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A leader's side of snapshots: sends one, chunk by chunk, to followers that lack entries the log no longer has (paper
- * §7).
+ * The leader's side of Raft's InstallSnapshot: sends a snapshot, chunk by chunk, to followers that need entries that
+ * are no longer in the log (Raft paper §7).
  */
 final class SnapshotSender {
   private final QuorumState quorum;
@@ -14,7 +14,7 @@ final class SnapshotSender {
     this.quorum = quorum;
   }
 
-  /** Sends the next chunk, if none is on its way; begins with the newest snapshot when nothing was sent yet. */
+  /** Sends the next chunk if none is in flight. A new transfer uses the newest snapshot. */
   void send(PeerProgress peer) {
     if (!peer.mayTransfer(quorum.nowMs(), quorum.config().snapshotChunkTimeoutMs())) {
       return;
@@ -33,7 +33,10 @@ final class SnapshotSender {
     quorum.send(request);
   }
 
-  /** Goes on where the follower wants it, or back to entries when the snapshot is installed there. */
+  /**
+   * Handles the reply to a chunk: continues at the position that the follower requests, or resumes log replication if
+   * the follower has installed the snapshot.
+   */
   void answered(PeerProgress peer, RaftMessage.SnapshotReply reply) {
     PeerProgress.Transfer transfer = peer.transfer();
     if (transfer == null || !transfer.awaits(reply.envelope().requestId())) {
@@ -45,7 +48,7 @@ final class SnapshotSender {
       peer.endTransfer();
       peer.matched(snapshot.id().lastIndex(), true, quorum.nextRequestId());
     } else if (transfer.isRefusedBy(reply.nextPosition())) {
-      // What it is sent next is the newest snapshot, perhaps another one by then.
+      // The next transfer uses the newest snapshot, which may be a different one by then.
       peer.transferRefused(quorum.nowMs() + quorum.config().snapshotChunkTimeoutMs());
       quorum.notices().add(new RaftNotice.SnapshotRefused(peer.key(), snapshot.id()));
     } else {
@@ -54,7 +57,7 @@ final class SnapshotSender {
     }
   }
 
-  /** Snapshots that must not be removed because they are being sent. */
+  /** Returns the snapshots that are being sent and therefore must not be deleted. */
   static Set<SnapshotId> inUse(RoleState role) {
     var inUse = new TreeSet<SnapshotId>();
     if (role instanceof LeaderState leader) {

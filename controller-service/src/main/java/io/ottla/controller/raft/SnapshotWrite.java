@@ -2,9 +2,9 @@ package io.ottla.controller.raft;
 
 import java.util.Set;
 
-/** Something to do with snapshots, for the storage thread, in order with the log writes around it. */
+/** A snapshot operation that the storage thread executes in order with the log writes. */
 public sealed interface SnapshotWrite {
-  /** Keep a chunk that the leader sent, and hand in {@link RaftInput.SnapshotChunkStored}; not durable yet. */
+  /** Writes a chunk from the leader without making it durable, and reports {@link RaftInput.SnapshotChunkStored}. */
   record Receive(SnapshotId id, long position, byte[] bytes) implements SnapshotWrite {
     @Override
     public String toString() {
@@ -12,16 +12,15 @@ public sealed interface SnapshotWrite {
     }
   }
 
-  /** All chunks are there: verify, make durable, and hand in {@link RaftInput.SnapshotReceived}. */
+  /** Verifies a fully received snapshot, makes it durable, and reports {@link RaftInput.SnapshotReceived}. */
   record Complete(SnapshotId id, long totalBytes) implements SnapshotWrite {}
 
   /**
-   * Remove what is neither among the newest nor in use.
+   * Deletes the snapshots that are neither among the newest nor in use.
    *
-   * @param upTo the newest snapshot when this was decided; a newer one may be in use by the time this is done
+   * @param upTo the newest snapshot when the operation was created; a newer one may be in use by the time it runs
    */
   record Prune(SnapshotId upTo, Set<SnapshotId> inUse) implements SnapshotWrite {
-    /** Copies the set. */
     public Prune {
       inUse = Set.copyOf(inUse);
     }

@@ -3,32 +3,34 @@ package io.ottla.controller.raft;
 import java.util.List;
 import java.util.Set;
 
-/** One thing for the storage thread to do; a crash may fall between any two of them. */
+/** A single operation of the storage thread. A crash may occur between any two steps. */
 public sealed interface StorageStep {
-  /** Discard the log and go on behind a durable snapshot; durable when done. */
+  /** Discards the log, which then continues after a durable snapshot. The reset is durable when the step completes. */
   record Reset(SnapshotId snapshot) implements StorageStep {}
 
-  /** Remove this index and all after it. */
+  /** Removes the entry at the given index and all later entries. */
   record Truncate(long fromIndex) implements StorageStep {}
 
-  /** Append entries behind the last one. */
+  /** Appends entries to the end of the log. */
   record Append(List<LogEntry> entries) implements StorageStep {}
 
-  /** Force everything written so far to the device; a failure is final. */
+  /** Flushes all previous log writes to disk. A failure is fatal. */
   record Force() implements StorageStep {}
 
-  /** Drop what a durable snapshot has replaced. */
+  /** Deletes the start of the log, which a durable snapshot covers. */
   record DropPrefix(long lastIndex) implements StorageStep {}
 
-  /** Keep a chunk of a snapshot. */
+  /** Writes a chunk of an incoming snapshot. */
   record ReceiveSnapshot(SnapshotId id, long position, byte[] bytes) implements StorageStep {}
 
-  /** Verify a received snapshot, make it durable, and hand {@link RaftInput.SnapshotReceived} to the Raft thread. */
+  /**
+   * Verifies a received snapshot, makes it durable, and passes {@link RaftInput.SnapshotReceived} to the Raft thread.
+   */
   record CompleteSnapshot(SnapshotId id, long totalBytes) implements StorageStep {}
 
-  /** Remove old snapshots, up to one. */
+  /** Deletes old snapshots that are not in use and not newer than {@code upTo}. */
   record PruneSnapshots(SnapshotId upTo, Set<SnapshotId> inUse) implements StorageStep {}
 
-  /** Hand {@link RaftInput.Persisted} with this id to the Raft thread. */
+  /** Passes {@link RaftInput.Persisted} with the given write id to the Raft thread. */
   record ReportPersisted(long writeId) implements StorageStep {}
 }

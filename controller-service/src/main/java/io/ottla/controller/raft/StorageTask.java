@@ -1,10 +1,10 @@
 package io.ottla.controller.raft;
 
-/** What the core hands to the storage thread, which carries tasks out in the order it was given them. */
+/** A task that the core submits to the storage thread, which executes tasks in submission order. */
 public sealed interface StorageTask {
-  /** A change of the log. */
+  /** A change to the log. */
   record ChangeLog(LogWrite write) implements StorageTask {}
 
-  /** A change of the snapshots. */
+  /** A change to the stored snapshots. */
   record ChangeSnapshots(SnapshotWrite write) implements StorageTask {}
 }

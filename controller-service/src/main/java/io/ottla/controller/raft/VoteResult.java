@@ -1,11 +1,11 @@
 package io.ottla.controller.raft;
 
-/** What became of a vote request. */
+/** The outcome of a vote request. */
 public enum VoteResult {
-  /** The vote is given, and durable. */
+  /** The vote is granted and durable. */
   GRANTED,
-  /** The receiver is in the candidate's term and says no: it voted otherwise or its log is newer. */
+  /** The voter rejected the request, because it voted for another candidate, or its log or term is newer. */
   REFUSED,
-  /** The receiver hears a live leader (or is one) and ignored the request; it did not adopt the term. */
+  /** The voter ignored the request and did not adopt its term, because the voter has a live leader or is the leader. */
   DISREGARDED
 }

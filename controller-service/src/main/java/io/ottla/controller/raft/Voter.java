@@ -3,16 +3,16 @@ package io.ottla.controller.raft;
 import java.util.UUID;
 
 /**
- * A member of the quorum, or one that may become a member, and where its internal listener answers.
+ * A current or prospective member of the quorum, with the address of its internal listener.
  *
- * @param key identity of the node and of its disk
- * @param host host of the internal listener
- * @param port port of the internal listener
+ * @param key the node id and directory id
+ * @param host the host of the internal listener
+ * @param port the port of the internal listener
  */
 public record Voter(ReplicaKey key, String host, int port) {
   /**
-   * Refuses what is no port, and hosts that could not be written down: no host name or address contains such
-   * characters.
+   * Rejects an invalid port, and a host with characters that would break the encoded form. No valid host name or
+   * address contains those characters.
    */
   public Voter {
     if (host.isEmpty()
@@ -24,7 +24,7 @@ public record Voter(ReplicaKey key, String host, int port) {
     }
   }
 
-  /** As {@code id@host:port/directory}. */
+  /** Encodes this voter as {@code id@host:port/directory}. */
   String encode() {
     return key.nodeId() + "@" + host + ":" + port + "/" + key.directoryId();
   }

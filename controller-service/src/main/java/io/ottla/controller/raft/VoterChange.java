@@ -1,10 +1,10 @@
 package io.ottla.controller.raft;
 
-/** A change of the voter set by one member. A disk is replaced by adding the new one, then removing the old one. */
+/** A change that adds or removes one voter. To replace a disk, add the new directory and then remove the old one. */
 public sealed interface VoterChange {
-  /** A node that follows the leader as observer becomes a voter. */
+  /** Promotes an observer that replicates from the leader to a voter. */
   record Add(Voter voter) implements VoterChange {}
 
-  /** A voter stops voting; it may go on as observer. */
+  /** Removes a voter, which may continue as an observer. */
   record Remove(ReplicaKey key) implements VoterChange {}
 }

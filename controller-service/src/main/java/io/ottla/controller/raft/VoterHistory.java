@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voter sets along the log: the one the log begins with, and one for each entry that changes it. The newest is in
- * force as soon as it is appended and stops being so when its entry is truncated.
+ * The history of voter sets in the log: the set at the start of the log, and one set for each entry that changes it.
+ * The latest set takes effect as soon as its entry is appended, and is reverted if that entry is truncated.
  */
 final class VoterHistory {
   private final List<Change> changes = new ArrayList<>();
@@ -15,7 +15,10 @@ final class VoterHistory {
     changes.add(new Change(index, voters));
   }
 
-  /** The voter set that the snapshot or the disk begins with, and every change of it that the log holds. */
+  /**
+   * Rebuilds the history from the voter set of the newest snapshot, or the initial set if there is no snapshot, and
+   * from the later voter set entries in the log.
+   */
   static VoterHistory recover(LogView log, @Nullable Snapshot newest, VoterSet initial) {
     long from = newest == null ? 1 : newest.id().lastIndex() + 1;
     VoterHistory history = new VoterHistory(from - 1, newest == null ? initial : newest.voters());
@@ -34,12 +37,12 @@ final class VoterHistory {
     return changes.getLast().voters();
   }
 
-  /** Index of the entry that put the newest set into force; where the log begins if no entry did. */
+  /** Returns the index of the entry that contains the latest voter set, or the start of the log if no entry does. */
   long newestIndex() {
     return changes.getLast().index();
   }
 
-  /** The set in force at an index. */
+  /** Returns the voter set in effect at the given index. */
   VoterSet at(long index) {
     for (int i = changes.size() - 1; i > 0; i--) {
       if (changes.get(i).index() <= index) {
@@ -49,7 +52,7 @@ final class VoterHistory {
     return changes.getFirst().voters();
   }
 
-  /** Whether the set in force at an index, or any later one, names this voter. */
+  /** Returns whether the voter is in the set in effect at the given index or in any later set. */
   boolean namesSince(long index, ReplicaKey voter) {
     for (int i = changes.size() - 1; i >= 0; i--) {
       if (changes.get(i).voters().contains(voter)) {
@@ -66,7 +69,7 @@ final class VoterHistory {
     changes.add(new Change(index, voters));
   }
 
-  /** Forgets what entries from here on had changed. True when the set in force is another one now. */
+  /** Removes the voter sets at or after the given index. Returns true if the effective set was among them. */
   boolean truncatedFrom(long index) {
     boolean changed = false;
     while (changes.size() > 1 && changes.getLast().index() >= index) {
@@ -76,14 +79,14 @@ final class VoterHistory {
     return changed;
   }
 
-  /** The log begins behind this index now. */
+  /** Discards the voter sets that are obsolete now that the log starts after the given index. */
   void droppedTo(long index) {
     while (changes.size() > 1 && changes.get(1).index() <= index) {
       changes.removeFirst();
     }
   }
 
-  /** The log was replaced by a snapshot. */
+  /** Restarts the history after a snapshot has replaced the log. */
   void reset(long index, VoterSet voters) {
     changes.clear();
     changes.add(new Change(index, voters));

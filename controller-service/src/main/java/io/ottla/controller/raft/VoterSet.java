@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The voters in force, ordered by identity so that every walk over them is deterministic. One node id may appear twice
- * with different disks: that is how a disk is replaced, new one in, then old one out.
+ * The voters of the quorum, sorted by key so that iteration is deterministic. A node id may appear twice with different
+ * directory ids while a disk is being replaced, because the new directory is added before the old one is removed.
  *
- * @param voters at least one, distinct identities
+ * @param voters at least one voter, with distinct keys
  */
 public record VoterSet(List<Voter> voters) {
-  /** Sorts and checks: an empty set has no majority, and one disk would count twice. */
+  /** Sorts the voters. Rejects an empty set, which has no majority, and duplicate keys, which would count twice. */
   public VoterSet {
     var sorted = new ArrayList<>(voters);
     sorted.sort(Comparator.comparing(Voter::key));
@@ -31,22 +31,20 @@ public record VoterSet(List<Voter> voters) {
     voters = List.copyOf(sorted);
   }
 
-  /** Number of voters. */
   public int size() {
     return voters.size();
   }
 
-  /** The smallest number of voters of which any two groups share a member: floor(n/2) + 1. */
+  /** Returns the size of a majority, floor(n/2) + 1. Any two groups of this size share a voter. */
   public int majority() {
     return voters.size() / 2 + 1;
   }
 
-  /** Whether this disk, not only this node id, is a voter. */
+  /** Returns whether a voter has both the node id and the directory id of the given key. */
   public boolean contains(ReplicaKey key) {
     return find(key).isPresent();
   }
 
-  /** The voter with this identity. */
   public Optional<Voter> find(ReplicaKey key) {
     for (Voter voter : voters) {
       if (voter.key().equals(key)) {
@@ -56,7 +54,7 @@ public record VoterSet(List<Voter> voters) {
     return Optional.empty();
   }
 
-  /** All identities but one's own, in order. */
+  /** Returns the keys of all voters except the given one, in sorted order. */
   public List<ReplicaKey> peersOf(ReplicaKey self) {
     var peers = new ArrayList<ReplicaKey>(voters.size());
     for (Voter voter : voters) {
@@ -67,19 +65,19 @@ public record VoterSet(List<Voter> voters) {
     return List.copyOf(peers);
   }
 
-  /** This set and one more voter. */
+  /** Returns a copy of this set with the given voter added. */
   public VoterSet with(Voter voter) {
     var more = new ArrayList<>(voters);
     more.add(voter);
     return new VoterSet(more);
   }
 
-  /** This set without one of its voters; at least one other must remain. */
+  /** Returns a copy of this set without the given voter. At least one other voter must remain. */
   public VoterSet without(ReplicaKey key) {
     return new VoterSet(voters.stream().filter(voter -> !voter.key().equals(key)).toList());
   }
 
-  /** Payload of a {@link EntryType#VOTER_SET} entry: a JSON array of {@code "id@host:port/directory"}. */
+  /** Returns the payload of a {@link EntryType#VOTER_SET} entry: a JSON array of {@code "id@host:port/directory"}. */
   public byte[] encode() {
     var json = new StringBuilder("[");
     for (Voter voter : voters) {
@@ -89,9 +87,9 @@ public record VoterSet(List<Voter> voters) {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Parses a payload written by {@link #encode}.
    *
-   * @throws IllegalArgumentException when it is anything else
+   * @throws IllegalArgumentException if the payload is malformed
    */
   public static VoterSet decode(byte[] payload) {
     String text = new String(payload, StandardCharsets.UTF_8);

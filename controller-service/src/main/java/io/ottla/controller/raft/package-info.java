@@ -1,5 +1,6 @@
 /**
- * The Raft core: a pure state machine, {@code step(input, now) -> output}; no thread, clock, disk or network inside.
+ * The Raft core, a pure state machine ({@code step(input, now) -> output}) that uses no threads, clocks, disk or
+ * network.
  */
 @NullMarked
 package io.ottla.controller.raft;

@@ -4,16 +4,16 @@ import io.ottla.controller.raft.HardState;
 import java.util.Optional;
 
 /**
- * The file of promises: term and vote. Called by the Raft thread only. Failures throw
- * {@link java.io.UncheckedIOException} and are final: after a failed {@link #store} the store refuses further calls.
+ * Stores Raft's persistent state, the term and the vote. Only the Raft thread calls it. Failures throw
+ * {@link java.io.UncheckedIOException} and are fatal: after a failed {@link #store}, the store rejects further calls.
  */
 public interface QuorumStateStore {
   /**
-   * The state last stored, or nothing if none ever was. A damaged file throws rather than counting as nothing: a voter
-   * that forgets its vote can vote twice.
+   * Returns the last stored state, or empty if none was ever stored. A corrupt file throws instead of being treated as
+   * empty, because a voter that forgets its vote can vote twice.
    */
   Optional<HardState> load();
 
-  /** Replaces the state; durable on return. A crash during the call leaves the old state or the new one, whole. */
+  /** Replaces the state durably and atomically. A crash during the call leaves either the old state or the new one. */
   void store(HardState state);
 }

@@ -4,74 +4,78 @@ import io.ottla.controller.raft.LogEntry;
 import java.util.List;
 
 /**
- * The log on disk.
+ * The Raft log on disk.
  *
- * <p>Threads: {@link #append}, {@link #truncateFrom} and {@link #force} are called by one thread, the storage thread.
- * All other methods are called by any thread at the same time; they see what has been appended, and readers ask only
- * for entries that they have been told are durable and that no pending write removes. A method that fails throws
- * {@link java.io.UncheckedIOException}; after a failed {@link #force} the log must refuse every further write and
- * force.
+ * <p>Only the storage thread calls {@link #append}, {@link #truncateFrom} and {@link #force}. Any thread may call the
+ * read methods concurrently, and they see all appended entries. Readers must request only entries that were reported as
+ * durable and that no pending write removes. A method that fails throws {@link java.io.UncheckedIOException}. After a
+ * failed {@link #force}, the log must reject every further write and flush.
  *
- * <p>Opening a log repairs a torn tail, forces what is left, and refuses damage elsewhere; so right after opening
- * {@code durableIndex() == lastIndex()}.
+ * <p>Opening a log repairs a torn tail, flushes the remaining entries, and fails on corruption anywhere else.
+ * Immediately after opening, {@code durableIndex() == lastIndex()}.
  */
 public interface RaftLog {
-  /** Index of the first entry held or, in an empty log, of the first one to come: 1 until a prefix has been dropped. */
+  /**
+   * Returns the index of the first entry or, if the log is empty, of the next entry to be appended. It is 1 until a
+   * prefix has been dropped.
+   */
   long firstIndex();
 
-  /** Index of the last entry, {@code firstIndex() - 1} when empty. */
+  /** Returns the index of the last entry, or {@code firstIndex() - 1} if the log is empty. */
   long lastIndex();
 
   /**
-   * Term at an index in {@code [firstIndex() - 1, lastIndex()]}; the term before the first entry is 0, or that of the
-   * snapshot that replaced the prefix. Answers from memory. Other indexes throw {@link IndexOutOfBoundsException}.
+   * Returns, without I/O, the term at an index in {@code [firstIndex() - 1, lastIndex()]}. The term before the first
+   * entry is 0, or that of the snapshot that replaced the prefix. Other indexes throw
+   * {@link IndexOutOfBoundsException}.
    */
   long termAt(long index);
 
   /**
-   * Entries from {@code fromIndex} on, in order: as many as fit both limits and exist, but at least one if there is
-   * one.
+   * Returns, in order, as many entries starting at {@code fromIndex} as fit both limits, and at least one entry if any
+   * exists.
    *
-   * @param fromIndex in {@code [firstIndex(), lastIndex() + 1]}, else {@link IndexOutOfBoundsException}
+   * @param fromIndex in {@code [firstIndex(), lastIndex() + 1]}, else {@link IndexOutOfBoundsException} is thrown
    * @param maxEntries at least 1
-   * @param maxBytes limit on the sum of {@link LogEntry#sizeInBytes()}
+   * @param maxBytes the limit on the sum of {@link LogEntry#sizeInBytes()}
    */
   List<LogEntry> read(long fromIndex, int maxEntries, int maxBytes);
 
   /**
-   * Writes entries behind the last one, without forcing them: a crash may keep any of it or nothing.
+   * Appends entries without flushing them. A crash may lose any or all of them.
    *
-   * @param entries contiguous from {@code lastIndex() + 1}, terms not falling; anything else throws
+   * @param entries contiguous from {@code lastIndex() + 1}, with non-decreasing terms; otherwise the call throws
    *     {@link IllegalArgumentException} and writes nothing
    */
   void append(List<LogEntry> entries);
 
   /**
-   * Removes {@code fromIndex} and all after it, without forcing; the caller forces before it appends again.
+   * Removes the entry at {@code fromIndex} and all later entries. The caller must flush before it appends again.
    *
-   * @param fromIndex in {@code [firstIndex(), lastIndex()]}, else {@link IndexOutOfBoundsException}
+   * @param fromIndex in {@code [firstIndex(), lastIndex()]}, else {@link IndexOutOfBoundsException} is thrown
    */
   void truncateFrom(long fromIndex);
 
   /**
-   * Drops whole segments that hold only entries up to {@code lastIndex}: what a durable snapshot has replaced. Entries
-   * after it stay, and so may some before it; the term at the new {@code firstIndex() - 1} stays known. A crash during
-   * the call leaves a log that begins at one of the segments.
+   * Deletes the segments that contain only entries up to {@code lastIndex}, which a durable snapshot covers. Later
+   * entries remain, and some earlier ones may. The term at the new {@code firstIndex() - 1} remains available. A crash
+   * during the call leaves a log that starts at one of the segments.
    *
-   * @param lastIndex at most {@link #durableIndex()}; below {@code firstIndex()} nothing happens
+   * @param lastIndex at most {@link #durableIndex()}; a value below {@code firstIndex()} has no effect
    */
   void dropPrefix(long lastIndex);
 
   /**
-   * Discards the whole log: the next entry is {@code lastIndex + 1} and the term before it {@code lastTerm}. Called
-   * when a durable snapshot ends there that this log does not lead up to. Durable on return; a crash during the call
-   * leaves the old log, a part of it, or the new one, and recovery tells by the snapshot which it is.
+   * Discards the whole log, so that the next entry has index {@code lastIndex + 1} and the term before it is
+   * {@code lastTerm}. Called when a durable snapshot ends at an entry that this log does not contain. The reset is
+   * durable on return. A crash during the call leaves the old log, part of it, or the new log, and recovery uses the
+   * snapshot to distinguish these cases.
    */
   void reset(long lastIndex, long lastTerm);
 
-  /** Makes every append and truncation so far durable; on return {@code durableIndex() == lastIndex()}. */
+  /** Makes all previous appends and truncations durable. On return, {@code durableIndex() == lastIndex()}. */
   void force();
 
-  /** Last index that is certain to be there after a crash at this moment; at most {@link #lastIndex()}. */
+  /** Returns the last index that is guaranteed to survive a crash, which is at most {@link #lastIndex()}. */
   long durableIndex();
 }

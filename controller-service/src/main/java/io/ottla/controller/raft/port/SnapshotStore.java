@@ -10,65 +10,66 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Snapshots on disk. A snapshot without a valid footer does not exist: opening a store removes such remains.
+ * Stores metadata snapshots on disk. A file without a valid footer does not count as a snapshot, and opening a store
+ * removes such leftovers.
  *
- * <p>Threads: {@link #receive}, {@link #complete} and {@link #prune} are called by the storage thread, {@link #write}
- * by the snapshot thread, one call of it at a time and perhaps while the storage thread works; the others by any
- * thread. A method that fails throws {@link java.io.UncheckedIOException}; a failed write or force is final.
+ * <p>The storage thread calls {@link #receive}, {@link #complete} and {@link #prune}. The snapshot thread calls
+ * {@link #write}, one call at a time and possibly concurrently with the storage thread. Any thread may call the other
+ * methods. A method that fails throws {@link java.io.UncheckedIOException}. A failed write or flush is fatal.
  */
 public interface SnapshotStore {
-  /** The newest whole snapshot. Answers from memory. */
+  /** Returns the newest complete snapshot, without I/O. */
   Optional<Snapshot> newest();
 
   /**
-   * Bytes of a snapshot's file, exactly as another store would have to receive them.
+   * Reads raw bytes of a snapshot file, in the form that {@link #receive} expects on another node.
    *
-   * @param id a snapshot that {@link #newest} has named and that has been in use at every {@link #prune} since; any
-   *     other throws {@link     IllegalArgumentException}
-   * @param position from 0 to its size
-   * @return at most {@code maxBytes}; fewer only at its end
+   * @param id a snapshot that {@link #newest} has returned and that was listed as in use in every {@link #prune} since;
+   *     any other id throws {@link IllegalArgumentException}
+   * @param position from 0 to the size of the file
+   * @return {@code maxBytes} bytes, or fewer at the end of the file
    */
   byte[] read(SnapshotId id, long position, int maxBytes);
 
-  /** The state in a snapshot, from its first byte; the caller closes it. */
+  /** Opens a stream over the state stored in a snapshot. The caller must close the stream. */
   InputStream openState(SnapshotId id);
 
   /**
-   * Writes a snapshot of a state; durable on return, and the newest unless a newer one exists. An id that exists
-   * already is left as it is. What a crash leaves of an unfinished one disappears when the store is opened. An
-   * exception of the state's writer is passed on and leaves nothing.
+   * Writes a snapshot, which is durable on return and becomes the newest unless a newer one exists. An existing
+   * snapshot with the same id is left unchanged. A partial file left by a crash is deleted when the store is opened. An
+   * exception from the state writer is propagated and leaves no file behind.
    *
-   * @param voters the voter set in force at its last entry
-   * @param state writes lines; an unfinished last one throws {@link IllegalArgumentException}
+   * @param voters the voter set in effect at the snapshot's last entry
+   * @param state writes the state as lines; an unterminated last line causes an {@link IllegalArgumentException}
    */
   Snapshot write(SnapshotId id, VoterSet voters, StateWriter state);
 
   /**
-   * Keeps a chunk of a snapshot that another node sends; not durable. Position 0 begins a new one and forgets what was
-   * received before.
+   * Writes a snapshot chunk received from another node, without making it durable. Position 0 starts a new snapshot and
+   * discards all previously received chunks.
    *
-   * @param position where the chunks received so far of this very snapshot end; anything else throws
+   * @param position the end of the chunks received so far for this snapshot; any other nonzero value throws
    *     {@link IllegalArgumentException} and changes nothing
    */
   void receive(SnapshotId id, long position, byte[] bytes);
 
   /**
-   * Verifies what was received, header, digest and id, and makes it a snapshot: durable on return.
+   * Verifies the header, digest and id of the received file and stores it as a snapshot, which is durable on return.
    *
-   * @return empty when it is not whole or not what it claims to be; then nothing of it remains
+   * @return the snapshot, or empty if the file is incomplete or fails verification, in which case it is deleted
    */
   Optional<Snapshot> complete(SnapshotId id, long totalBytes);
 
   /**
-   * Removes, of the snapshots up to one, all but the two newest and those in use. Newer ones stay: they may be in use
-   * by now.
+   * Deletes the snapshots up to {@code upTo}, except the two newest of them and those in use. Snapshots newer than
+   * {@code upTo} are kept, because they may be in use by now.
    */
   void prune(SnapshotId upTo, Set<SnapshotId> inUse);
 
-  /** Writes a state into a snapshot. */
+  /** Serializes the state that a snapshot stores. */
   @FunctionalInterface
   interface StateWriter {
-    /** Writes all of it, lines that each end with a line feed; the caller closes the stream. */
+    /** Writes the whole state as lines that each end with a line feed. The caller closes the stream. */
     void writeTo(OutputStream out) throws IOException;
   }
 }

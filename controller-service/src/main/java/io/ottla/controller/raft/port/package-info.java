@@ -1,6 +1,6 @@
 /**
- * What the Raft core and its driver need from storage; each port has one contract suite that every adapter and fake
- * passes.
+ * The storage interfaces that the Raft core and its driver depend on. Each interface has one contract test suite, which
+ * every implementation and fake must pass.
  */
 @NullMarked
 package io.ottla.controller.raft.port;

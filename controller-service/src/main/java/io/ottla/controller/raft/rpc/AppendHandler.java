@@ -10,22 +10,24 @@ import io.ottla.controller.raft.RaftMessage.AppendReply;
 import io.ottla.controller.raft.RaftMessage.AppendRequest;
 import io.ottla.controller.raft.Replication;
 
-/** Appends and heartbeats (Raft paper, section 5.3). */
+/** Handles Raft's AppendEntries RPC, which carries entries and heartbeats (Raft paper, section 5.3). */
 public final class AppendHandler {
   private final QuorumState quorum;
   private final Replication replication;
 
-  /** A handler that works on this voter's state. */
   public AppendHandler(QuorumState quorum, Replication replication) {
     this.quorum = quorum;
     this.replication = replication;
   }
 
-  /** Follows the leader, makes the log equal to its, and acknowledges what is verified and durable. */
+  /**
+   * Handles an append on a follower: updates the log to match the leader's, and acknowledges the entries that are
+   * verified and durable.
+   */
   public void onRequest(AppendRequest request) {
     long term = request.envelope().term();
     LogView log = quorum.log();
-    if (term < quorum.term()) { // Its sender was deposed and learns so from the reply's term
+    if (term < quorum.term()) { // The sender is a stale leader and learns this from the reply's term
       refuse(request, 0, log.lastIndex() + 1);
       return;
     }
@@ -33,7 +35,7 @@ public final class AppendHandler {
       quorum.adoptTerm(term);
     }
     if (quorum.role() instanceof LeaderState) {
-      throw new RaftInvariantException("two leaders in term " + term + ": this one and " + request.envelope().from());
+      throw new RaftInvariantException("two leaders in term " + term + ": this node and " + request.envelope().from());
     }
     FollowerState follower = quorum.follow(request.envelope().from());
     if (!log.matches(request.prevIndex(), request.prevTerm())) {
@@ -46,7 +48,7 @@ public final class AppendHandler {
         quorum.rules().commitAfterAppend(quorum.commitIndex(), request.leaderCommit(), verified, log.lastIndex()));
     long acknowledged = quorum.rules().acknowledgedIndex(verified, log.durableIndex());
     if (acknowledged < verified && !request.isHeartbeat()) {
-      follower.hold(request.envelope(), verified); // The storage thread has to catch up first
+      follower.hold(request.envelope(), verified); // Reply after the storage thread has flushed the entries
     } else {
       quorum.send(new AppendReply(quorum.reply(request.envelope()), true, acknowledged, 0, 0));
     }
@@ -71,7 +73,9 @@ public final class AppendHandler {
     quorum.send(new AppendReply(quorum.reply(request.envelope()), false, 0, conflictTerm, conflictIndex));
   }
 
-  /** Keeps what matches, removes from the first difference on, appends the rest. */
+  /**
+   * Keeps the matching entries, truncates the log at the first conflict, and appends the request's remaining entries.
+   */
   private void appendMissing(AppendRequest request) {
     LogView log = quorum.log();
     long difference = quorum.rules().firstDifference(request, log);
@@ -87,7 +91,10 @@ public final class AppendHandler {
     }
   }
 
-  /** Hands a follower's answer to the leader of the term it was given in; answers of other terms are void. */
+  /**
+   * Processes a follower's reply if this node is the leader of the reply's term. A higher term is adopted, and other
+   * replies are ignored.
+   */
   public void onReply(AppendReply reply) {
     long term = reply.envelope().term();
     if (term > quorum.term()) {

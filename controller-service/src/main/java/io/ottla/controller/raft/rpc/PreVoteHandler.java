@@ -7,18 +7,17 @@ import io.ottla.controller.raft.QuorumState;
 import io.ottla.controller.raft.RaftMessage.PreVoteReply;
 import io.ottla.controller.raft.RaftMessage.PreVoteRequest;
 
-/** Pre-vote (Raft dissertation, section 9.6). */
+/** Handles Raft's PreVote RPC (Raft dissertation, section 9.6). */
 public final class PreVoteHandler {
   private final QuorumState quorum;
   private final Election election;
 
-  /** A handler that works on this voter's state. */
   public PreVoteHandler(QuorumState quorum, Election election) {
     this.quorum = quorum;
     this.election = election;
   }
 
-  /** Says whether this voter would vote. Changes nothing: no term, no vote. */
+  /** Replies whether this voter would vote for the sender. Changes neither the term nor the vote. */
   public void onRequest(PreVoteRequest request) {
     long term = quorum.rules().termAfterPreVote(quorum.term(), request);
     if (term > quorum.term()) {
@@ -42,8 +41,9 @@ public final class PreVoteHandler {
   }
 
   /**
-   * Counts an answer. A higher term is how a lagging voter catches up. A lower one is no reason to drop the answer: a
-   * voter that lags behind in terms can still grant, and the request id ties the answer to the running round.
+   * Counts a pre-vote reply. A higher term is adopted, which lets a lagging voter catch up. A reply with a lower term
+   * still counts, because a voter in an older term can grant a pre-vote and the request id ties the reply to the
+   * current round.
    */
   public void onReply(PreVoteReply reply) {
     if (reply.envelope().term() > quorum.term()) {

@@ -15,24 +15,23 @@ import io.ottla.controller.raft.SnapshotWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots from a leader (Raft paper, section 7). The storage thread keeps chunks as they come, and each is answered
- * when it is written, so that no more than one waits for a slow disk; the last one only when the whole snapshot is
- * verified and durable and has taken the log's place.
+ * Handles Raft's InstallSnapshot RPC (Raft paper, section 7). The follower acknowledges each chunk after the storage
+ * thread has written it, so at most one chunk waits for a slow disk. The follower acknowledges the last chunk only
+ * after the whole snapshot is verified, durable and installed.
  */
 public final class SnapshotHandler {
   private final QuorumState quorum;
   private final Replication replication;
   private @Nullable Incoming incoming;
 
-  /** A handler that works on this node's state. */
   public SnapshotHandler(QuorumState quorum, Replication replication) {
     this.quorum = quorum;
     this.replication = replication;
   }
 
   /**
-   * A snapshot on its way in: how much of it is here, whether the storage thread is still busy with it, and the request
-   * to answer.
+   * The state of an incoming snapshot: the bytes received, whether the storage thread is still working on it, and the
+   * request to reply to.
    */
   private static final class Incoming {
     private final SnapshotId id;
@@ -46,7 +45,10 @@ public final class SnapshotHandler {
     }
   }
 
-  /** Follows the leader, keeps a chunk that fits, and says which one comes next. */
+  /**
+   * Handles a chunk on a follower: stores the chunk if it is at the expected position, and replies with the next
+   * expected position.
+   */
   public void onRequest(SnapshotRequest request) {
     long term = request.envelope().term();
     if (term < quorum.term()) {
@@ -57,11 +59,11 @@ public final class SnapshotHandler {
       quorum.adoptTerm(term);
     }
     if (quorum.role() instanceof LeaderState) {
-      throw new RaftInvariantException("two leaders in term " + term + ": this one and " + request.envelope().from());
+      throw new RaftInvariantException("two leaders in term " + term + ": this node and " + request.envelope().from());
     }
     quorum.follow(request.envelope().from());
     if (request.id().lastIndex() <= Math.min(quorum.commitIndex(), quorum.log().durableIndex())) {
-      reply(request.envelope(), request.id(), 0, true); // committed alone would not do: a crash could take it back
+      reply(request.envelope(), request.id(), 0, true); // the entries must also be durable, or a crash could lose them
       return;
     }
     receive(request);
@@ -78,12 +80,12 @@ public final class SnapshotHandler {
       incoming = current;
     }
     if (current.storing) {
-      // the same chunk once more, or another attempt: the answer says what to send next
+      // This is a duplicate chunk or a new attempt. The reply, sent after the write, specifies the next position.
       current.newestRequest = request.envelope();
       return;
     }
     if (request.position() == 0) {
-      current.received = 0; // begins anew, whatever was here
+      current.received = 0; // restart the transfer and discard earlier chunks
     }
     if (!quorum.rules().chunkFits(current.received, request.position())) {
       reply(request.envelope(), request.id(), current.received, false);
@@ -99,7 +101,7 @@ public final class SnapshotHandler {
     }
   }
 
-  /** The storage thread has written a chunk: there is room for the next one. */
+  /** Acknowledges a chunk that the storage thread has written, so that the leader sends the next one. */
   public void chunkStored(SnapshotChunkStored chunk) {
     Incoming current = incoming;
     if (current != null && current.id.equals(chunk.id()) && current.received == chunk.endPosition()
@@ -109,7 +111,10 @@ public final class SnapshotHandler {
     }
   }
 
-  /** The storage thread has verified what was received, or found it damaged. */
+  /**
+   * Installs a snapshot that the storage thread has verified, unless it was corrupt, and reports the result to the
+   * leader.
+   */
   public void received(SnapshotReceived result) {
     Snapshot snapshot = result.snapshot();
     if (snapshot != null) {
@@ -123,7 +128,7 @@ public final class SnapshotHandler {
     answer(current, 0, snapshot != null);
   }
 
-  /** Answers the newest request, if its sender still leads. */
+  /** Replies to the latest request if its sender is still the leader. */
   private void answer(Incoming current, long nextPosition, boolean installed) {
     Envelope waiting = current.newestRequest;
     if (waiting != null && waiting.term() == quorum.term() && waiting.from().equals(quorum.role().leader())) {
@@ -135,7 +140,10 @@ public final class SnapshotHandler {
     quorum.send(new SnapshotReply(quorum.reply(request), id, nextPosition, installed));
   }
 
-  /** Hands a follower's answer to the leader of the term it was given in; answers of other terms are void. */
+  /**
+   * Processes a follower's reply if this node is the leader of the reply's term. A higher term is adopted, and other
+   * replies are ignored.
+   */
   public void onReply(SnapshotReply reply) {
     long term = reply.envelope().term();
     if (term > quorum.term()) {

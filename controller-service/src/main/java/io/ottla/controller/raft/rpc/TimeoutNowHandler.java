@@ -6,20 +6,19 @@ import io.ottla.controller.raft.QuorumState;
 import io.ottla.controller.raft.RaftMessage.TimeoutNowReply;
 import io.ottla.controller.raft.RaftMessage.TimeoutNowRequest;
 
-/** Transfer of leadership, at its target (Raft dissertation, section 3.10). */
+/** Handles Raft's TimeoutNow RPC, which transfers leadership to its receiver (Raft dissertation, section 3.10). */
 public final class TimeoutNowHandler {
   private final QuorumState quorum;
   private final Election election;
 
-  /** A handler that works on this voter's state. */
   public TimeoutNowHandler(QuorumState quorum, Election election) {
     this.quorum = quorum;
     this.election = election;
   }
 
   /**
-   * Campaigns at once if the leader of this very term asks; a request from an earlier term is too late to mean
-   * anything.
+   * Starts an election immediately if the request comes from the leader of the current term. A request from an earlier
+   * term is stale and starts no election.
    */
   public void onRequest(TimeoutNowRequest request) {
     long term = request.envelope().term();
@@ -34,7 +33,10 @@ public final class TimeoutNowHandler {
     }
   }
 
-  /** Only its term matters: the election that it announces speaks for itself. */
+  /**
+   * Adopts the reply's term if it is higher. Nothing else is needed, because the target's election completes the
+   * transfer.
+   */
   public void onReply(TimeoutNowReply reply) {
     if (reply.envelope().term() > quorum.term()) {
       quorum.adoptTerm(reply.envelope().term());

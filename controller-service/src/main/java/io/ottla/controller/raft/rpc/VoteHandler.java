@@ -8,18 +8,17 @@ import io.ottla.controller.raft.RaftMessage.VoteReply;
 import io.ottla.controller.raft.RaftMessage.VoteRequest;
 import io.ottla.controller.raft.VoteResult;
 
-/** Real votes (Raft paper, sections 5.2 and 5.4.1). */
+/** Handles Raft's RequestVote RPC (Raft paper, sections 5.2 and 5.4.1). */
 public final class VoteHandler {
   private final QuorumState quorum;
   private final Election election;
 
-  /** A handler that works on this voter's state. */
   public VoteHandler(QuorumState quorum, Election election) {
     this.quorum = quorum;
     this.election = election;
   }
 
-  /** Answers a candidate; a granted vote is durable before the answer leaves. */
+  /** Replies to a candidate. A granted vote is durable before the reply is sent. */
   public void onRequest(VoteRequest request) {
     VoteResult result = decide(request);
     quorum.send(new VoteReply(quorum.reply(request.envelope()), result));
@@ -31,7 +30,7 @@ public final class VoteHandler {
       return VoteResult.REFUSED;
     }
     if (quorum.rules().disregards(request, quorum.protectsLeader())) {
-      // A live leader is not disturbed, and not even the term is adopted.
+      // Do not disrupt a live leader, and do not adopt the candidate's term.
       return VoteResult.DISREGARDED;
     }
     if (term > quorum.term()) {
@@ -46,7 +45,10 @@ public final class VoteHandler {
     return VoteResult.GRANTED;
   }
 
-  /** Counts a vote of the current term; a disregarded request is answered in a lower term and counts neither way. */
+  /**
+   * Counts a vote of the current term. The reply to a disregarded request has a lower term, so it counts as neither a
+   * grant nor a rejection.
+   */
   public void onReply(VoteReply reply) {
     long term = reply.envelope().term();
     if (term > quorum.term()) {

@@ -1,4 +1,4 @@
-/** One handler per message of the quorum; each reads as the protocol reads, rule by rule. */
+/** One handler for each Raft RPC. Each handler follows the protocol's specification rule by rule. */
 @NullMarked
 package io.ottla.controller.raft.rpc;
 
