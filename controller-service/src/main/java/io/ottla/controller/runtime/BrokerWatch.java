@@ -7,11 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * While this controller is active, watches the processes of all unfenced brokers and reports those that have ended, so
- * that their leaderships move at once and not after the session timeout.
+ * Detects crashed brokers. While this controller is active, it watches the processes of all unfenced brokers and
+ * reports those that exit, so that their partitions get new leaders immediately instead of after the session timeout.
  */
 public final class BrokerWatch implements AutoCloseable {
-  /** A broker this controller was never connected to must refuse for two heartbeats before it counts as gone. */
+  /**
+   * The divisor of the session timeout that gives two heartbeat intervals. A broker that this controller has never
+   * connected to must refuse connections for that long before it is considered to have exited.
+   */
   private static final int UNPROVEN_SHARE_OF_SESSION = 5;
 
   private final int selfId;
@@ -20,10 +23,11 @@ public final class BrokerWatch implements AutoCloseable {
   private boolean wasActive;
   private long seenIndex = -1;
 
-  /** One registration of a broker: a new process has a new epoch and is watched anew. */
+  /** Identifies one registration of a broker. A restarted broker has a new epoch and gets a new watch. */
   record Registration(int brokerId, long brokerEpoch) {
     /**
-     * Names the watching thread. The generated method is linked at its first call, on the Raft thread of a new leader.
+     * Returns the text used in the watcher thread's name. Implemented explicitly, because the generated method would be
+     * linked on its first call, on the Raft thread of a new leader.
      */
     @Override
     public String toString() {
@@ -31,16 +35,16 @@ public final class BrokerWatch implements AutoCloseable {
     }
   }
 
-  /** Is told of brokers whose process has ended; {@link Controller#brokerGone}. */
+  /** Receives reports of brokers whose process has exited; see {@link Controller#brokerGone}. */
   @FunctionalInterface
   public interface Listener {
-    /** The process of that registration had ended at that monotonic time. */
+    /** Reports that the broker's process was found to have exited at the given monotonic time. */
     void brokerGone(int brokerId, long brokerEpoch, long observedMs);
   }
 
   /**
-   * @param selfId this node's id: a broker in the same process is not watched
-   * @param sessionMs broker session timeout
+   * @param selfId this node's id; a broker in the same process is not watched
+   * @param sessionMs the broker session timeout
    */
   public BrokerWatch(int selfId, long sessionMs, ProcessWatcher.Factory watchers, Listener listener) {
     this.selfId = selfId;
@@ -49,7 +53,7 @@ public final class BrokerWatch implements AutoCloseable {
         key.brokerEpoch(), observedMs));
   }
 
-  /** Adjusts the watched processes to a new status; on the Raft thread. */
+  /** Updates the set of watched brokers from a new controller status. Must be called on the Raft thread. */
   public void follow(ControllerStatus status) {
     boolean nothingNew = status.active() == wasActive && (!wasActive || status.image().index() == seenIndex);
     if (nothingNew) {

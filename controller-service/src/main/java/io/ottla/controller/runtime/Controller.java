@@ -41,8 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running controller. All methods may be called from any thread and return at once; futures complete exceptionally
- * with an {@link OttlaException} only: NOT_CONTROLLER and BUSY have had no effect, INDETERMINATE may have.
+ * The facade of a running controller. All methods are thread-safe and return immediately. The returned futures fail
+ * only with an {@link OttlaException}: after NOT_CONTROLLER or BUSY the request had no effect, and after INDETERMINATE
+ * it may have taken effect.
  */
 public final class Controller implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
@@ -60,27 +61,27 @@ public final class Controller implements AutoCloseable {
   private final RaftIdentity identity;
 
   /**
-   * What a controller works with on disk, recovered.
+   * The controller's recovered storage.
    *
-   * @param housekeeping run on the storage thread about once a second
+   * @param housekeeping a task that the storage thread runs about once a second
    */
   public record Storage(RaftLog log, SnapshotStore snapshots, QuorumStateStore hardStates, Runnable housekeeping) {}
 
   /**
-   * How it decides and behaves.
+   * The controller's configuration.
    *
-   * @param address where this controller answers, for a leader that does not know it as a voter
+   * @param address the address that this controller announces to a leader that does not know it as a voter
    */
   public record Settings(Voter address, RaftConfig raft, ControlSettings control, SnapshotPolicy snapshots) {}
 
-  /** Makes a controller from recovered storage, loading the newest snapshot; {@link #start} starts its threads. */
+  /** Creates a controller from recovered storage and loads the newest snapshot. {@link #start} starts its threads. */
   public Controller(RaftIdentity identity, Settings settings, Storage storage, RaftTransport transport,
       RuntimeObserver observer, RandomSource random, MonotonicClock clock, FatalHandler fatal) {
     this(identity, settings, storage, transport, observer, random, clock, fatal,
         new ClusterControl(settings.control(), random));
   }
 
-  /** With a control of the caller's: simulations plant bugs in one. */
+  /** Creates a controller with the given {@link ClusterControl}, so that simulations can inject bugs. */
   Controller(RaftIdentity identity, Settings settings, Storage storage, RaftTransport transport,
       RuntimeObserver observer, RandomSource random, MonotonicClock clock, FatalHandler fatal,
       ClusterControl control) {
@@ -110,67 +111,64 @@ public final class Controller implements AutoCloseable {
     loop.connect(driver::post);
   }
 
-  /** Starts the threads. */
   public void start() {
     snapshotThread.start();
     driver.start();
   }
 
-  /** The Raft and the storage thread, for simulations that run them step by step. */
+  /** Returns the driver of the Raft and storage threads, for simulations that run them step by step. */
   RaftDriver driver() {
     return driver;
   }
 
-  /** The snapshot thread, for simulations that run it step by step. */
+  /** Returns the snapshot thread's loop, for simulations that run it step by step. */
   SnapshotLoop snapshotLoop() {
     return snapshotLoop;
   }
 
-  /** This controller's identity. */
   public RaftIdentity identity() {
     return identity;
   }
 
-  /** Timings and limits of its quorum. */
+  /** Returns the timeouts and limits of the quorum. */
   public RaftConfig timings() {
     return timings;
   }
 
-  /** A peer's request; empty when it gets no answer. */
+  /** Handles a peer's Raft request. The future completes with the reply, or empty if there is none. */
   public CompletableFuture<Optional<RaftMessage.Reply>> receive(RaftMessage.Request request) {
     return driver.receive(request);
   }
 
-  /** The latest status, at most a tick old; null before the first tick. */
+  /** Returns the latest status, which is at most one tick old, or null before the first tick. */
   public @Nullable ControllerStatus status() {
     return loop.status();
   }
 
-  /** Committed entries for brokers that follow the metadata. */
+  /** Returns the publisher from which brokers fetch committed metadata entries. */
   public MetadataPublisher metadata() {
     return publisher;
   }
 
-  /** When the threads last ran. */
+  /** Returns the time since each of the controller's threads last ran its loop. */
   public List<LoopBeat> beats() {
     List<LoopBeat> beats = new ArrayList<>(driver.beats());
     beats.add(new LoopBeat(snapshotThread.getName(), clock.millis() - snapshotLoop.lastBeatMs()));
     return beats;
   }
 
-  /** Committed images of late, by index. */
+  /** Returns the most recent committed images, by index. */
   public RecentImages recentImages() {
     return loop.recentImages();
   }
 
-  /** Snapshots on disk. */
   public SnapshotStore snapshots() {
     return snapshotStore;
   }
 
   /**
-   * The committed metadata at some moment after this call, proven to be current by a majority. NOT_CONTROLLER on
-   * others.
+   * Performs a linearizable read: returns the committed metadata as of some point after this call, once a majority has
+   * confirmed this controller's leadership. Fails with NOT_CONTROLLER if this controller is not active.
    */
   public CompletableFuture<MetadataImage> read() {
     CompletableFuture<MetadataImage> answer = new CompletableFuture<>();
@@ -183,7 +181,10 @@ public final class Controller implements AutoCloseable {
     return submit(answer, raft -> loop.changeVoters(raft, change, answer));
   }
 
-  /** Transfers leadership to a voter, or to the one that has most of the log; success shows in the status. */
+  /**
+   * Starts a leadership transfer to the given voter or, if it is null, to the most up-to-date voter. The outcome is
+   * visible in {@link #status}.
+   */
   public void transferLeadership(@Nullable ReplicaKey target) {
     driver.post(new RaftInput.TransferLeadership(target));
   }
@@ -195,26 +196,26 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * A snapshot on disk.
+   * The result of writing a snapshot.
    *
-   * @param millis what it took to write
+   * @param millis the time that the write took
    */
   public record WrittenSnapshot(Snapshot snapshot, long millis) {}
 
-  /** A hint that a peer's process has ended; see {@link RaftInput.PeerGone}. */
+  /** Reports that a peer's process appears to have exited; see {@link RaftInput.PeerGone}. */
   public void peerGone(ReplicaKey peer) {
     driver.post(new RaftInput.PeerGone(peer));
   }
 
-  /** A broker asks to be registered. */
+  /** Handles a broker's registration request. */
   public CompletableFuture<RegisterBrokerCommand.Registered> register(RegisterBrokerCommand command) {
     return submit((control, nowMs) -> control.register(command, nowMs));
   }
 
   /**
-   * A broker's heartbeat.
+   * Handles a broker's heartbeat.
    *
-   * @param arrivedMs monotonic time at which the request arrived
+   * @param arrivedMs the monotonic time at which the request arrived
    */
   public CompletableFuture<HeartbeatCommand.Acknowledged> heartbeat(HeartbeatCommand command, long arrivedMs) {
     if (!command.wantShutdown()) {
@@ -224,42 +225,43 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * A hint that a broker's process has ended; see {@link ClusterControl#brokerGone}. It may be lost, since the watcher
-   * repeats it.
+   * Reports that a broker's process appears to have exited; see {@link ClusterControl#brokerGone}. The report may be
+   * dropped, which is safe because the watcher repeats it.
    *
-   * @param observedMs monotonic time of the observation
+   * @param observedMs the monotonic time of the observation
    */
   public void brokerGone(int brokerId, long brokerEpoch, long observedMs) {
     driver.submit(new Mailbox.Command(raft -> loop.brokerGone(raft, brokerId, brokerEpoch, observedMs), () -> {}));
   }
 
   /**
-   * Passes each new status, about one a tick, to a consumer that must be quick; on the Raft thread. To be called before
-   * the start.
+   * Registers a listener that receives each new status, about once per tick. The listener runs on the Raft thread and
+   * must return quickly. Must be called before {@link #start}.
    */
   public void onStatus(Consumer<ControllerStatus> follower) {
     loop.onStatus(follower);
   }
 
-  /** A partition leader proposes ISR changes. */
+  /** Handles the ISR changes that a partition leader proposes. */
   public CompletableFuture<List<AlterPartitionCommand.Answer>> alterPartitions(AlterPartitionCommand command) {
     return submit((control, _) -> control.alterPartitions(command));
   }
 
-  /** Gives a broker a block of producer ids. */
+  /** Allocates a block of producer ids to a broker. */
   public CompletableFuture<AllocateProducerIdsResponse> allocateProducerIds(AllocateProducerIdsRequest request) {
     return submit((control, _) -> control.allocateProducerIds(request));
   }
 
-  /** Decides an administrator's request that nobody needs a right for. */
+  /** Executes an admin request without an authorization check. */
   public <R extends AdminResponse> CompletableFuture<R> administer(AdminRequest<R> request) {
     return administer(request, _ -> {});
   }
 
   /**
-   * Decides an administrator's request.
+   * Executes an admin request after an authorization check.
    *
-   * @param check refuses by an {@link OttlaException} who may not ask for it, by the metadata that decide
+   * @param check throws an {@link OttlaException} if the caller is not authorized; it receives the same metadata image
+   *     that the request is executed against
    */
   public <R extends AdminResponse> CompletableFuture<R> administer(AdminRequest<R> request,
       Consumer<MetadataImage> check) {
@@ -284,18 +286,21 @@ public final class Controller implements AutoCloseable {
     if (!driver.submit(new Mailbox.Command(timed, () -> answer.completeExceptionally(stopping())))) {
       answer.completeExceptionally(driver.isStopping()
           ? stopping()
-          : new OttlaException(ErrorCode.BUSY, "this controller is busy; try again"));
+          : new OttlaException(ErrorCode.BUSY, "this controller is busy; retry the request"));
     }
     return answer;
   }
 
-  /** A stopping controller has transferred leadership or will not act again: the caller has to try another one. */
+  /**
+   * Returns the error that sends a caller to another controller. A stopping controller has transferred leadership or
+   * will not act again.
+   */
   private static OttlaException stopping() {
     return new OttlaException(ErrorCode.NOT_CONTROLLER,
-        "this controller is stopping, and not the active one any more");
+        "this controller is shutting down and is no longer the active controller");
   }
 
-  /** Transfers leadership if it has it, makes durable what waits, and ends the threads. */
+  /** Transfers leadership if this controller is the leader, flushes pending log writes, and stops the threads. */
   @Override
   public void close() {
     transferBeforeStop();
@@ -319,13 +324,13 @@ public final class Controller implements AutoCloseable {
   }
 
   /**
-   * When a controller writes a snapshot by itself.
+   * The thresholds at which a controller automatically writes a snapshot.
    *
-   * @param logBytes after so many bytes of entries since the last one
-   * @param intervalMs after so many milliseconds, if anything was applied since
+   * @param logBytes the bytes of entries applied since the last snapshot
+   * @param intervalMs the time since the last snapshot, provided that an entry has been applied since
    */
   public record SnapshotPolicy(long logBytes, long intervalMs) {
-    /** 20 MiB of log, or an hour. */
+    /** Writes a snapshot after 20 MiB of log or after one hour. */
     public static final SnapshotPolicy DEFAULT = new SnapshotPolicy(20L << 20, 3_600_000);
 
     boolean isDue(long bytesSince, long msSince, boolean anythingNew) {

@@ -29,9 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata side of a controller, on the Raft thread: applies what is committed and, while active, turns commands
- * and periodic tasks into entries and answers when they are committed and applied. Being on one thread with the core, a
- * decision and its append are one step: nothing can come between them.
+ * The controller's metadata state machine, which runs on the Raft thread and applies committed entries. While the
+ * controller is active, it also converts commands and periodic tasks into log entries, and responds once those entries
+ * are committed and applied. It shares its thread with the Raft core, so deciding on a change and appending it is one
+ * atomic step.
  */
 final class ControllerLoop implements RaftListener {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerLoop.class);
@@ -59,7 +60,9 @@ final class ControllerLoop implements RaftListener {
 
   private record Contact(long brokerEpoch, long arrivedMs) {}
 
-  /** @param maxLeaderWaitMs how long a command waits here for a leader at most, between two of them */
+  /**
+   * @param maxLeaderWaitMs the maximum time that a command waits for a leader to be elected
+   */
   ControllerLoop(ClusterControl control, MetadataPublisher publisher, SnapshotLoop files, SnapshotPolicy policy,
       RuntimeObserver observer, long maxLeaderWaitMs) {
     this.control = control;
@@ -74,7 +77,7 @@ final class ControllerLoop implements RaftListener {
     recent.add(control.committed());
   }
 
-  /** Where this loop finds the Raft thread to go on with what other threads have done. */
+  /** Posts work to the Raft thread, so that this loop can process the results of other threads. */
   interface RaftThread {
     void post(Mailbox.Work work);
   }
@@ -83,41 +86,41 @@ final class ControllerLoop implements RaftListener {
     throw new IllegalStateException("not started");
   };
 
-  /** To be called before the Raft thread starts. */
+  /** Sets the handle for posting work to the Raft thread. Must be called before that thread starts. */
   void connect(RaftThread thread) {
     raftThread = thread;
   }
 
-  /** The newest committed images. Any thread. */
+  /** Returns the most recent committed images. Thread-safe. */
   RecentImages recentImages() {
     return recent;
   }
 
-  /** A judgement on the metadata; runs on the Raft thread. */
+  /** A command that computes a {@link Decision} from the metadata. It runs on the Raft thread. */
   @FunctionalInterface
   interface Call<R> {
     Decision<R> decide(ClusterControl control, long nowMs);
   }
 
-  /** Notes a heartbeat's arrival before it waits for anything. Any thread. */
+  /** Records the arrival of a broker's heartbeat before the request is queued. Thread-safe. */
   void contact(int brokerId, long brokerEpoch, long arrivedMs) {
     contacts.put(brokerId, new Contact(brokerEpoch, arrivedMs));
   }
 
-  /** The latest status, null before the first tick. Any thread. */
+  /** Returns the latest status, or null before the first tick. Thread-safe. */
   @Nullable
   ControllerStatus status() {
     return status;
   }
 
-  /** Passes each new status to a consumer, on the Raft thread. Any thread. */
+  /** Registers a listener that receives each new status on the Raft thread. This method is thread-safe. */
   void onStatus(Consumer<ControllerStatus> follower) {
     statusFollower = follower;
   }
 
   /**
-   * A hint that a broker's process has ended; on the Raft thread. Heartbeats that have arrived are noted first,
-   * although their requests still wait.
+   * Handles a report that a broker's process appears to have exited. Heartbeats that have arrived are recorded first,
+   * even if their requests are still queued. Runs on the Raft thread.
    */
   void brokerGone(RaftAccess raft, int brokerId, long brokerEpoch, long observedMs) {
     if (activeTerm == 0) {
@@ -131,7 +134,10 @@ final class ControllerLoop implements RaftListener {
     }
   }
 
-  /** Decides, appends, and answers later; between two leaders it waits a moment for one. On the Raft thread. */
+  /**
+   * Executes a command, appends its records, and completes the future later. During a leader change, the command waits
+   * briefly for the new leader. Runs on the Raft thread.
+   */
   <R> void execute(RaftAccess raft, Call<R> call, CompletableFuture<R> answer) {
     execute(raft, waiting.command(call, answer, raft.nowMs()));
   }
@@ -163,10 +169,10 @@ final class ControllerLoop implements RaftListener {
       case RaftAccess.Proposed.Appended appended ->
           pending.awaitCommit(appended.proposalId(), decision.result(), answer);
       case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) when reason == RaftNotice.Refusal.TRANSFERRING ->
-          waiting.add(command, raft.nowMs()); // the successor is known in a moment, or this one goes on
+          waiting.add(command, raft.nowMs()); // a new leader will be known shortly, or this leader will resume
       case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) -> answer.completeExceptionally(switch (reason) {
-        case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are under way; try again");
-        case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one entry");
+        case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are in progress; retry the request");
+        case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one metadata log entry");
         case NOT_LEADER, TRANSFERRING, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP, WOULD_LOSE_QUORUM ->
             notController();
       });
@@ -174,20 +180,20 @@ final class ControllerLoop implements RaftListener {
     runPeriodicTasks(raft);
   }
 
-  /** No leader is known, or it is this controller and its term is not open yet. */
+  /** Returns whether no leader is known, or this controller is the leader but is not active yet. */
   private static boolean isBetweenLeaders(QuorumReport quorum) {
     ReplicaKey leader = quorum.leader();
     return leader == null || leader.equals(quorum.self());
   }
 
-  /** Tries again: there may be a leader now, here or elsewhere, or the time to wait is over. */
+  /** Retries the waiting commands, because a leader may now be known or their deadline may have passed. */
   private void executeWaiting(RaftAccess raft) {
     for (WaitingCommands.Command<?> command : waiting.takeAll()) {
       execute(raft, command);
     }
   }
 
-  /** Changes the voters by one; answers with the index of the entry once it is committed and applied. */
+  /** Adds or removes one voter. The future completes with the entry's index once the entry is committed and applied. */
   void changeVoters(RaftAccess raft, VoterChange change, CompletableFuture<Long> answer) {
     if (activeTerm == 0) {
       answer.completeExceptionally(notController());
@@ -204,12 +210,14 @@ final class ControllerLoop implements RaftListener {
     }
   }
 
-  /** A linearizable read: the committed image at some moment after now. */
+  /** Starts a linearizable read, which completes with the committed image as of some point after this call. */
   void read(RaftAccess raft, CompletableFuture<MetadataImage> answer) {
     raft.readIndex(reads.begin(answer));
   }
 
-  /** Writes a snapshot of what is applied now, or joins the one being written. */
+  /**
+   * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
+   */
   void snapshot(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
     snapshots.write(raft, answer);
   }
@@ -223,7 +231,7 @@ final class ControllerLoop implements RaftListener {
   }
 
   static OttlaException notController() {
-    return new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active one");
+    return new OttlaException(ErrorCode.NOT_CONTROLLER, "this controller is not the active controller");
   }
 
   private RaftAccess.Proposed append(RaftAccess raft, List<MetadataRecord> records) {
@@ -239,7 +247,7 @@ final class ControllerLoop implements RaftListener {
     switch (notice) {
       case RaftNotice.RoleChanged changed -> {
         roleChanged(changed);
-        publishStatus(raft.report()); // brokers look for the new leader and should not wait for a tick
+        publishStatus(raft.report()); // brokers are searching for the new leader and should not wait for a tick
         executeWaiting(raft);
       }
       case RaftNotice.LeaderActivated activated -> {
@@ -253,7 +261,7 @@ final class ControllerLoop implements RaftListener {
       case RaftNotice.ProposalCommitted committed -> {
         ControllerStatus shown = status;
         if (shown != null && shown.quorum().votersPending()) {
-          publishStatus(raft.report()); // the caller must not find its change still pending
+          publishStatus(raft.report()); // the caller must not see its voter change as still pending
         }
         pending.committed(committed.proposalId(), committed.lastIndex());
         pending.applied(control.committed().index());
@@ -268,15 +276,14 @@ final class ControllerLoop implements RaftListener {
       case RaftNotice.PeersChanged changed -> {
         LOG.info("event=peers_changed voters={} observers={}", changed.voters().voters(), changed.observers());
         observer.peers(changed.voters(), changed.observers());
-        publishStatus(raft.report()); // the caller of a change is shown the new voters
+        publishStatus(raft.report()); // the caller of a voter change must see the new voters
       }
       case RaftNotice.SnapshotRefused refused -> snapshots.refused(raft, refused);
       case RaftNotice.ConfirmedEntriesLost lost -> LOG.error(
-          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} its disk lost writes it had forced; it "
-              + "is sent them again, replace the disk (docs/guides/recovery.md)",
+          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} the peer's disk lost flushed writes; the entries are being resent; replace the disk (docs/guides/recovery.md)",
           lost.peer(), lost.confirmed(), lost.missing());
       case RaftNotice.ProposalAppended _,RaftNotice.ProposalRefused _ -> {
-        // Proposals are answered where they are made.
+        // The code that makes a proposal handles these outcomes synchronously.
       }
     }
   }
@@ -296,7 +303,7 @@ final class ControllerLoop implements RaftListener {
     activation = null;
   }
 
-  /** Applies a bounded number of entries, so that a long log does not hold up heartbeats. */
+  /** Applies a bounded number of committed entries, so that a large backlog does not delay heartbeats. */
   private void apply(RaftAccess raft) {
     long applied = control.committed().index();
     if (applied < commitIndex && !snapshots.isLoading()) {
@@ -344,7 +351,10 @@ final class ControllerLoop implements RaftListener {
     return control.committed().index() < commitIndex && !snapshots.isLoading();
   }
 
-  /** Fencing and elections wait until a majority has answered since the last stall of this process. */
+  /**
+   * Appends the changes that periodic tasks produce, such as fencing and partition leader elections. After a process
+   * stall, these tasks wait until a majority has confirmed this controller's leadership.
+   */
   private void runPeriodicTasks(RaftAccess raft) {
     if (activeTerm == 0 || !raft.report().confirmed()) {
       return;
@@ -357,7 +367,7 @@ final class ControllerLoop implements RaftListener {
       }
       if (append(raft, duty.get()) instanceof RaftAccess.Proposed.Refused(RaftNotice.Refusal reason)) {
         if (reason == RaftNotice.Refusal.TOO_LARGE) {
-          throw new IllegalStateException("a duty of " + duty.get().size() + " records is too large for one entry");
+          throw new IllegalStateException("a periodic change of " + duty.get().size() + " records is too large for one entry");
         }
         return;
       }
@@ -378,7 +388,7 @@ final class ControllerLoop implements RaftListener {
     statusFollower.accept(now);
   }
 
-  /** Answers all callers that still wait: the node has ended. */
+  /** Completes the futures of all waiting callers, because the node has stopped. */
   void abandon() {
     waiting.abandon();
     pending.abandon();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a snapshot of the metadata is written, and takes over those that the leader sent. The files are the
- * snapshot thread's work; all methods here are for the Raft thread.
+ * Schedules metadata snapshots, and loads the snapshots received from the leader. The snapshot thread does the file
+ * I/O. All methods must be called on the Raft thread.
  */
 final class ControllerSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerSnapshots.class);
@@ -36,7 +36,9 @@ final class ControllerSnapshots {
   private long lastMs = Long.MIN_VALUE;
   private long lastIndex;
 
-  /** @param raftThread takes what is to be done there once a file is written or read */
+  /**
+   * @param raftThread posts work to the Raft thread after a snapshot file has been written or read
+   */
   ControllerSnapshots(ClusterControl control, MetadataPublisher publisher, SnapshotLoop files, SnapshotPolicy policy,
       RuntimeObserver observer, Consumer<Mailbox.Work> raftThread) {
     this.control = control;
@@ -48,21 +50,26 @@ final class ControllerSnapshots {
     this.lastIndex = control.committed().index();
   }
 
-  /** While a received snapshot is being loaded nothing can be applied: the log may begin behind what is applied now. */
+  /**
+   * Returns whether a received snapshot is being loaded. No entries can be applied meanwhile, because the log may start
+   * after the last applied index.
+   */
   boolean isLoading() {
     return loading > 0;
   }
 
-  /** An entry of this size was applied. */
+  /** Records that an entry of the given size was applied. */
   void applied(int bytes) {
     bytesSince += bytes;
   }
 
-  /** Writes a snapshot of what is applied now, or joins the one being written. */
+  /**
+   * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
+   */
   void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
     if (control.committed().index() == 0 || isLoading()) {
       answer.completeExceptionally(
-          new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "nothing is applied yet; try again"));
+          new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "cannot write a snapshot: this controller has not loaded the metadata yet; retry the request"));
       return;
     }
     callers.add(answer);
@@ -103,11 +110,11 @@ final class ControllerSnapshots {
   }
 
   /**
-   * Writes another snapshot from memory, since the file may be damaged; not in a loop, since the fault may be the
-   * follower's.
+   * Handles a follower's rejection of a snapshot by writing a new one from memory, because the local file may be
+   * corrupt. Rewrites are rate-limited, because the fault may be on the follower.
    */
   void refused(RaftAccess raft, RaftNotice.SnapshotRefused refused) {
-    LOG.error("event=snapshot_refused peer={} id={} it may be damaged here; another one is written if there is news",
+    LOG.error("event=snapshot_refused peer={} id={} the local file may be corrupt; a new snapshot is written if newer entries have been applied",
         refused.peer(), refused.id());
     boolean pause = raft.nowMs() - lastMs < REWRITE_MS;
     if (!isLoading() && control.committed().index() > refused.id().lastIndex() && !pause) {
@@ -115,13 +122,13 @@ final class ControllerSnapshots {
     }
   }
 
-  /** Loads the state of a snapshot that has replaced the log. */
+  /** Loads the state from a received snapshot that has replaced the log. */
   void load(Snapshot installed, Consumer<RaftAccess> loaded) {
     LOG.info("event=snapshot_installed id={} bytes={}", installed.id(), installed.sizeInBytes());
     loading++;
     files.load(image -> raftThread.accept(raft -> {
       loading--;
-      if (image.index() > control.committed().index()) { // else the one before had loaded this one already
+      if (image.index() > control.committed().index()) { // otherwise, an earlier load already read this snapshot
         control.load(image);
         publisher.reset(image.index());
         lastIndex = image.index();
@@ -132,7 +139,7 @@ final class ControllerSnapshots {
     }));
   }
 
-  /** Answers all callers that still wait: the node has ended. */
+  /** Fails the futures of all waiting callers, because the node has stopped. */
   void abandon() {
     callers.forEach(caller -> caller.completeExceptionally(
         new OttlaException(ErrorCode.INDETERMINATE, "this controller has stopped; a snapshot may have been written")));

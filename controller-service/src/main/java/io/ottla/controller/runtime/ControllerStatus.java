@@ -7,14 +7,14 @@ import io.ottla.controller.raft.ReplicaKey;
 import java.util.Optional;
 
 /**
- * A controller at one moment, at most a tick old. Immutable.
+ * An immutable, point-in-time view of a controller, at most one tick old.
  *
- * @param quorum the core's view
- * @param image committed metadata, applied up to {@link MetadataImage#index}
- * @param active whether this controller decides
+ * @param quorum the state of the Raft core
+ * @param image the committed metadata, applied up to {@link MetadataImage#index}
+ * @param active whether this controller is the active controller
  */
 public record ControllerStatus(QuorumReport quorum, MetadataImage image, boolean active) {
-  /** Where the leader of the term answers, when it is known. */
+  /** Returns the address of the current leader, if it is known. */
   public Optional<LeaderAddress> leaderAddress() {
     ReplicaKey leader = quorum.leader();
     return leader == null
@@ -23,7 +23,7 @@ public record ControllerStatus(QuorumReport quorum, MetadataImage image, boolean
             .map(voter -> new LeaderAddress(leader.nodeId(), quorum.term(), voter.host(), voter.port()));
   }
 
-  /** Index of the last entry applied. */
+  /** Returns the index of the last applied entry. */
   public long appliedIndex() {
     return image.index();
   }

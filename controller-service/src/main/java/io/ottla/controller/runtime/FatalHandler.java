@@ -1,11 +1,13 @@
 package io.ottla.controller.runtime;
 
 /**
- * Ends the node: storage failed or an invariant is broken, so nothing it would still say can be trusted. Called at most
- * once.
+ * Stops the node after a storage failure or a violated invariant, because the node's responses can no longer be
+ * trusted. It is called at most once.
  */
 @FunctionalInterface
 public interface FatalHandler {
-  /** @param thread name of the thread that found it */
+  /**
+   * @param thread the name of the thread that detected the failure
+   */
   void fatal(String thread, Throwable cause);
 }

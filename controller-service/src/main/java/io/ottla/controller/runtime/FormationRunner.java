@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps trying until this controller belongs to a cluster. What touches the disk runs on a platform thread of its own,
- * since HTTP threads are virtual and may be interrupted. The first failure of that thread or of {@link #run} is the
- * last thing that either does.
+ * Repeats cluster bootstrap rounds until this controller belongs to a cluster. Peers' requests that write to disk run
+ * on a dedicated platform thread, because HTTP threads are virtual and may be interrupted. The first failure on that
+ * thread or in {@link #run} stops both.
  */
 public final class FormationRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FormationRunner.class);
@@ -40,9 +40,10 @@ public final class FormationRunner implements AutoCloseable {
   private final AtomicBoolean failed = new AtomicBoolean();
 
   /**
-   * Makes a runner; {@link #run} does the work.
+   * Creates a runner; {@link #run} performs the bootstrap.
    *
-   * @param fatal told at most once, before any answer leaves, that an agreement or decision could not be made durable
+   * @param fatal called at most once, before any response is sent, if an accepted or committed proposal could not be
+   *     persisted
    */
   public FormationRunner(Formation formation, FormationPeers peers, FatalHandler fatal) {
     this.formation = formation;
@@ -51,15 +52,16 @@ public final class FormationRunner implements AutoCloseable {
   }
 
   /**
-   * Blocks until this controller belongs to a cluster; empty when it was closed before, or the fatal handler has been
-   * told of a failure. Tells every change of what it waits for.
+   * Blocks until this controller belongs to a cluster, and reports to {@code progress} whenever the reason for waiting
+   * changes. Returns empty if the runner was closed first, or if a failure was reported to the fatal handler.
    *
-   * @throws RuntimeException when something fails here first, which the fatal handler is not told; the node has to end
+   * @throws RuntimeException if the first failure occurs in this method; the fatal handler is not called, and the
+   *     caller must stop the node
    */
   public Optional<RaftIdentity> run(Consumer<NodeState> progress) {
     try {
       return untilFormed(progress);
-    } catch (Throwable e) { // the disk's thread may have failed first: the failure is told once
+    } catch (Throwable e) { // the disk thread may have failed first, and only one failure is reported
       if (failed.compareAndSet(false, true)) {
         throw e;
       }
@@ -104,25 +106,25 @@ public final class FormationRunner implements AutoCloseable {
     }
   }
 
-  /** What this controller tells others. */
+  /** Returns the identity and bootstrap stage that this controller reports to its peers. */
   public PeerIdentity identity() {
     return formation.identity();
   }
 
   /**
-   * A proposal arrives; blocks until the answer is durable. Empty when closed.
+   * Handles a bootstrap proposal, blocking until an acceptance is durable. Returns empty if the runner is closed.
    *
-   * @throws IllegalStateException when it cannot be made durable, or something failed earlier: nothing is agreed to any
-   *     more
+   * @throws IllegalStateException if the acceptance cannot be persisted, or after an earlier failure; no further
+   *     proposal is accepted
    */
   public Optional<PrepareAnswer> onPrepare(Proposal proposal) throws InterruptedException {
     return onDisk(() -> formation.onPrepare(proposal));
   }
 
   /**
-   * A decision arrives; blocks until it is durable. Empty when closed.
+   * Handles the commit of a bootstrap proposal, blocking until it is durable. Returns empty if the runner is closed.
    *
-   * @throws IllegalStateException when it cannot be made durable, or something failed earlier
+   * @throws IllegalStateException if the commit cannot be persisted, or after an earlier failure
    */
   public Optional<Boolean> onCommit(Proposal proposal) throws InterruptedException {
     return onDisk(() -> formation.onCommit(proposal));
@@ -134,15 +136,18 @@ public final class FormationRunner implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       return Optional.empty();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("formation cannot write its directory", e.getCause());
+      throw new IllegalStateException("cluster bootstrap cannot write to the controller's directory", e.getCause());
     }
   }
 
-  /** On the disk's own thread, so that it ends the node even when the caller no longer waits for an answer. */
+  /**
+   * Runs an action and stops the node if it fails. This runs on the disk thread, so that the node stops even if the
+   * caller is no longer waiting for the result.
+   */
   private <T> T orEnd(Callable<T> action) throws Exception {
     try {
       return action.call();
-    } catch (Throwable e) { // whatever it is, this directory can no longer be trusted
+    } catch (Throwable e) { // after any failure, this directory can no longer be trusted
       stopped.countDown();
       if (failed.compareAndSet(false, true)) {
         fatal.fatal(Thread.currentThread().getName(), e);

@@ -11,13 +11,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the process of the leader that this controller follows, and passes on when it is gone: the election then
- * begins at once and not after the election timeout. Follows the quorum by being shown each status.
+ * Detects a crashed leader. It watches the process of the leader that this controller follows and reports when that
+ * process exits, so that the election starts immediately instead of after the election timeout. It learns of leader
+ * changes through {@link #follow}.
  */
 public final class LeaderWatch implements AutoCloseable {
   /**
-   * A leader has just been heard of, so its refusal means something also when there was no time to connect; two
-   * heartbeats, all the same.
+   * How long (two heartbeat intervals) a leader must refuse connections if the watcher has never connected to it. The
+   * leader was heard from recently, so refused connections are significant even without an earlier connection.
    */
   private static final long UNPROVEN_MS = 100;
 
@@ -26,8 +27,8 @@ public final class LeaderWatch implements AutoCloseable {
   private @Nullable ReplicaKey watched;
 
   /**
-   * @param addresses where a voter answers now, should that not be where it answered when it became one
-   * @param gone is told which leader's process is gone; on some other thread
+   * @param addresses resolves a voter's current address, which may differ from its address when it became a voter
+   * @param gone called on another thread with the leader whose process has exited
    */
   public LeaderWatch(ProcessWatcher.Factory watchers, Function<Voter, Endpoint> addresses, Consumer<ReplicaKey> gone) {
     this.addresses = addresses;
@@ -35,8 +36,8 @@ public final class LeaderWatch implements AutoCloseable {
   }
 
   /**
-   * Adjusts the watched processes to a new status; on the Raft thread. Without a leader the last one stays watched: it
-   * may be the next one.
+   * Updates the watched leader from a new controller status. While no leader is known, the previous leader remains
+   * watched, because it may be re-elected. Must be called on the Raft thread.
    */
   public void follow(ControllerStatus status) {
     QuorumReport quorum = status.quorum();

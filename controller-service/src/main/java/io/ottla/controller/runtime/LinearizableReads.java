@@ -8,7 +8,10 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-/** Linearizable reads that wait for proof of leadership, then for the state they must see. Raft thread only. */
+/**
+ * Tracks pending linearizable reads. Each read first waits for leadership to be confirmed, and then for its read index
+ * to be applied. Used only on the Raft thread.
+ */
 final class LinearizableReads {
   private final Map<Long, CompletableFuture<MetadataImage>> unconfirmed = new HashMap<>();
   private final Queue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));
@@ -36,7 +39,7 @@ final class LinearizableReads {
     }
   }
 
-  /** The state has moved on: whatever comes after the point of a read may answer it. */
+  /** Completes, with the given image, every confirmed read whose read index the image has reached. */
   void applied(MetadataImage committed) {
     for (Confirmed first = confirmed.peek(); first != null && first.index() <= committed.index(); first = confirmed
         .peek()) {

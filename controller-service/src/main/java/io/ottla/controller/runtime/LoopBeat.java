@@ -1,9 +1,9 @@
 package io.ottla.controller.runtime;
 
 /**
- * When a thread last ran.
+ * The liveness of one of the controller's threads.
  *
- * @param thread its name
- * @param ageMs milliseconds since it last passed its loop
+ * @param thread the thread's name
+ * @param ageMs milliseconds since the thread last ran an iteration of its loop
  */
 public record LoopBeat(String thread, long ageMs) {}

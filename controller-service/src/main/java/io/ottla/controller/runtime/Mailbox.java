@@ -9,8 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work for the Raft thread. Messages and storage reports go before commands, so that client load cannot starve
- * elections; commands are bounded, so that load is refused before anything is done for it.
+ * The Raft thread's work queue, with two priorities. Raft messages and storage results take priority over commands, so
+ * that client load cannot starve elections. The command queue is bounded, so that excess load is rejected before any
+ * work is done for it.
  */
 final class Mailbox {
   private final int maxCommands;
@@ -24,16 +25,16 @@ final class Mailbox {
     this.maxCommands = maxCommands;
   }
 
-  /** Work for the Raft thread. */
+  /** A task that runs on the Raft thread. */
   interface Work {
     void run(RaftAccess raft);
   }
 
   /**
-   * Work whose caller waits for an answer.
+   * A task whose caller is waiting for a response.
    *
-   * @param work done by the Raft thread, or
-   * @param refused told on some thread that this will never be
+   * @param work the task to run on the Raft thread
+   * @param refused called instead, on any thread, if the task will never run
    */
   record Command(Work work, Runnable refused) {}
 
@@ -47,7 +48,7 @@ final class Mailbox {
     }
   }
 
-  /** False when too many commands wait already, or the Raft thread has ended; then nothing is taken. */
+  /** Enqueues a command. Returns false, without enqueuing it, if the queue is full or the Raft thread has stopped. */
   boolean offer(Command command) {
     lock.lock();
     try {
@@ -62,7 +63,7 @@ final class Mailbox {
     }
   }
 
-  /** To be called when the Raft thread has ended: commands that wait are refused, and no more are taken. */
+  /** Rejects all queued and future commands. Must be called after the Raft thread has stopped. */
   void close() {
     List<Command> left;
     lock.lock();
@@ -76,7 +77,6 @@ final class Mailbox {
     left.forEach(command -> command.refused().run());
   }
 
-  /** Whether nothing waits. */
   boolean isEmpty() {
     lock.lock();
     try {
@@ -86,7 +86,7 @@ final class Mailbox {
     }
   }
 
-  /** The next work, waiting for some up to the given time; null when there is none. */
+  /** Removes and returns the next task, waiting up to the given time for one. Returns null if there is none. */
   @Nullable
   Work poll(long waitMs) {
     lock.lock();

@@ -9,10 +9,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The committed and applied entries, for brokers that follow the metadata log by long poll. Kept in memory from some
- * index on; earlier ones are replaced by a snapshot. Any thread.
+ * An in-memory buffer of committed and applied entries, from which brokers fetch the metadata log by long polling.
+ * Entries before the start index are available only in a snapshot. This class is thread-safe.
  *
- * <p>Invariant: the entries are those from {@code startIndex} on, without gaps.
+ * <p>Invariant: the buffer holds the entries from {@code startIndex} on, without gaps.
  */
 public final class MetadataPublisher {
   private static final int MAX_ENTRIES = 10_000;
@@ -31,30 +31,30 @@ public final class MetadataPublisher {
   public record Entry(long index, long term, byte[] json) {}
 
   /**
-   * Entries from the asked index on, perhaps none.
+   * The result of a read: zero or more entries starting at the requested index.
    *
-   * @param fromIndex the asked index
+   * @param fromIndex the requested index
    * @param endIndex the last committed and applied index
-   * @param logStartIndex the first index that can be asked for
+   * @param logStartIndex the first index that is still available
    */
   public record Page(List<Entry> entries, long fromIndex, long endIndex, long logStartIndex) {
-    /** Whether the entries asked for are gone: a snapshot has taken their place. */
+    /** Returns whether the requested entries have been dropped, so the reader must fetch a snapshot instead. */
     public boolean snapshotRequired() {
       return fromIndex < logStartIndex;
     }
   }
 
   /**
-   * Goes on behind an index, forgetting all entries: a snapshot up to there was loaded or installed. Waiting readers
-   * are answered.
+   * Discards all entries after a snapshot has been loaded or installed, and wakes up waiting readers.
    *
-   * @param index beyond the last entry published; the next one to be published is behind it
+   * @param index the snapshot's last index, which must not precede the last published entry; publishing continues at
+   *     the next index
    */
   void reset(long index) {
     lock.lock();
     try {
       if (index < end()) {
-        throw new IllegalStateException("a snapshot of " + index + " was installed after entry " + end());
+        throw new IllegalStateException("a snapshot at index " + index + " was installed after entry " + end() + " was published");
       }
       entries.clear();
       startIndex = index + 1;
@@ -65,8 +65,8 @@ public final class MetadataPublisher {
   }
 
   /**
-   * Drops all entries before an index, which a snapshot includes; the caller leaves some for brokers that are a little
-   * behind.
+   * Drops all entries before the given index, which a snapshot must cover. The caller chooses an index that leaves some
+   * entries for slightly lagging brokers.
    */
   void dropBefore(long index) {
     lock.lock();
@@ -95,7 +95,7 @@ public final class MetadataPublisher {
     }
   }
 
-  /** The last committed and applied index. */
+  /** Returns the last committed and applied index. */
   public long endIndex() {
     lock.lock();
     try {
@@ -106,11 +106,12 @@ public final class MetadataPublisher {
   }
 
   /**
-   * Reads from an index on, waiting while there is nothing yet.
+   * Reads entries starting at {@code fromIndex}, waiting up to {@code maxWaitMs} if none is available yet.
    *
-   * @param fromIndex at least 1; where the entries are gone, the page is empty and says so at once
-   * @param maxBytes limit on the sum of the entries' sizes; one entry is returned in any case
-   * @throws OttlaException CONTROLLER_NOT_AVAILABLE when there is nothing more and this controller stops
+   * @param fromIndex at least 1; if that entry has been dropped, an empty page that requires a snapshot is returned
+   *     immediately
+   * @param maxBytes the limit on the total size of the entries; the first entry is returned even if it is larger
+   * @throws OttlaException CONTROLLER_NOT_AVAILABLE if there are no more entries and this controller is shutting down
    */
   public Page read(long fromIndex, int maxBytes, long maxWaitMs) throws InterruptedException {
     if (fromIndex < 1) {
@@ -123,8 +124,9 @@ public final class MetadataPublisher {
         nanos = grown.awaitNanos(nanos);
       }
       if (closed && end() < fromIndex) {
-        // An empty page would send the reader here again, and again, while others have what it waits for.
-        throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is stopping; ask another one");
+        // An empty page would make the reader keep polling this controller, although other controllers have the
+        // entries.
+        throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is shutting down; retry at another controller");
       }
       return new Page(fromIndex < startIndex ? List.of() : collect(fromIndex, maxBytes), fromIndex, end(), startIndex);
     } finally {
@@ -150,7 +152,7 @@ public final class MetadataPublisher {
     return startIndex + entries.size() - 1;
   }
 
-  /** Lets all waiting readers return at once. */
+  /** Wakes up all waiting readers, and prevents later reads from waiting. */
   void close() {
     lock.lock();
     try {

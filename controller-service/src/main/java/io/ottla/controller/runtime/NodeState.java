@@ -1,29 +1,29 @@
 package io.ottla.controller.runtime;
 
 /**
- * Where a controller is on its way.
+ * The lifecycle state of a controller.
  *
- * @param stage the step
- * @param detail what it waits for or what is wrong, and what to do; empty when all is well
+ * @param stage the current stage
+ * @param detail the reason for waiting or the problem, with its remedy; empty if there is none
  */
 public record NodeState(Stage stage, String detail) {
-  /** The steps. */
+  /** The lifecycle stages. */
   public enum Stage {
-    /** Opening its directory. */
+    /** The controller is opening its directory. */
     STARTING,
-    /** Waiting for all initial voters to agree. */
+    /** The controller is waiting for all initial voters to agree on the cluster bootstrap. */
     FORMING,
-    /** The others are a cluster to which, by its settings, it does not belong. */
+    /** The peers belong to a cluster that this controller cannot join with its current settings. */
     LEFT_OUT,
-    /** Reading the log. */
+    /** The controller is recovering its log. */
     RECOVERING,
-    /** Part of the quorum. */
+    /** The controller is participating in the quorum. */
     RUNNING,
-    /** Its directory may have forgotten what it once acknowledged: it tells so and does nothing else. */
+    /** The directory may have lost acknowledged data. The controller reports this state and does nothing else. */
     QUARANTINED,
-    /** On its way out. */
+    /** The controller is shutting down. */
     STOPPING,
-    /** Stopped by an error. */
+    /** The controller has stopped because of an error. */
     FAILED
   }
 }

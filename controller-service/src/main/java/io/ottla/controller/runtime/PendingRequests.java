@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Requests of peers that wait for the core's reply, which may come later or never. Raft thread only. */
+/**
+ * Tracks peers' requests that are waiting for the core's reply, which may come later or never. Used only on the Raft
+ * thread.
+ */
 final class PendingRequests {
   private final long timeoutMs;
   private final Map<Key, Exchange> open = new LinkedHashMap<>();
@@ -36,7 +39,7 @@ final class PendingRequests {
     }
   }
 
-  /** Gives up on those the core has forgotten; the peer counts them as lost. */
+  /** Completes timed-out requests without a reply. The peer treats them as lost. */
   void expire(long nowMs) {
     Iterator<Exchange> oldestFirst = open.values().iterator();
     while (oldestFirst.hasNext()) {

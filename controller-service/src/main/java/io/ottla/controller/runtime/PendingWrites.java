@@ -13,8 +13,9 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Callers that wait for their decision to be committed and applied. An appended decision whose leadership ended is
- * INDETERMINATE; one that appended nothing but was made from uncommitted metadata is refused. Raft thread only.
+ * Tracks callers that wait for their decision to be committed and applied. If leadership is lost, a decision whose
+ * records were appended but not committed fails with INDETERMINATE. A decision that appended nothing but was based on
+ * uncommitted metadata fails with NOT_CONTROLLER. Used only on the Raft thread.
  */
 final class PendingWrites {
   private final RuntimeObserver observer;
@@ -42,12 +43,15 @@ final class PendingWrites {
 
   private record AtIndex(long index, Waiting<?> waiting) {}
 
-  /** The decision's records are in the log. */
+  /** Registers a caller whose records have been appended, to be completed when they are committed and applied. */
   <R> void awaitCommit(long proposalId, Decision.Result<R> result, CompletableFuture<R> answer) {
     uncommitted.put(proposalId, new Waiting<>(result, answer, System.nanoTime()));
   }
 
-  /** The decision changes nothing, but was made from an image that may not be committed yet. */
+  /**
+   * Registers a caller whose decision appends nothing but may be based on uncommitted metadata, to be completed when
+   * the given index is applied.
+   */
   <R> void awaitSpeculative(long index, Decision.Result<R> result, CompletableFuture<R> answer) {
     speculative.add(new AtIndex(index, new Waiting<>(result, answer, System.nanoTime())));
   }
@@ -86,7 +90,7 @@ final class PendingWrites {
     }
   }
 
-  /** Leadership is over: what was judged from uncommitted entries is void. */
+  /** Fails the decisions that were based on uncommitted entries, because this controller has lost leadership. */
   void resigned() {
     List<AtIndex> all = new ArrayList<>(speculative);
     speculative.clear();

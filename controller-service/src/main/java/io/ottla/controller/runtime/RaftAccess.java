@@ -8,38 +8,41 @@ import io.ottla.controller.raft.VoterChange;
 import io.ottla.controller.raft.VoterSet;
 import java.util.List;
 
-/** What code on the Raft thread may ask of the core. Valid only during a call on that thread. */
+/**
+ * The operations of the Raft core that are available to code on the Raft thread. An instance is valid only during a
+ * call on that thread.
+ */
 interface RaftAccess {
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   long nowMs();
 
-  /** Proposes one entry and tells at once whether it was appended. */
+  /** Proposes one entry and immediately returns whether it was appended. */
   Proposed propose(long term, byte[] payload);
 
-  /** Proposes a change of the voters and tells at once whether it was appended. */
+  /** Proposes a voter change and immediately returns whether it was appended. */
   Proposed changeVoters(VoterChange change);
 
-  /** Asks for a linearizable read point; a notice with this id answers. */
+  /** Requests the index for a linearizable read. The result arrives as a notice with the given id. */
   void readIndex(long readId);
 
-  /** Tells the core that a snapshot of this node's state is durable. */
+  /** Notifies the core that a snapshot of this node's state is durable. */
   void snapshotWritten(Snapshot snapshot);
 
-  /** The voter set in force at an applied index. */
+  /** Returns the voter set in effect at an applied index. */
   VoterSet votersAt(long index);
 
-  /** Committed entries; see the core's method of that name. */
+  /** Returns committed entries; see {@code RaftCore.readCommitted}. */
   List<LogEntry> readCommitted(long fromIndex, int maxEntries, int maxBytes);
 
-  /** What the core knows now. */
+  /** Returns the core's current state. */
   QuorumReport report();
 
-  /** What became of a proposal so far. */
+  /** The immediate outcome of a proposal. */
   sealed interface Proposed {
-    /** It is in the log. */
+    /** The proposal was appended to the log. */
     record Appended(long proposalId, long index) implements Proposed {}
 
-    /** It certainly is not. */
+    /** The proposal was rejected, and nothing was appended. */
     record Refused(RaftNotice.Refusal reason) implements Proposed {}
   }
 }

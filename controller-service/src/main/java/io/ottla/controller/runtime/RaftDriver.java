@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the core its inputs and carries out what it asks for, in the order of {@link DurabilityOrder}. The Raft thread
- * blocks only while term and vote are forced; the log is written on the storage thread, so heartbeats go on during a
- * slow force.
+ * The event loop of the Raft core: feeds the core its inputs and executes its outputs in the order that
+ * {@link DurabilityOrder} defines. The Raft thread blocks on I/O only to flush the term and vote. The storage thread
+ * writes the log, so heartbeats continue during a slow flush.
  */
 public final class RaftDriver implements AutoCloseable {
   private static final int MAX_COMMANDS = 4_096;
@@ -63,9 +63,9 @@ public final class RaftDriver implements AutoCloseable {
   private long proposalIds;
 
   /**
-   * @param requestTimeoutMs how long a peer's request may wait for the core's answer
-   * @param housekeeping run on the storage thread about once a second
-   * @param fatal ends the node
+   * @param requestTimeoutMs how long a peer's request may wait for the core's reply
+   * @param housekeeping a task that the storage thread runs about once a second
+   * @param fatal the handler that stops the node
    */
   RaftDriver(RaftCore core, long requestTimeoutMs, RaftLog log, SnapshotStore snapshots,
       Runnable housekeeping, QuorumStateStore hardStates, RaftTransport transport, RaftListener listener,
@@ -96,11 +96,12 @@ public final class RaftDriver implements AutoCloseable {
   void begin() {
     transport.peers(core.voters().voters());
     observer.peers(core.voters(), List.of());
-    nextTickMs = clock.millis(); // from the first tick on it is known how this controller stands
+    nextTickMs = clock.millis(); // tick immediately, because the first tick publishes this controller's status
   }
 
   /**
-   * A peer's request. Completes with the answer, or empty when there is none: the message counts as lost. Any thread.
+   * Handles a peer's request. The future completes with the reply, or empty if there is none, in which case the message
+   * counts as lost. Thread-safe.
    */
   public CompletableFuture<Optional<RaftMessage.Reply>> receive(RaftMessage.Request request) {
     CompletableFuture<Optional<RaftMessage.Reply>> answer = new CompletableFuture<>();
@@ -111,7 +112,7 @@ public final class RaftDriver implements AutoCloseable {
     long arrivedMs = clock.millis();
     mailbox.post(_ -> {
       if (clock.millis() - arrivedMs > requestTimeoutMs) {
-        // Its sender has given it up and perhaps sent it again: a controller that is behind must not spend time on it.
+        // The sender has timed out and may have retried. An overloaded controller must not spend time on the request.
         answer.complete(Optional.empty());
         return;
       }
@@ -121,25 +122,25 @@ public final class RaftDriver implements AutoCloseable {
     return answer;
   }
 
-  /** Something happened that the core must know of. Any thread. */
+  /** Enqueues an input for the core. Thread-safe. */
   void post(RaftInput input) {
     mailbox.post(_ -> step(input));
   }
 
-  /** Work that must not be refused for load, on the core's thread. Any thread. */
+  /** Enqueues a task for the Raft thread that is never rejected because of load. Thread-safe. */
   void post(Mailbox.Work work) {
     mailbox.post(work);
   }
 
   /**
-   * Work beside the core, on its thread, or its refusal; false, and neither, when too much waits already or this node
-   * ends. Any thread.
+   * Enqueues a command, which later either runs on the Raft thread or has its rejection callback called. Returns false,
+   * and does neither, if the queue is full or the node is stopping. Thread-safe.
    */
   boolean submit(Mailbox.Command command) {
     return !stopping && !failed.get() && mailbox.offer(command);
   }
 
-  /** When both threads last ran. Any thread. */
+  /** Returns the time since the Raft thread and the storage thread last ran their loops. Thread-safe. */
   public List<LoopBeat> beats() {
     long now = clock.millis();
     return List.of(new LoopBeat(raftThread.getName(), now - lastBeatMs),
@@ -153,17 +154,17 @@ public final class RaftDriver implements AutoCloseable {
         moreWork = runOnce(moreWork ? 0 : Long.MAX_VALUE);
       }
       resign();
-    } catch (Throwable e) { // an invariant is broken or term and vote could not be stored: the node ends here
+    } catch (Throwable e) { // an invariant is violated or the term and vote could not be stored, so stop the node
       fail(raftThread.getName(), e);
     }
   }
 
   /**
-   * One round of the Raft thread: the next work, the tick if it is due, and a bounded part of what the listener has to
-   * do. Simulations call it instead of starting the thread.
+   * Runs one iteration of the event loop: the next queued task, the tick if it is due, and a bounded amount of the
+   * listener's work. Simulations call this method instead of starting the thread.
    *
-   * @param maxWaitMs how long to wait for work at most; never beyond the next tick
-   * @return whether the listener has more to do
+   * @param maxWaitMs the maximum time to wait for a task; the wait never extends beyond the next tick
+   * @return whether the listener has more work
    */
   boolean runOnce(long maxWaitMs) {
     Mailbox.Work work = mailbox.poll(Math.clamp(nextTickMs - clock.millis(), 0, maxWaitMs));
@@ -181,12 +182,11 @@ public final class RaftDriver implements AutoCloseable {
     return listener.onIdle(access);
   }
 
-  /** Whether work waits. Any thread. */
+  /** Returns whether a task is queued. Thread-safe. */
   boolean hasWork() {
     return !mailbox.isEmpty();
   }
 
-  /** The storage thread's loop. */
   StorageLoop storage() {
     return storage;
   }
@@ -224,7 +224,10 @@ public final class RaftDriver implements AutoCloseable {
     return output;
   }
 
-  /** Addresses must be known before the next message leaves; the listener hears of everything after the step. */
+  /**
+   * Queues a notice, which the listener receives after the step. Peer changes are passed to the transport immediately,
+   * because it needs the addresses before the next message is sent.
+   */
   private void notice(RaftNotice notice) {
     if (notice instanceof RaftNotice.PeersChanged(var voters, var observers)) {
       List<Voter> peers = new ArrayList<>(voters.voters());
@@ -240,7 +243,10 @@ public final class RaftDriver implements AutoCloseable {
     notices.addLast(notice);
   }
 
-  /** Reactions come after the step: a reaction may itself make a step. */
+  /**
+   * Delivers the queued notices to the listener. This happens after the step, because the listener may start another
+   * step.
+   */
   private void deliverNotices() {
     RaftNotice notice = notices.pollFirst();
     while (notice != null) {
@@ -263,12 +269,12 @@ public final class RaftDriver implements AutoCloseable {
     }
   }
 
-  /** Whether this node is about to end, and answers nothing any more. */
+  /** Returns whether this node is shutting down and no longer responds to requests. */
   boolean isStopping() {
     return stopping;
   }
 
-  /** What this node knows of the leader, as far as its own shutdown is concerned. */
+  /** This node's view of the leadership, which a graceful shutdown uses to track the leadership transfer. */
   private enum LeadershipState {
     LEADING,
     NO_LEADER,
@@ -277,11 +283,11 @@ public final class RaftDriver implements AutoCloseable {
   }
 
   /**
-   * Transfers leadership to another voter, so that the others need not wait for an election timeout when this node
-   * ends. Until the new leader commits, it may need this node's vote and log. Any thread.
+   * Transfers leadership before a shutdown, so that the other voters need not wait for an election timeout. The new
+   * leader may need this node's vote and log until it commits an entry. Thread-safe.
    *
-   * @return done when another voter leads and commits, and at once when this node does not lead or no other voter
-   *     answers
+   * @return a future that completes when another voter is the leader and has committed an entry, or immediately if this
+   *     node is not the leader or no other voter is responsive
    */
   CompletableFuture<Void> transferLeadership() {
     if (stopping || failed.get() || leadershipState != LeadershipState.LEADING) {
@@ -295,13 +301,13 @@ public final class RaftDriver implements AutoCloseable {
     return transferred;
   }
 
-  /** Begins a transfer, or another one after the last has failed. */
+  /** Starts a leadership transfer, or a new one if the previous transfer has failed. */
   private void startTransfer() {
     if (leadershipState == LeadershipState.LEADING && !core.report(clock.millis()).transferring()) {
       step(new RaftInput.TransferLeadership(null));
       QuorumReport report = core.report(clock.millis());
       if (report.active() && !report.transferring()) {
-        transferred.complete(null); // no other voter answers
+        transferred.complete(null); // no other voter is responsive
       }
     }
   }
@@ -313,7 +319,7 @@ public final class RaftDriver implements AutoCloseable {
     }
   }
 
-  /** Steps down, writes what waits, and ends both threads. */
+  /** Steps down, finishes the pending writes, and stops the Raft and storage threads. */
   @Override
   public void close() {
     stopping = true;
@@ -370,7 +376,7 @@ public final class RaftDriver implements AutoCloseable {
     private Proposed outcome(long id) {
       Proposed outcome = takeOutcome(id);
       if (outcome == null) {
-        throw new IllegalStateException("the core neither appended nor refused proposal " + id);
+        throw new IllegalStateException("the core neither appended nor rejected proposal " + id);
       }
       return outcome;
     }
@@ -423,15 +429,15 @@ public final class RaftDriver implements AutoCloseable {
     }
   }
 
-  /** The part of a controller that lives on the Raft thread beside the core. */
+  /** The callbacks through which the rest of the controller runs on the Raft thread. */
   interface RaftListener {
-    /** Something happened; called after the effects of the step are carried out, in order. */
+    /** Handles a notice from the core. Notices are delivered in order, after the step's effects have been executed. */
     void onNotice(RaftAccess raft, RaftNotice notice);
 
-    /** Time has passed. */
+    /** Called after every tick of the core. */
     void onTick(RaftAccess raft);
 
-    /** Does a bounded part of the work that waits. True when there is more. */
+    /** Does a bounded amount of pending work. Returns true if more work remains. */
     boolean onIdle(RaftAccess raft);
   }
 }

@@ -5,28 +5,28 @@ import io.ottla.controller.raft.Voter;
 import java.util.List;
 
 /**
- * Carries requests to peers. A request is delivered at most a few times, late, out of order or not at all; it is never
- * repeated by the transport. Any thread.
+ * Sends Raft requests to peers. A request may be lost, delayed, reordered or delivered a few times, but the transport
+ * itself never retries it. Implementations are thread-safe.
  */
 public interface RaftTransport extends AutoCloseable {
   /**
-   * Sends without waiting. The answer, or its certain absence, is handed to the handler on some other thread, at most
-   * once.
+   * Sends a request without blocking. The handler is called at most once, on another thread, when the reply arrives or
+   * when it is certain that none will.
    */
   void send(RaftMessage.Request request, AnswerHandler answer);
 
-  /** The peers that requests may go to from now on; connections to others are closed. Does not wait. */
+  /** Sets the peers that requests may be sent to, and closes the connections to all others. Does not block. */
   void peers(List<Voter> peers);
 
   @Override
   void close();
 
-  /** What became of a request. */
+  /** The callback for the outcome of a request. */
   interface AnswerHandler {
-    /** The peer answered. */
+    /** Called when the peer's reply arrives. */
     void onReply(RaftMessage.Reply reply);
 
-    /** There is no answer and there will be none. */
+    /** Called when it is certain that no reply will arrive. */
     void onLost();
   }
 }

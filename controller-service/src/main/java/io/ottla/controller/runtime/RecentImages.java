@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
- * The newest committed images by index: two controllers are compared at an index that both have. Written by one thread,
- * read by any.
+ * A ring buffer of the most recent committed images, by index, so that two controllers can be compared at an index that
+ * both still have. One thread writes, and any thread may read.
  */
 public final class RecentImages {
   private static final int KEPT = 1_024;
@@ -17,7 +17,7 @@ public final class RecentImages {
     ring.set((int) (image.index() % KEPT), image);
   }
 
-  /** The image at an index, if it is still kept. */
+  /** Returns the image at the given index, if it is still in the buffer. */
   public Optional<MetadataImage> at(long index) {
     MetadataImage image = index < 0 ? null : ring.get((int) (index % KEPT));
     return image != null && image.index() == index ? Optional.of(image) : Optional.empty();

@@ -5,35 +5,37 @@ import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
 import java.util.List;
 
-/** Receives what metrics count. Called on the runtime's threads; must be quick and must not throw. */
+/**
+ * Receives runtime events for metrics. The methods run on the controller's threads, so they must return quickly and
+ * must not throw.
+ */
 public interface RuntimeObserver {
   RuntimeObserver NONE = new RuntimeObserver() {};
 
-  /** The log was forced. */
+  /** Called after the log was flushed, with the duration of the flush. */
   default void forced(long nanos) {
   }
 
-  /** The voter's role changed. */
   default void roleChanged(Role from, Role to) {
   }
 
-  /** The voters and observers from now on. */
+  /** Called with the new voters and observers whenever they change. */
   default void peers(VoterSet voters, List<Voter> observers) {
   }
 
-  /** A snapshot was written, in so many milliseconds. */
+  /** Called after a snapshot was written, with the duration of the write. */
   default void snapshotWritten(long millis) {
   }
 
-  /** A committed entry elected a leader that may lack committed records. */
+  /** Called when a committed entry elects a partition leader that may lack committed records. */
   default void uncleanElection() {
   }
 
-  /** A command had its turn on the Raft thread. */
+  /** Called after a command ran on the Raft thread, with its queue time and its execution time. */
   default void executed(long waitedNanos, long tookNanos) {
   }
 
-  /** A decision was proposed, committed and applied. */
+  /** Called after a proposed decision was committed and applied, with the time since the proposal. */
   default void committed(long nanos) {
   }
 }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshot thread: writes immutable images, and loads what other nodes sent, so that neither Raft nor the log waits
- * for it. Never interrupted; its first failure is the last thing it does.
+ * The loop of the snapshot thread, which writes snapshots from immutable images and loads received snapshots, so that
+ * this I/O blocks neither the Raft thread nor log writes. The thread is never interrupted, and it exits on its first
+ * failure.
  */
 final class SnapshotLoop implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoop.class);
@@ -43,7 +44,7 @@ final class SnapshotLoop implements Runnable {
     void run() throws IOException;
   }
 
-  /** Writes an image; the callback runs on this thread once it is durable. */
+  /** Enqueues the writing of a snapshot. The callback runs on the snapshot thread once the snapshot is durable. */
   void write(MetadataImage image, VoterSet voters, Consumer<WrittenSnapshot> written) {
     waiting.add(() -> {
       long startMs = clock.millis();
@@ -55,12 +56,15 @@ final class SnapshotLoop implements Runnable {
     });
   }
 
-  /** Loads the state in the newest snapshot there is by then; the callback runs on this thread. */
+  /**
+   * Enqueues the loading of the snapshot that is the newest when the task runs. The callback runs on the snapshot
+   * thread.
+   */
   void load(Consumer<MetadataImage> loaded) {
     waiting.add(() -> loaded.accept(load(store, store.newest().orElseThrow())));
   }
 
-  /** Loads the state in a snapshot, here and now. */
+  /** Loads the image from a snapshot synchronously, on the calling thread. */
   static MetadataImage load(SnapshotStore store, Snapshot snapshot) {
     SnapshotId id = snapshot.id();
     try (InputStream in = store.openState(id)) {
@@ -72,17 +76,17 @@ final class SnapshotLoop implements Runnable {
     }
   }
 
-  /** Ends the thread once it has done what it is doing; what waits is given up. */
+  /** Stops the thread after its current task. Queued tasks are discarded. */
   void stop() {
     stopping = true;
   }
 
-  /** Whether a task waits. Any thread. */
+  /** Returns whether a task is queued. Thread-safe. */
   boolean hasWork() {
     return !waiting.isEmpty();
   }
 
-  /** Runs the task that has waited longest. Simulations call it instead of starting the thread. */
+  /** Runs the oldest queued task. Simulations call this method instead of starting the thread. */
   void runOnce(long maxWaitMs) throws IOException, InterruptedException {
     Task next = waiting.poll(maxWaitMs, TimeUnit.MILLISECONDS);
     lastBeatMs = clock.millis();
@@ -101,7 +105,7 @@ final class SnapshotLoop implements Runnable {
       while (!stopping) {
         runOnce(IDLE_MS);
       }
-    } catch (Throwable e) { // a snapshot that cannot be written or read: this disk is not to be trusted
+    } catch (Throwable e) { // a snapshot could not be written or read, so the disk can no longer be trusted
       fatal.fatal(Thread.currentThread().getName(), e);
     }
   }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The storage thread: takes all tasks that wait, carries them out with one force at the end, and reports the last one.
- * Never interrupted; its first failure is the last thing it does.
+ * The loop of the storage thread, which implements group commit: it executes all queued tasks with one flush at the
+ * end, and then reports the last write as durable. The thread is never interrupted, and it exits on its first failure.
  */
 final class StorageLoop implements Runnable {
   private static final long IDLE_MS = 200;
@@ -34,8 +34,8 @@ final class StorageLoop implements Runnable {
   private long lastHousekeepingMs;
 
   /**
-   * @param housekeeping run on the storage thread about once a second
-   * @param report is handed what has become durable
+   * @param housekeeping a task that the storage thread runs about once a second
+   * @param report receives the results of completed writes, as inputs for the core
    */
   StorageLoop(RaftLog log, SnapshotStore snapshots, Runnable housekeeping, Consumer<RaftInput> report,
       RuntimeObserver observer, MonotonicClock clock, FatalHandler fatal) {
@@ -53,7 +53,7 @@ final class StorageLoop implements Runnable {
     waiting.add(task);
   }
 
-  /** Ends the thread once nothing waits. */
+  /** Stops the thread once its queue is empty. */
   void stop() {
     stopping = true;
   }
@@ -69,17 +69,17 @@ final class StorageLoop implements Runnable {
         runOnce(IDLE_MS);
       }
       housekeeping.run();
-    } catch (Throwable e) { // whatever it is, the log can no longer be trusted
+    } catch (Throwable e) { // after any failure, the log can no longer be trusted
       fatal.fatal(Thread.currentThread().getName(), e);
     }
   }
 
-  /** Whether a task waits. Any thread. */
+  /** Returns whether a task is queued. Thread-safe. */
   boolean hasWork() {
     return !waiting.isEmpty();
   }
 
-  /** Carries out everything that waits, as one group. Simulations call it instead of starting the thread. */
+  /** Executes all queued tasks as one batch. Simulations call this method instead of starting the thread. */
   void runOnce(long maxWaitMs) throws InterruptedException {
     StorageTask first = waiting.poll(maxWaitMs, TimeUnit.MILLISECONDS);
     if (first != null) {

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports unclean elections: each may have lost committed records, so it is logged and counted wherever it comes from.
- * Only while the controller is active, so that it is reported once and not again at a restart. Raft thread.
+ * Logs and counts every unclean leader election, whatever triggered it, because it may have lost committed records.
+ * Only the active controller reports, so that each election is reported once and not again after a restart. Used only
+ * on the Raft thread.
  */
 final class UncleanElectionReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UncleanElectionReporter.class);
@@ -23,7 +24,7 @@ final class UncleanElectionReporter {
     this.observer = observer;
   }
 
-  /** Looks through an entry that has just been committed and applied. */
+  /** Reports the unclean elections in an entry that has just been committed and applied. */
   void committed(long index, List<MetadataRecord> records) {
     if (!control.active()) {
       return;

@@ -5,7 +5,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.controller.raft.RaftNotice;
 import io.ottla.controller.raft.VoterChange;
 
-/** What an operator is told when the voters cannot be changed. */
+/** Converts the reason for a rejected voter change into the error that the operator receives. */
 final class VoterChanges {
   private VoterChanges() {
   }
@@ -17,16 +17,15 @@ final class VoterChanges {
     };
     return switch (reason) {
       case NOT_LEADER, TRANSFERRING -> ControllerLoop.notController();
-      case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are under way; try again");
+      case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are in progress; retry the request");
       case CHANGE_PENDING -> new OttlaException(ErrorCode.BUSY,
-          "another change of the voters is not committed yet; voters change one at a time, try again");
+          "another voter change is not committed yet, and voters change one at a time; retry the request");
       case NOT_CAUGHT_UP -> new OttlaException(ErrorCode.BUSY,
-          who + " is not an observer of this leader that has caught up with the log; start it, wait, try again");
+          who + " is not a caught-up observer of this leader; start the controller, wait until it has replicated the log, and retry");
       case ALREADY_VOTER -> new OttlaException(ErrorCode.INVALID_REQUEST, who + " is a voter already");
-      case NOT_REMOVABLE -> new OttlaException(ErrorCode.INVALID_REQUEST, who + " is no voter, or the only one");
+      case NOT_REMOVABLE -> new OttlaException(ErrorCode.INVALID_REQUEST, who + " is not a voter, or is the only voter");
       case WOULD_LOSE_QUORUM -> new OttlaException(ErrorCode.INVALID_REQUEST,
-          "of the voters there would be, no majority answers now, so nothing could be committed any more; bring voters"
-              + " back, or remove those that do not answer first");
+          "no majority of the new voter set is responding, so the quorum could not commit after this change; restore the unresponsive voters, or remove them first");
       case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the voter set is too large for one entry");
     };
   }

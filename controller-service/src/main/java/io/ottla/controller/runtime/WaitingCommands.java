@@ -6,21 +6,21 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Commands that arrive between two leaders. Nothing of them is appended yet, so they may wait a moment for the new
- * leader: brokers that ask one controller after the other would find it later, and would slow the election down. Few,
- * and not for long. Raft thread only.
+ * A bounded queue of commands that arrive during a leader change and wait briefly for the new leader. Waiting is safe,
+ * because none of their records has been appended. Brokers that instead tried one controller after another would find
+ * the new leader later and slow down the election. Used only on the Raft thread.
  */
 final class WaitingCommands {
-  /** More than brokers send in such a moment; further commands are refused. */
+  /** The queue's capacity, which is more than brokers send during a leader change. Further commands are rejected. */
   private static final int MOST = 1_024;
 
   private final long maxWaitMs;
   private Queue<Command<?>> waiting = new ArrayDeque<>();
 
   /**
-   * A command with the caller that waits for its answer.
+   * A command and the future that its caller is waiting on.
    *
-   * @param deadlineMs until when it may wait for a leader
+   * @param deadlineMs the time until which the command may wait for a leader
    */
   record Command<R>(ControllerLoop.Call<R> call, CompletableFuture<R> answer, long deadlineMs) {
     void refuse() {
@@ -28,7 +28,9 @@ final class WaitingCommands {
     }
   }
 
-  /** @param maxWaitMs how long a command waits at most */
+  /**
+   * @param maxWaitMs the maximum time that a command waits
+   */
   WaitingCommands(long maxWaitMs) {
     this.maxWaitMs = maxWaitMs;
   }
@@ -37,7 +39,7 @@ final class WaitingCommands {
     return new Command<>(call, answer, nowMs + maxWaitMs);
   }
 
-  /** Lets a command wait, or refuses it when it has waited long enough. */
+  /** Queues a command, or rejects it if its deadline has passed or the queue is full. */
   void add(Command<?> command, long nowMs) {
     if (nowMs >= command.deadlineMs() || waiting.size() >= MOST) {
       command.refuse();
@@ -46,7 +48,7 @@ final class WaitingCommands {
     }
   }
 
-  /** All that wait, in the order in which they came; none of them waits here any more. */
+  /** Removes and returns all queued commands in arrival order. */
   List<Command<?>> takeAll() {
     if (waiting.isEmpty()) {
       return List.of();
@@ -56,7 +58,7 @@ final class WaitingCommands {
     return all;
   }
 
-  /** The node ends: refuses all that wait. */
+  /** Rejects all queued commands, because the node is stopping. */
   void abandon() {
     takeAll().forEach(Command::refuse);
   }

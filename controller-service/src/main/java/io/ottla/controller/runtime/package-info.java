@@ -1,6 +1,6 @@
 /**
- * The controllers' threads: one drives the Raft core and the metadata decisions, one writes the log; futures are
- * completed here.
+ * The controller's threads. The Raft thread runs the Raft core and the metadata state machine, and the storage thread
+ * writes the log. This package completes the futures that callers wait on.
  */
 @NullMarked
 package io.ottla.controller.runtime;

@@ -18,9 +18,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A controller's directory: identity, log, snapshots, term and vote, held by one process at a time. Its files are
- * {@value MetaProperties#NAME}, {@value FileQuorumStateStore#NAME}, the log's segments, {@value RecoveryPoint#NAME},
- * and the snapshots.
+ * A controller's metadata directory, which stores its identity, log, snapshots, term and vote. A file lock restricts it
+ * to one process at a time. It contains {@value MetaProperties#NAME}, {@value FileQuorumStateStore#NAME},
+ * {@value RecoveryPoint#NAME}, the log segments and the snapshots.
  */
 public final class ControllerDirectory implements FormationStore, AutoCloseable {
   private static final String LOCK_NAME = ".lock";
@@ -39,13 +39,13 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   }
 
   /**
-   * Opens the directory, making it when needed, and checks that it is this node's.
+   * Opens the directory, creating it if necessary, and verifies that it belongs to this node.
    *
-   * @param configuredClusterId the setting {@code cluster.id}, or null
-   * @param segmentBytes size at which a segment is closed and the next begun
-   * @param faults injected faults of the disk
-   * @throws ConfigException when another process has it, or it belongs to another node or cluster
-   * @throws StorageCorruptionException when its files are damaged or incomplete
+   * @param configuredClusterId the {@code cluster.id} setting, or null
+   * @param segmentBytes the size at which the log rolls to a new segment
+   * @param faults the disk faults to inject
+   * @throws ConfigException if another process has locked the directory, or it belongs to another node or cluster
+   * @throws StorageCorruptionException if the directory's files are corrupt or incomplete
    */
   public static ControllerDirectory open(Path path, int nodeId, @Nullable String configuredClusterId,
       int segmentBytes, NodeFaults faults) {
@@ -56,7 +56,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
       boolean held = false;
       try {
         if (!lock(channel)) {
-          throw new ConfigException("metadata.log.dir=" + path + " is in use by another process; stop that one first");
+          throw new ConfigException("metadata.log.dir=" + path + " is in use by another process; stop that process first");
         }
         ControllerDirectory opened = new ControllerDirectory(FaultyDirectory.over(new NioDirectory(path), faults),
             nodeId,
@@ -96,10 +96,12 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     }
   }
 
-  /** A formatted directory has everything; a part missing means that something was removed. */
+  /**
+   * Verifies that the directory belongs to this node and cluster, and that its identity and vote have not been deleted.
+   */
   void check(@Nullable String configuredClusterId) {
-    // When only the process had ended, names may be read here that a power cut would still take back: a vote must not
-    // be one of them.
+    // After a process crash, directory entries may be visible that a power failure would still lose. Make them durable,
+    // because the node must not rely on a vote that could disappear.
     if (directory.exists(FileQuorumStateStore.NAME)) {
       directory.renew(FileQuorumStateStore.NAME).close();
     } else {
@@ -123,8 +125,8 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   }
 
   /**
-   * An agreement has done its part once the identity is there. Were it left and everything else removed, the directory
-   * id in it would make the empty directory the voter that it had been.
+   * Deletes the accepted bootstrap proposal, which is obsolete once the identity is stored. If it remained and all
+   * other files were deleted, its directory id would let the empty directory pose as the former voter.
    */
   private void removeAgreement() {
     if (directory.exists(MetaProperties.PREPARED_NAME)) {
@@ -139,11 +141,14 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
             "is missing, although the directory is formatted; a voter that forgets its vote can vote twice"));
   }
 
-  /** Formation writes the identity last: whatever was used without one has lost it, and with it the voter it was. */
+  /**
+   * Verifies that a directory without an identity has never been used. Formatting writes the identity last, so a used
+   * directory without one has lost its identity as a voter.
+   */
   private void checkUnformatted() {
     Optional<HardState> state = quorumState().load();
     if (state.isPresent() && state.get().term() > 0) {
-      throw identityMissing("term and vote");
+      throw identityMissing("a term and vote");
     }
     if (!FileRaftLog.isUnwritten(directory)) {
       throw identityMissing("a metadata log");
@@ -152,7 +157,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
       throw identityMissing("a snapshot");
     }
     if (RecoveryPoint.indexIn(directory) > 0) {
-      throw identityMissing("the durable hint of a log");
+      throw identityMissing("the flush checkpoint (durable-hint) of a log");
     }
   }
 
@@ -181,7 +186,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
   @Override
   public void storeFormed(RaftIdentity identity) {
     if (formed().isPresent()) {
-      throw new IllegalStateException(directory.path() + " is formatted already");
+      throw new IllegalStateException(directory.path() + " is already formatted");
     }
     checkUnformatted();
     FileRaftLog.create(directory);
@@ -190,23 +195,23 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     removeAgreement();
   }
 
-  /** Term and vote. */
+  /** Returns the store for the term and vote. */
   public QuorumStateStore quorumState() {
     return new FileQuorumStateStore(directory);
   }
 
   /**
-   * The log of a formatted directory, recovered together with the snapshots the first time either is asked for. The
-   * newest snapshot ends at an entry in {@code [firstIndex() - 1, lastIndex()]} of the log; without a snapshot the log
-   * begins at 1.
+   * Returns the log of a formatted directory. The first call to this method or {@link #snapshots} recovers the log and
+   * the snapshots together. The newest snapshot ends at an index in {@code [firstIndex() - 1, lastIndex()]} of the log.
+   * Without a snapshot, the log starts at 1.
    *
-   * @throws StorageCorruptionException when something this node acknowledged may be missing
+   * @throws StorageCorruptionException if data that this node acknowledged may be missing
    */
   public FileRaftLog openLog() {
     return recovered().log();
   }
 
-  /** The snapshots of a formatted directory, which fit the log; see {@link #openLog}. */
+  /** Returns the snapshots of a formatted directory, which are consistent with the log; see {@link #openLog}. */
   public FileSnapshotStore snapshots() {
     return recovered().snapshots();
   }
@@ -222,7 +227,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     return known;
   }
 
-  /** Closes log and snapshots, if opened, and releases the directory. */
+  /** Closes the log and the snapshots, if they are open, and releases the directory lock. */
   @Override
   public synchronized void close() {
     if (recovered != null) {

@@ -3,30 +3,31 @@ package io.ottla.controller.storage;
 import java.util.List;
 
 /**
- * One directory of files, as far as the controllers' storage needs one; the test double loses what was not forced.
- * Failures throw {@link java.io.UncheckedIOException}. Changes of names are durable after {@link #force} only.
+ * The file system abstraction of the controller's storage, for a single directory. The test implementation loses
+ * unflushed data in a simulated crash. Failures throw {@link java.io.UncheckedIOException}. Creating, renaming and
+ * deleting files is durable only after {@link #force}.
  */
 interface Directory {
   /**
-   * Ends the name of what is being written in place of a file, or to become one; a start removes what is left of it.
+   * The name suffix of a temporary file, which is renamed when it is complete. Startup deletes leftover temporary
+   * files.
    */
   String TEMPORARY = ".tmp";
 
-  /** For messages. */
+  /** Returns the directory's path, for use in messages. */
   String path();
 
-  /** Path of a file in it, for messages. */
+  /** Returns the path of a file in this directory, for use in messages. */
   default String pathOf(String name) {
     return path() + "/" + name;
   }
 
-  /** Names of the files in it, sorted. */
+  /** Returns the sorted names of the files in this directory. */
   List<String> names();
 
-  /** Whether the file exists. */
   boolean exists(String name);
 
-  /** Opens for reading and writing; creates an empty file when there is none. */
+  /** Opens a file for reading and writing, creating an empty file if it does not exist. */
   DiskFile open(String name);
 
   /** Opens an empty file. An existing file of this name is deleted first. */
@@ -37,16 +38,15 @@ interface Directory {
     return open(name);
   }
 
-  /** Renames over whatever has the new name, in one step. */
+  /** Renames a file atomically, replacing any file that has the new name. */
   void rename(String from, String to);
 
-  /** Removes a file. */
   void delete(String name);
 
   /** Makes creations, renames and removals durable. */
   void force();
 
-  /** Replaces a file so that a crash leaves the old content or the new, whole; durable on return. */
+  /** Replaces a file's content atomically and durably. A crash leaves either the old content or the new content. */
   default void replace(String name, byte[] content) {
     String temporary = name + TEMPORARY;
     try (DiskFile file = openEmpty(temporary)) {
@@ -58,9 +58,9 @@ interface Directory {
   }
 
   /**
-   * Puts a copy in a file's place, durable on return, and opens it. Whatever a start builds upon goes this way: after a
-   * force that failed the page cache still shows what never reached the disk, and counts it as clean, so that no later
-   * force writes it.
+   * Durably replaces a file with a copy of itself, and opens the copy. Startup rewrites in this way every file that it
+   * relies on. After a failed flush, the page cache still returns data that never reached the disk and marks it as
+   * clean, so a later flush would not write it.
    */
   default DiskFile renew(String name) {
     String temporary = name + TEMPORARY;
@@ -77,7 +77,7 @@ interface Directory {
     }
   }
 
-  /** The whole content of a file. */
+  /** Returns the whole content of a file. */
   default byte[] read(String name) {
     try (DiskFile file = open(name)) {
       return file.readAll();

@@ -3,7 +3,7 @@ package io.ottla.controller.storage;
 import java.nio.ByteBuffer;
 
 /**
- * An open file. Reading is safe from any thread, the rest is for one thread. Failures throw
+ * An open file with positional I/O. Any thread may read, but only one thread may call the other methods. Failures throw
  * {@link java.io.UncheckedIOException}.
  */
 interface DiskFile extends AutoCloseable {
@@ -12,18 +12,21 @@ interface DiskFile extends AutoCloseable {
   /** Writes all remaining bytes at a position, extending the file as needed. */
   void write(ByteBuffer bytes, long position);
 
-  /** Fills the buffer from a position; fewer bytes only at the end of the file. Returns how many were read. */
+  /**
+   * Fills the buffer from the given position and returns the number of bytes read. It reads fewer bytes only at the end
+   * of the file.
+   */
   int read(ByteBuffer into, long position);
 
   void truncate(long size);
 
-  /** Makes content and size durable. */
+  /** Makes the file's content and size durable (fsync). */
   void force();
 
   @Override
   void close();
 
-  /** Writes everything in the file to an empty one. */
+  /** Copies the whole content of this file to an empty file. */
   default void copyTo(DiskFile empty) {
     ByteBuffer piece = ByteBuffer.allocate((int) Math.min(1 << 20, size()));
     long at = 0;
@@ -35,7 +38,7 @@ interface DiskFile extends AutoCloseable {
     }
   }
 
-  /** Everything in the file. */
+  /** Returns the whole content of the file. */
   default byte[] readAll() {
     ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(size()));
     int count = read(all, 0);

@@ -10,13 +10,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * A directory with injected faults: forces are late or fail, the disk is full, and what was not forced is lost with the
- * process. Names of files change at once. Thread rules of {@link Directory} and {@link DiskFile}.
+ * A fault-injecting {@link Directory} decorator. It can delay or fail flushes, simulate a full disk, and lose unflushed
+ * data when the process exits. Creating, renaming and deleting files takes effect immediately. The threading rules of
+ * {@link Directory} and {@link DiskFile} apply.
  */
 final class FaultyDirectory implements Directory {
   private final Directory disk;
   private final NodeFaults faults;
-  /** Unforced pages by file name, shared by all that have the file open. */
+  /** The unflushed pages of each file by name, shared by all open handles of the file. */
   private final Map<String, UnforcedPages> unforced = new ConcurrentHashMap<>();
 
   private FaultyDirectory(Directory disk, NodeFaults faults) {
@@ -24,7 +25,7 @@ final class FaultyDirectory implements Directory {
     this.faults = faults;
   }
 
-  /** The directory itself, unless faults can be switched on. */
+  /** Wraps the directory if fault injection is enabled, and otherwise returns it unchanged. */
   static Directory over(Directory disk, NodeFaults faults) {
     return faults.isEnabled() ? new FaultyDirectory(disk, faults) : disk;
   }

@@ -13,7 +13,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term and vote in the file {@value #NAME}, replaced as a whole: temporary file, force, rename, force of the directory.
+ * Stores the term and vote in the file {@value #NAME}. Each update replaces the file atomically: it writes and flushes
+ * a temporary file, renames that file, and flushes the directory.
  */
 public final class FileQuorumStateStore implements QuorumStateStore {
   static final String NAME = "quorum-state";
@@ -34,7 +35,7 @@ public final class FileQuorumStateStore implements QuorumStateStore {
     HardState state = values == null ? null : parse(values);
     if (state == null) {
       throw new StorageCorruptionException(directory.pathOf(NAME),
-          "is damaged; a voter that forgets its vote can vote twice");
+          "is corrupt; a voter that forgets its vote can vote twice");
     }
     return Optional.of(state);
   }
@@ -42,7 +43,7 @@ public final class FileQuorumStateStore implements QuorumStateStore {
   @Override
   public void store(HardState state) {
     if (failed) {
-      throw new UncheckedIOException(new IOException("term and vote could not be stored earlier; nothing may follow"));
+      throw new UncheckedIOException(new IOException("an earlier write of the term and vote failed; no further writes are allowed"));
     }
     SequencedMap<String, String> values = new LinkedHashMap<>();
     values.put("version", "1");

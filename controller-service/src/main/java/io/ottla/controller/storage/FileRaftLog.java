@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The metadata log in segment files. Writing belongs to the storage thread; readers never wait for a force. A failed
- * write or force is final: the page cache may have dropped what was to be forced, so trying again would acknowledge
- * what is not there.
+ * The metadata log, stored in segment files. Only the storage thread writes, and readers never wait for a flush. A
+ * failed write or flush is fatal: the page cache may have dropped the unflushed data, so a retry could acknowledge
+ * entries that are not on disk.
  */
 public final class FileRaftLog implements RaftLog, AutoCloseable {
 
@@ -39,14 +39,17 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   }
 
   /**
-   * Prepares an empty log durably in a directory that {@link #isUnwritten}; what an interrupted attempt left is
-   * completed.
+   * Durably creates an empty log in a directory for which {@link #isUnwritten} is true. Also completes an interrupted
+   * earlier attempt.
    */
   static void create(Directory directory) {
     Segment.create(directory, Segment.name(FIRST_INDEX), new SegmentHeader(FIRST_INDEX, 0, 0)).file().close();
   }
 
-  /** Whether no log was ever used here: nothing, or what {@link #create} leaves, interrupted or not. */
+  /**
+   * Returns whether the directory has never held log entries: it has no segments, or only the result of a complete or
+   * interrupted {@link #create}.
+   */
   static boolean isUnwritten(Directory directory) {
     String first = Segment.name(FIRST_INDEX);
     return directory.names().stream().filter(name -> Segment.isName(name) || Segment.isReplacement(name))
@@ -54,10 +57,10 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   }
 
   /**
-   * Opens and recovers a log made by {@link #create}.
+   * Opens and recovers a log created by {@link #create}.
    *
-   * @param isWhole whether there is such a snapshot
-   * @throws StorageCorruptionException when entries that were forced may be missing
+   * @param isWhole tests whether a complete, valid snapshot with the given id exists
+   * @throws StorageCorruptionException if flushed entries may be missing
    */
   static FileRaftLog open(Directory directory, int segmentBytes, Predicate<SnapshotId> isWhole) {
     return open(directory, segmentBytes, CACHE_BYTES, isWhole);
@@ -118,7 +121,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
       Frame frame = Frame.decode(bytes.flip(), 0);
       if (frame == null || frame.entry().index() != located.index()) {
         throw new StorageCorruptionException(directory.pathOf(located.segment().name()),
-            "is damaged: entry " + located.index() + " cannot be read back");
+            "is corrupt: entry " + located.index() + " cannot be read back");
       }
       return frame.entry();
     } finally {
@@ -165,7 +168,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     }
   }
 
-  /** A finished segment is forced before the next exists, so that only the last one can ever be torn. */
+  /** Rolls to a new segment. The old segment is flushed first, so that only the last segment can have a torn tail. */
   private void roll() {
     index.lastSegment().file().force();
     durableIndex = index.lastIndex();
@@ -179,8 +182,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   public void truncateFrom(long fromIndex) {
     long position = index.positionOf(fromIndex);
     begin();
-    // Announced first, and durable before the announcement is taken back: a crash in between leaves a cut to be
-    // finished.
+    // Record the truncation in the recovery point first, and clear that record only after the truncation is durable.
+    // After a crash in between, recovery finishes the truncation.
     recoveryPoint.beginTruncation(fromIndex - 1, index.segmentOf(fromIndex).baseIndex());
     durableIndex = Math.min(durableIndex, fromIndex - 1);
     index.truncateFrom(fromIndex).forEach(this::delete);
@@ -194,13 +197,13 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   @Override
   public void dropPrefix(long lastIndex) {
     if (lastIndex > durableIndex) {
-      throw new IllegalArgumentException("entries up to " + lastIndex + " are not durable, only up to " + durableIndex);
+      throw new IllegalArgumentException("cannot drop entries up to " + lastIndex + ": the durable index is " + durableIndex);
     }
     begin();
-    // Behind a snapshot there has to be this much of a log: a shorter one is not what an interrupted installation
-    // leaves.
+    // Persist the durable index first, so that recovery does not mistake a shorter log for the result of an interrupted
+    // snapshot installation.
     recoveryPoint.advanceDurably(durableIndex, index.lastSegment().baseIndex());
-    // Oldest first, each durably: a crash in between must not leave a gap.
+    // Delete the oldest segment first and make each deletion durable, so that a crash cannot leave a gap.
     index.dropPrefix(lastIndex).forEach(this::delete);
     failed = false;
   }
@@ -214,7 +217,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   @Override
   public void reset(long lastIndex, long lastTerm) {
     if (lastIndex < 1 || lastTerm < 1) {
-      throw new IllegalArgumentException("no snapshot ends at " + lastIndex + ":" + lastTerm);
+      throw new IllegalArgumentException("cannot reset the log to the invalid snapshot id " + lastIndex + ":" + lastTerm);
     }
     begin();
     SegmentHeader header = new SegmentHeader(lastIndex + 1, lastTerm, 0);
@@ -243,10 +246,10 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     failed = false;
   }
 
-  /** Every write counts as failed until it has succeeded. */
+  /** Marks the log as failed until the calling write succeeds. Throws if an earlier write failed. */
   private void begin() {
     if (failed) {
-      throw new UncheckedIOException(new IOException("a write of the metadata log failed earlier; nothing may follow"));
+      throw new UncheckedIOException(new IOException("an earlier write to the metadata log failed; no further writes are allowed"));
     }
     failed = true;
   }

@@ -20,24 +20,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots as files beside the log. A file gets its name only when it is whole and forced, so that whatever has the
- * name is whole or damaged, never unfinished. Files are never held in memory as a whole; those in use are kept open.
+ * Stores snapshots as files in the log's directory. A file is renamed to its final name only after it is complete and
+ * flushed, so a file with that name is either valid or corrupt, but never partially written. Files are never loaded
+ * into memory as a whole, and files in use are kept open.
  */
 public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
-  /** The newest, and the one before, should the newest rot while the log still reaches back to it. */
+  /**
+   * The number of snapshots to keep. The previous snapshot is a fallback if the newest becomes corrupt while the log
+   * still reaches back to the previous one.
+   */
   private static final int KEPT = 2;
 
   private final Directory directory;
   private final String clusterId;
   private final NavigableMap<SnapshotId, Stored> stored = new TreeMap<>(); // guarded by this
-  private @Nullable IncomingSnapshot incoming; // storage thread
+  private @Nullable IncomingSnapshot incoming; // accessed only by the storage thread
   private volatile boolean failed;
 
-  /** A whole snapshot whose file is open. */
+  /** A valid snapshot whose file is open. */
   private record Stored(SnapshotFile content, SharedFile file) {}
 
-  /** A store that knows the newest whole snapshot; what else the directory holds is only there to be pruned. */
+  /** Creates a store that serves the newest valid snapshot. Older snapshot files in the directory are only pruned. */
   FileSnapshotStore(Directory directory, String clusterId, Optional<SnapshotScan.Whole> newest) {
     this.directory = directory;
     this.clusterId = clusterId;
@@ -59,7 +63,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
       }
       ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(maxBytes, size - position));
       if (found.file().read(bytes, position) < bytes.limit()) {
-        throw new StorageCorruptionException(path(id), "became shorter after it had been found whole");
+        throw new StorageCorruptionException(path(id), "was truncated after it was verified");
       }
       return bytes.array();
     } finally {
@@ -109,7 +113,10 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
   }
 
-  /** A failure of the state's writer is not one of the disk: the unfinished file is removed, and the store goes on. */
+  /**
+   * Deletes the partial file of a failed write. The store remains usable if the state writer failed rather than the
+   * disk.
+   */
   private RuntimeException abandoned(String temporary, SnapshotOutput out, DiskFile file, RuntimeException cause) {
     if (out.failed()) {
       failed = true;
@@ -133,7 +140,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     IncomingSnapshot current = incoming;
     if (current == null || !current.id().equals(id) || current.position() != position) {
       throw new IllegalArgumentException("a chunk of snapshot " + id + " at " + position + " does not follow "
-          + (current == null ? "anything" : current.id() + " at " + current.position()));
+          + (current == null ? "any earlier chunk" : current.id() + " at " + current.position()));
     }
     onDisk(() -> current.append(bytes));
   }
@@ -172,8 +179,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
   }
 
   /**
-   * Makes a forced file a snapshot: renamed, and the directory forced. The same snapshot has the same bytes on every
-   * node.
+   * Publishes a flushed temporary file as a snapshot by renaming it and flushing the directory. Replacing an existing
+   * file is safe, because snapshots with the same id have the same bytes on every node.
    */
   private Snapshot publish(String temporary, SnapshotFile content, DiskFile file) {
     SnapshotId id = content.snapshot().id();
@@ -232,7 +239,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
   private void checkUsable() {
     if (failed) {
-      throw new UncheckedIOException(new IOException("a write of a snapshot failed earlier; nothing may follow"));
+      throw new UncheckedIOException(new IOException("an earlier snapshot write failed; no further writes are allowed"));
     }
   }
 
@@ -243,7 +250,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     });
   }
 
-  /** A failure of the disk is the last thing that happens here. */
+  /** Runs a disk operation. An I/O error marks the store as failed, which blocks all further writes. */
   private <T> T fromDisk(Supplier<T> action) {
     try {
       return action.get();
@@ -253,7 +260,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
   }
 
-  /** Closes all files; one that is being read stays open until its reader is done. */
+  /** Closes all files. A file that is being read stays open until its reader has finished. */
   @Override
   public void close() {
     IncomingSnapshot unfinished = incoming;
@@ -267,7 +274,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     }
   }
 
-  /** A snapshot that arrives in chunks, in a temporary file. For the storage thread. */
+  /** A snapshot that is being received in chunks into a temporary file. Used only on the storage thread. */
   static final class IncomingSnapshot {
     private final SnapshotId id;
     private final DiskFile file;
@@ -287,7 +294,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
       return file;
     }
 
-    /** Where the next chunk begins. */
+    /** Returns the position at which the next chunk starts. */
     long position() {
       return position;
     }

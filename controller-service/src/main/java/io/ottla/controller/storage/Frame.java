@@ -7,9 +7,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One entry on disk, big-endian: length i32 (of the whole frame), crc i32 (CRC32C of length and all that follows the
- * crc), index i64, term i64, type i8, prevCrc i32 (crc of the frame before, so that a stale suffix is recognised),
- * durableAtWrite i64 (what the writer knew to be forced), payload.
+ * The on-disk form of one log entry. The fields are, in big-endian order: length i32 (of the whole frame), crc i32
+ * (CRC32C of the length and of everything after the crc), index i64, term i64, type i8, prevCrc i32 (the previous
+ * frame's crc, which exposes stale frames at the end of the log), durableAtWrite i64 (the last flushed index when the
+ * frame was written), and the payload.
  */
 record Frame(LogEntry entry, int crc, int prevCrc, long durableAtWrite) {
   static final int HEADER_BYTES = 4 + 4 + 8 + 8 + 1 + 4 + 8;
@@ -19,7 +20,9 @@ record Frame(LogEntry entry, int crc, int prevCrc, long durableAtWrite) {
     return HEADER_BYTES + entry.payload().length;
   }
 
-  /** Encodes at the buffer's position and returns the frame's crc, which the next frame repeats. */
+  /**
+   * Encodes an entry at the buffer's position and returns the frame's crc, which the next frame stores as its prevCrc.
+   */
   static int encode(LogEntry entry, int prevCrc, long durableAtWrite, ByteBuffer into) {
     int start = into.position();
     int length = HEADER_BYTES + entry.payload().length;
@@ -30,7 +33,7 @@ record Frame(LogEntry entry, int crc, int prevCrc, long durableAtWrite) {
     return crc;
   }
 
-  /** The frame at a position, or null when no whole, undamaged frame begins there. */
+  /** Decodes the frame at the given position, or returns null if no complete, valid frame starts there. */
   static @Nullable Frame decode(ByteBuffer bytes, int start) {
     if (bytes.limit() - start < HEADER_BYTES) {
       return null;

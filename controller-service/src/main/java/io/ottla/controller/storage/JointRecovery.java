@@ -7,9 +7,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the snapshots and the log of a formatted directory together, and term and vote beside them, so that they fit:
- * the newest snapshot ends at an entry that the log holds or that comes right before it. What an interrupted
- * installation leaves is finished; what nothing but damage leaves is refused, and stays as it was found.
+ * Recovers the snapshots and the log of a formatted directory together, and checks that they are consistent with each
+ * other and with the stored term. The newest snapshot must end at an entry in the log or immediately before the log.
+ * Recovery finishes an interrupted snapshot installation. If only corruption can explain the state, recovery fails and
+ * leaves the files as it found them.
  */
 final class JointRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(JointRecovery.class);
@@ -24,7 +25,7 @@ final class JointRecovery {
     this.log = log;
   }
 
-  /** Log and snapshots that fit. */
+  /** A recovered log and snapshot store that are consistent with each other. */
   record Recovered(FileRaftLog log, FileSnapshotStore snapshots) implements AutoCloseable {
     @Override
     public void close() {
@@ -34,10 +35,10 @@ final class JointRecovery {
   }
 
   /**
-   * Opens both.
+   * Opens and recovers the log and the snapshots.
    *
-   * @param hardState term and vote as stored
-   * @throws StorageCorruptionException when something that was acknowledged may be missing
+   * @param hardState the stored term and vote
+   * @throws StorageCorruptionException if acknowledged data may be missing
    */
   static Recovered open(Directory directory, int segmentBytes, String clusterId, HardState hardState) {
     directory.names().stream().filter(name -> name.endsWith(Directory.TEMPORARY)).forEach(directory::delete);
@@ -64,10 +65,10 @@ final class JointRecovery {
     if (newest == null || holds(newest)) {
       scan.setDamagedAside();
     } else if (!scan.damaged().isEmpty()) {
-      throw damaged(scan.damaged().getFirst(), "and the log contradicts the snapshot before it, " + newest);
+      throw damaged(scan.damaged().getFirst(), "and the log conflicts with the previous snapshot, " + newest);
     } else {
-      // The log ends before the snapshot, or went another way: only the installation of a snapshot that another node
-      // sent leaves that.
+      // The log ends before the snapshot or diverges from it. Only an interrupted installation of a snapshot from
+      // another node leaves this state.
       LOG.info("event=interrupted_snapshot_installation_finished snapshot={} log_first_index={} log_last_index={}",
           newest, log.firstIndex(), log.lastIndex());
       log.reset(newest.lastIndex(), newest.lastTerm());
@@ -75,8 +76,8 @@ final class JointRecovery {
   }
 
   /**
-   * A damaged snapshot is not missed while the log holds its last entry, and all from an older snapshot or the
-   * beginning on.
+   * Verifies that the log contains the last entry of every corrupt snapshot. A corrupt snapshot is dispensable if the
+   * log also reaches back to an older snapshot or to index 1.
    */
   private void checkNothingLostWithDamaged() {
     for (SnapshotScan.Damaged one : scan.damaged()) {
@@ -97,12 +98,15 @@ final class JointRecovery {
           : damaged(scan.damaged().getFirst(), "and " + missing);
     }
     if (newest != null && first - 1 == covered && !holds(newest)) {
-      throw new StorageCorruptionException(directory.pathOf(Segment.name(first)), "continues an entry of term "
-          + log.termAt(covered) + ", and the snapshot before it ends with term " + newest.lastTerm());
+      throw new StorageCorruptionException(directory.pathOf(Segment.name(first)), "follows an entry of term "
+          + log.termAt(covered) + ", but the preceding snapshot ends with term " + newest.lastTerm());
     }
   }
 
-  /** A term is durable before anything of it is written. */
+  /**
+   * Verifies that the stored term is not older than the log or the snapshot. A term is always persisted before any
+   * entry of that term is written.
+   */
   private void checkTerm(@Nullable SnapshotId newest, HardState hardState) {
     long term = Math.max(log.termAt(log.lastIndex()), newest == null ? 0 : newest.lastTerm());
     if (hardState.term() < term) {

@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments, where each entry is in them, and its term, in memory; and the newest entries themselves, up to a limit
- * in bytes. Every method is synchronized and short: no I/O happens under this lock, and readers see every change of the
- * log at once or not at all.
+ * The in-memory index of the metadata log. It holds the list of segments, each entry's position and term, and a
+ * size-limited cache of the newest entries. Every method is synchronized, short and free of I/O, so readers see each
+ * change to the log atomically.
  */
 final class LogIndex {
   private final long cacheBytes;
@@ -30,7 +30,7 @@ final class LogIndex {
     this.cacheBytes = cacheBytes;
   }
 
-  /** Begins anew with one segment without entries; returns the segments there were. */
+  /** Resets the index to a single empty segment and returns the previous segments. */
   synchronized List<Segment> start(Segment first, SegmentHeader header) {
     List<Segment> removed = List.copyOf(segments);
     segments.clear();
@@ -53,17 +53,17 @@ final class LogIndex {
     return segments.getLast();
   }
 
-  /** The same content in another file. */
+  /** Replaces the last segment with a copy that has the same content. */
   synchronized void replaceLastSegment(Segment copy) {
     segments.set(segments.size() - 1, copy);
   }
 
-  /** Oldest first. */
+  /** Returns the segments, oldest first. */
   synchronized List<Segment> segments() {
     return List.copyOf(segments);
   }
 
-  /** What the header of a segment says that follows the last entry. */
+  /** Returns the header for a new segment that starts after the last entry. */
   synchronized SegmentHeader nextHeader() {
     long last = lastIndex();
     return new SegmentHeader(last + 1, termAt(last), crcAt(last));
@@ -107,7 +107,10 @@ final class LogIndex {
     }
   }
 
-  /** Forgets an entry and all after it; returns the segments that begin after it, newest first. */
+  /**
+   * Removes the given entry and all later entries. Returns the removed segments, which start after that entry, newest
+   * first.
+   */
   synchronized List<Segment> truncateFrom(long index) {
     int slot = slot(index);
     uncache(slot, count);
@@ -120,7 +123,10 @@ final class LogIndex {
     return removed;
   }
 
-  /** Forgets whole segments without entries after this one, but never the last segment; returns them, oldest first. */
+  /**
+   * Removes the segments that have no entries after the given index, except the last segment. Returns the removed
+   * segments, oldest first.
+   */
   synchronized List<Segment> dropPrefix(long lastDropped) {
     List<Segment> removed = new ArrayList<>();
     while (segments.size() > 1 && segments.get(1).baseIndex() <= lastDropped + 1) {
@@ -158,12 +164,15 @@ final class LogIndex {
     }
   }
 
-  /** The segment that holds an entry, or will. */
+  /** Returns the segment that contains the given index, or will contain it once it is appended. */
   synchronized Segment segmentOf(long index) {
     return segments.get(slotOfSegment(index));
   }
 
-  /** Entries from an index on: in memory, or where they are on disk. */
+  /**
+   * Returns the locations of the entries starting at {@code fromIndex}, within both limits, including any cached
+   * entries.
+   */
   synchronized List<Located> locate(long fromIndex, int maxEntries, int maxBytes) {
     if (fromIndex < firstIndex || fromIndex > lastIndex() + 1) {
       throw new IndexOutOfBoundsException("index " + fromIndex + " outside " + firstIndex + ".." + lastIndex());
@@ -209,12 +218,12 @@ final class LogIndex {
   }
 
   /**
-   * Where an entry is.
+   * The location of an entry.
    *
-   * @param segment where its frame is
-   * @param position of its frame in the segment's file
-   * @param size of its frame
-   * @param entry the entry, when it is still in memory
+   * @param segment the segment that contains the entry's frame
+   * @param position the frame's position in the segment file
+   * @param size the frame's size
+   * @param entry the entry if it is still cached, otherwise null
    */
   record Located(long index, Segment segment, long position, int size, @Nullable LogEntry entry) {}
 }

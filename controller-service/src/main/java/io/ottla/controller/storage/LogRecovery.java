@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the log at start. An invalid frame in the last segment is a torn tail and cut off, unless something proves that
- * it had been forced; anything else that is not right means that acknowledged entries may be gone, and the log does not
- * open.
+ * Performs crash recovery of the metadata log at startup. An invalid frame in the last segment is treated as a torn
+ * tail and truncated, unless there is evidence that the frame had been flushed. Any other inconsistency means that
+ * acknowledged entries may be lost, so the log fails to open.
  */
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
@@ -21,7 +21,9 @@ final class LogRecovery {
   private final LogIndex index;
   private final Predicate<SnapshotId> isWhole;
 
-  /** @param isWhole whether there is such a snapshot */
+  /**
+   * @param isWhole tests whether a complete, valid snapshot with the given id exists
+   */
   LogRecovery(Directory directory, RecoveryPoint recoveryPoint, LogIndex index, Predicate<SnapshotId> isWhole) {
     this.directory = directory;
     this.recoveryPoint = recoveryPoint;
@@ -29,7 +31,10 @@ final class LogRecovery {
     this.isWhole = isWhole;
   }
 
-  /** Fills the index, segments included; everything left is durable. */
+  /**
+   * Recovers the log and populates the index with its segments and entries. All remaining entries are durable on
+   * return.
+   */
   void recover() {
     directory.names().stream().filter(Segment::isReplacement).forEach(this::finishReset);
     removeSegmentsBehindCut();
@@ -46,13 +51,16 @@ final class LogRecovery {
     }
     if (recoveryPoint.index() > index.lastIndex()) {
       throw new StorageCorruptionException(directory.pathOf(names.getLast()), "ends the log at entry "
-          + index.lastIndex() + ", although entries up to " + recoveryPoint.index() + " had been forced to disk");
+          + index.lastIndex() + ", although entries up to " + recoveryPoint.index() + " had been flushed to disk");
     }
     renewLastSegment();
     recoveryPoint.endTruncation();
   }
 
-  /** The segments before it were forced before it was made; of its own content a start knows only what it reads. */
+  /**
+   * Rewrites the last segment, because its readable content may not be on disk. Earlier segments were flushed before
+   * the last one was created.
+   */
   private void renewLastSegment() {
     Segment last = index.lastSegment();
     index.replaceLastSegment(Segment.of(last.baseIndex(), directory.renew(last.name())));
@@ -74,12 +82,13 @@ final class LogRecovery {
   }
 
   /**
-   * A crash interrupted the replacement of the log by a snapshot: a whole header means that the removal may have begun.
+   * Finishes a log reset that a crash interrupted. If the replacement segment has a valid header, the deletion of the
+   * old segments may have started, so the reset is completed. Otherwise, the replacement is deleted.
    */
   private void finishReset(String name) {
     SegmentHeader header;
-    // When only the process had ended, what is read may not have been on disk, nor its name; and everything else is
-    // about to go.
+    // After a process crash, this file's content and name may not be on disk yet. Make them durable, because all other
+    // segments are about to be deleted.
     try (DiskFile file = directory.renew(name)) {
       header = SegmentHeader.decode(file.readAll());
     }
@@ -90,18 +99,18 @@ final class LogRecovery {
     SnapshotId snapshot = new SnapshotId(header.baseIndex() - 1, header.termBefore());
     if (!isWhole.test(snapshot)) {
       throw new StorageCorruptionException(directory.pathOf(name),
-          "was to replace the log by the snapshot " + snapshot + ", which is missing or damaged");
+          "marks an unfinished reset of the log to snapshot " + snapshot + ", which is missing or corrupt");
     }
     LOG.info("event=interrupted_log_reset_finished snapshot={}", snapshot);
     replaceAll(directory, recoveryPoint, header);
   }
 
   /**
-   * Removes all segments and then gives the new one its name. Until it has that name it says that the others are to go,
-   * so a crash may leave any of them.
+   * Deletes all old segments and then renames the replacement segment to its final name. Until the rename, the
+   * replacement's suffix marks the old segments as obsolete, so a crash may safely leave any of them behind.
    */
   static void replaceAll(Directory directory, RecoveryPoint recoveryPoint, SegmentHeader header) {
-    // Above the snapshot nothing is promised any more; below it the snapshot is the promise.
+    // Entries after the snapshot no longer have to survive, and the snapshot covers all earlier entries.
     recoveryPoint.moveBack(header.baseIndex() - 1);
     directory.names().stream().filter(Segment::isName).forEach(directory::delete);
     directory.force();
@@ -116,7 +125,7 @@ final class LogRecovery {
       throw new StorageCorruptionException(directory.pathOf(name),
           "begins after a gap: the segment before it ends at entry " + index.lastIndex());
     }
-    // Only a log whose prefix was dropped has to be told by its first segment what came before.
+    // The expected header is known, except for the first segment of a log whose prefix was dropped.
     boolean known = !first || base == 1;
     SegmentHeader expected = first ? new SegmentHeader(base, 0, 0) : index.nextHeader();
     byte[] content = content(name, expected);
@@ -127,7 +136,7 @@ final class LogRecovery {
       return;
     }
     if (header == null) {
-      throw damaged(name, 0, "its header is damaged");
+      throw damaged(name, 0, "its header is invalid");
     }
     if (known ? !header.equals(expected) : header.baseIndex() != base || header.termBefore() < 1) {
       throw damaged(name, 0, "its header does not continue the log");
@@ -162,7 +171,10 @@ final class LogRecovery {
     }
   }
 
-  /** Frames are written only after the header was forced: a file without any is what an interrupted creation leaves. */
+  /**
+   * Returns whether a segment without a valid header is the result of an interrupted creation. Frames are written only
+   * after the header is flushed, so such a file contains no frames.
+   */
   private boolean interruptedCreation(byte[] content) {
     for (int i = SegmentHeader.BYTES; i < content.length; i++) {
       if (content[i] != 0) {
@@ -196,7 +208,7 @@ final class LogRecovery {
     long torn = index.lastIndex() + 1;
     if (recoveryPoint.index() >= torn) {
       throw damaged(name, end,
-          "index " + torn + " had been forced to disk (durable hint " + recoveryPoint.index() + ")");
+          "index " + torn + " had been flushed to disk (the flush checkpoint is at index " + recoveryPoint.index() + ")");
     }
     if (torn <= recoveryPoint.truncatedTo()) {
       checkNothingProvesForced(name, bytes, end, torn);
@@ -211,14 +223,14 @@ final class LogRecovery {
       long claimed = bytes.getLong(at + 8);
       Frame later = claimed > torn && claimed < torn + bytes.limit() ? Frame.decode(bytes, at) : null;
       if (later != null && provesForced(later, torn)) {
-        throw damaged(name, end, "index " + torn + " had been forced to disk (entry " + claimed + " says so)");
+        throw damaged(name, end, "index " + torn + " had been flushed to disk (as recorded in entry " + claimed + ")");
       }
     }
   }
 
   /**
-   * Terms do not fall along a log: a frame of an older term than the last good one is from before a truncation, and
-   * speaks of that time.
+   * Returns whether a later frame proves that the torn entry had been flushed. Terms never decrease along the log, so a
+   * frame with an older term than the last valid entry predates a truncation and proves nothing.
    */
   private boolean provesForced(Frame later, long torn) {
     return later.durableAtWrite() >= torn && later.entry().term() >= index.termAt(index.lastIndex());
@@ -226,6 +238,6 @@ final class LogRecovery {
 
   private StorageCorruptionException damaged(String name, int position, String proof) {
     return new StorageCorruptionException(directory.pathOf(name),
-        "is damaged at byte " + position + ", and a crash does not explain it: " + proof);
+        "is corrupt at byte " + position + ", which a crash cannot explain: " + proof);
   }
 }

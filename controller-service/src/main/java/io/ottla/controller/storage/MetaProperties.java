@@ -14,13 +14,13 @@ import java.util.SequencedMap;
 import java.util.UUID;
 
 /**
- * Identity of a directory and its initial voters, as text; written once. An agreement during formation has the same
- * form.
+ * Encodes and decodes the text file that stores a directory's identity and initial voters, and is written only once. A
+ * proposal accepted during cluster bootstrap is stored in the same format.
  */
 final class MetaProperties {
-  /** Exists exactly when the directory is formatted. */
+  /** The identity file, which exists if and only if the directory is formatted. */
   static final String NAME = "meta.properties";
-  /** An agreement; removed once {@link #NAME} exists. */
+  /** The file that stores an accepted bootstrap proposal. It is deleted once {@link #NAME} exists. */
   static final String PREPARED_NAME = "formation-prepared";
 
   private MetaProperties() {
@@ -112,6 +112,6 @@ final class MetaProperties {
   }
 
   private static StorageCorruptionException damaged(Directory directory, String name, String how) {
-    return new StorageCorruptionException(directory.pathOf(name), "is damaged: " + how);
+    return new StorageCorruptionException(directory.pathOf(name), "is corrupt: " + how);
   }
 }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A real directory. Used on platform threads that are never interrupted: an interrupt would close the channel for
- * everyone. A call that needs a file descriptor waits until there is one: the controller may lose leadership meanwhile,
- * but need not end.
+ * The {@link Directory} implementation for the real file system. It must be used on platform threads that are never
+ * interrupted, because an interrupt would close a channel for all its users. If no file descriptor is available, a call
+ * waits for one. The controller may lose leadership meanwhile, but does not have to stop.
  */
 final class NioDirectory implements Directory {
   private static final Logger LOG = LoggerFactory.getLogger(NioDirectory.class);
@@ -35,7 +35,7 @@ final class NioDirectory implements Directory {
     return path.toString();
   }
 
-  /** Something that opens a file, and has no effect when it cannot. */
+  /** An operation that opens a file and has no effect if it fails, so it can be retried. */
   private interface Opening<T> {
     T open() throws IOException;
   }

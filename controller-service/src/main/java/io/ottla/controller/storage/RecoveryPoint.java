@@ -4,15 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What recovery cannot learn from the log itself, in a small file that is overwritten in place, within one sector.
- * Thirty-two bytes: index i64, kept i64, segment i64, crc i32 of these, four bytes unused. A damaged file counts as
- * empty.
- *
+ * The log's flush checkpoint: a small file with the facts that recovery cannot derive from the log itself. The file is
+ * overwritten in place, within one sector. Its 32 bytes are: index i64, kept i64, segment i64, crc i32 of these fields,
+ * and four unused bytes. A corrupt file is treated as empty. The file records:
  * <ul>
- * <li>"Up to this index everything was forced once", and "a segment with this base was created", written when it is so
- * and never ahead of it: tells a torn tail from the loss of what had been forced.</li>
- * <li>"The log is being cut back to this index": what comes after may be torn although it had been forced, since a file
- * system writes zeros behind a new end before the end is durable. The cut is finished whatever is found there.</li>
+ * <li>The index up to which the log has been flushed, and the base index of the newest segment. Both are written only
+ * after the fact, which lets recovery distinguish a torn tail from the loss of flushed entries.
+ * <li>The last index to keep, while a truncation is in progress. Later entries may be torn although they had been
+ * flushed, because a file system zeroes the data after the new end of a file before the new size is durable. Recovery
+ * finishes the truncation regardless of the data that it finds there.
  * </ul>
  */
 final class RecoveryPoint implements AutoCloseable {
@@ -25,11 +25,11 @@ final class RecoveryPoint implements AutoCloseable {
   private Content content;
 
   /**
-   * What the file says.
+   * The fields of the checkpoint file.
    *
-   * @param index everything up to here was forced
-   * @param kept index that a cut keeps that was begun and perhaps not finished, {@link #NO_TRUNCATION} for none
-   * @param segment base of the newest segment, as far as known
+   * @param index the index up to which the log has been flushed
+   * @param kept the last index to keep in a possibly unfinished truncation, or {@link #NO_TRUNCATION} for none
+   * @param segment the base index of the newest known segment
    */
   private record Content(long index, long kept, long segment) {
     private static final long NO_TRUNCATION = -1;
@@ -43,7 +43,7 @@ final class RecoveryPoint implements AutoCloseable {
   static RecoveryPoint open(Directory directory) {
     DiskFile file;
     if (directory.exists(NAME)) {
-      // when only the process had ended, the disk may still have an older content than the one read
+      // After a process crash, the disk may hold older content than the page cache, so rewrite the file.
       file = directory.renew(NAME);
     } else {
       file = directory.open(NAME);
@@ -55,7 +55,10 @@ final class RecoveryPoint implements AutoCloseable {
         whole ? new Content(bytes.getLong(0), bytes.getLong(8), bytes.getLong(16)) : NOTHING);
   }
 
-  /** The index in a directory that may have no such file; changes nothing. */
+  /**
+   * Returns the flushed index recorded in the directory, or 0 if it has no checkpoint file. Does not create the file or
+   * change its content.
+   */
   static long indexIn(Directory directory) {
     if (!directory.exists(NAME)) {
       return 0;
@@ -65,24 +68,24 @@ final class RecoveryPoint implements AutoCloseable {
     }
   }
 
-  /** Everything up to here was forced. */
+  /** Returns the index up to which the log is known to have been flushed. */
   long index() {
     return content.index();
   }
 
-  /** A segment with this base was there, 0 when that is not known. */
+  /** Returns the base index of the newest segment known to have existed, or 0 if it is unknown. */
   long segment() {
     return content.segment();
   }
 
-  /** The index a cut keeps that was begun and perhaps not finished; the largest of all when there is none. */
+  /** Returns the last index to keep in a possibly unfinished truncation, or {@link Long#MAX_VALUE} if there is none. */
   long truncatedTo() {
     return content.kept() == Content.NO_TRUNCATION ? Long.MAX_VALUE : content.kept();
   }
 
   /**
-   * Notes how far everything has been forced, and the newest segment. Not forced itself: an older content is true as
-   * well.
+   * Records the flushed index and the newest segment. The file itself is not flushed, because its older content remains
+   * true.
    */
   void advance(long durableIndex, long segment) {
     if (durableIndex > content.index() || segment > content.segment()) {
@@ -91,25 +94,34 @@ final class RecoveryPoint implements AutoCloseable {
     }
   }
 
-  /** As {@link #advance}, and certain to be there after a crash. */
+  /** Does the same as {@link #advance}, and then flushes the file. */
   void advanceDurably(long durableIndex, long segment) {
     advance(durableIndex, segment);
     file.force();
   }
 
-  /** Before all entries are replaced by a snapshot up to here: afterwards the absence of later ones proves nothing. */
+  /**
+   * Durably lowers the checkpoint before a snapshot that ends at the given index replaces the log, so that recovery
+   * does not report the later entries as lost.
+   */
   void moveBack(long durableIndex) {
     write(new Content(Math.min(content.index(), durableIndex), Content.NO_TRUNCATION, 0));
     file.force();
   }
 
-  /** Before entries from {@code keep + 1} on are removed on purpose, and with them all segments after this one. */
+  /**
+   * Durably records that the entries after {@code keep}, and all segments after the given one, are about to be
+   * truncated.
+   */
   void beginTruncation(long keep, long segment) {
     write(new Content(Math.min(content.index(), keep), keep, Math.min(content.segment(), segment)));
     file.force();
   }
 
-  /** When the removal is durable, and before anything is written in place of what was removed. */
+  /**
+   * Durably clears the truncation record. Must be called after the truncation is durable and before new entries are
+   * written.
+   */
   void endTruncation() {
     if (content.kept() != Content.NO_TRUNCATION) {
       write(new Content(content.index(), Content.NO_TRUNCATION, content.segment()));

@@ -1,13 +1,13 @@
 package io.ottla.controller.storage;
 
 /**
- * One file of the log: a {@link SegmentHeader}, and frames from {@code baseIndex} on. The header and the file's name
- * are durable before the first frame is written.
+ * A segment file of the metadata log: a {@link SegmentHeader} followed by frames starting at {@code baseIndex}. The
+ * header and the file's name are durable before the first frame is written.
  */
 public record Segment(long baseIndex, SharedFile shared) {
   /**
-   * Ends the name of a segment that is to replace all others: it is a whole header, durable before the first of them is
-   * removed.
+   * The name suffix of a segment that is about to replace all other segments in a log reset. The file contains only a
+   * header, and is durable before the first old segment is deleted.
    */
   static final String REPLACEMENT = ".reset";
 
@@ -27,7 +27,7 @@ public record Segment(long baseIndex, SharedFile shared) {
     return Long.parseLong(name.substring(0, 20));
   }
 
-  /** Creates a file durably, header included; also over the remains of an interrupted creation. */
+  /** Durably creates a segment file with its header, overwriting any file left by an interrupted creation. */
   public static Segment create(Directory directory, String name, SegmentHeader header) {
     DiskFile file = directory.open(name);
     file.truncate(0);
@@ -45,7 +45,7 @@ public record Segment(long baseIndex, SharedFile shared) {
     return name(baseIndex);
   }
 
-  /** For the storage thread. */
+  /** Returns the underlying file. Only the storage thread may use it. */
   public DiskFile file() {
     return shared.disk();
   }

@@ -7,20 +7,21 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first bytes of a segment, big-endian: magic, base index i64, term before it i64, crc of the frame before it i32,
- * crc i32 of all these. What came before a segment is known from the segment alone, so that the chain holds when its
- * predecessors have been dropped.
+ * The header of a segment file. The fields are, in big-endian order: magic, base index i64, the previous entry's term
+ * i64, the previous frame's crc i32, and a crc i32 of these fields. Because the header describes the previous entry,
+ * the checksum chain can be verified even after earlier segments have been deleted.
  *
- * @param baseIndex index of the first frame
- * @param termBefore term of the entry before, 0 before the first of all
- * @param crcBefore crc of the frame before; 0 when there was none, also in a log that a snapshot began
+ * @param baseIndex the index of the first frame
+ * @param termBefore the term of the previous entry, or 0 before the log's very first entry
+ * @param crcBefore the crc of the previous frame, or 0 if there was none, as in a log that was reset to a snapshot
  */
 record SegmentHeader(long baseIndex, long termBefore, int crcBefore) {
   static final int BYTES = 32;
   private static final byte[] MAGIC = "OTTLAML2".getBytes(StandardCharsets.US_ASCII);
 
   /**
-   * The header of the first version: magic, base index, crc i32, four bytes unused. It does not know what came before.
+   * The magic of a version 1 header, which consists of the magic, the base index, a crc i32 and four unused bytes. That
+   * version does not describe the previous entry.
    */
   private static final byte[] MAGIC_1 = "OTTLAML1".getBytes(StandardCharsets.US_ASCII);
   private static final int BYTES_1 = 24;
@@ -30,7 +31,7 @@ record SegmentHeader(long baseIndex, long termBefore, int crcBefore) {
     return header.putInt(crc(header.array(), BYTES - 4)).flip();
   }
 
-  /** The header at the beginning of a file's content, null when there is no undamaged one. */
+  /** Decodes the header at the start of a file's content, or returns null if there is no valid header. */
   static @Nullable SegmentHeader decode(byte[] content) {
     if (content.length < BYTES || !Arrays.equals(content, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       return null;
@@ -42,9 +43,10 @@ record SegmentHeader(long baseIndex, long termBefore, int crcBefore) {
   }
 
   /**
-   * A segment of the first version with a header of this one in front of its frames; null when it is none.
+   * Converts the content of a version 1 segment to the current format by replacing its header. Returns null if the
+   * content is not a valid version 1 segment with the expected base index.
    *
-   * @param header what it has to be
+   * @param header the new header
    */
   static byte @Nullable [] upgrade(byte[] content, SegmentHeader header) {
     if (content.length < BYTES_1 || !Arrays.equals(content, 0, MAGIC_1.length, MAGIC_1, 0, MAGIC_1.length)) {

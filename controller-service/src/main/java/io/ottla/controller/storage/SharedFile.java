@@ -3,24 +3,27 @@ package io.ottla.controller.storage;
 import java.nio.ByteBuffer;
 
 /**
- * An open file that its owner may release while others read it: it is closed when the last of them is done. Any thread;
- * no I/O happens under the lock.
+ * A reference-counted open file, which its owner may release while other threads are reading it. The last release
+ * closes the file. This class is thread-safe and does no I/O under its lock.
  */
 final class SharedFile {
   private final DiskFile file;
   private int users = 1;
 
-  /** The caller is the owner and will {@link #release} it. */
+  /** Creates the first reference. The caller is the owner and must {@link #release} it. */
   SharedFile(DiskFile file) {
     this.file = file;
   }
 
-  /** The file, for its owner. */
+  /** Returns the underlying file. Only the owner may use it. */
   DiskFile disk() {
     return file;
   }
 
-  /** False when the file was closed already; otherwise it stays open until {@link #release}. */
+  /**
+   * Acquires a reference, which keeps the file open until {@link #release}. Returns false if the file is already
+   * closed.
+   */
   synchronized boolean acquire() {
     if (users == 0) {
       return false;
@@ -43,7 +46,7 @@ final class SharedFile {
     return users == 0;
   }
 
-  /** As {@link DiskFile#read}, after {@link #acquire}. */
+  /** Reads like {@link DiskFile#read}. The caller must have called {@link #acquire}. */
   int read(ByteBuffer into, long position) {
     return file.read(into, position);
   }

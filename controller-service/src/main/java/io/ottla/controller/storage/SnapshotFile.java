@@ -8,21 +8,22 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * A whole snapshot in a file: a line of JSON, the state's lines, a line of JSON with the digest of all before it.
+ * The layout of a valid snapshot file: a JSON header line, the lines of the state, and a JSON footer line with the
+ * digest of all preceding bytes.
  *
- * @param snapshot what it is
- * @param clusterId the cluster whose metadata it holds
- * @param stateStart position of the state's first byte
- * @param stateEnd position of the footer
+ * @param snapshot the snapshot's id, voters and size
+ * @param clusterId the cluster whose metadata the file holds
+ * @param stateStart the position of the state's first byte
+ * @param stateEnd the position of the footer
  */
 record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long stateEnd) {
   private static final int BUFFER_BYTES = 64 * 1024;
 
   /**
-   * Reads a file from end to end, a buffer at a time.
+   * Verifies a snapshot file by reading all of it, one buffer at a time.
    *
-   * @param path for messages
-   * @throws SnapshotDamage when it is not exactly what was once written
+   * @param path the file's path, for use in messages
+   * @throws SnapshotDamage if the file is incomplete or corrupt
    */
   static SnapshotFile validate(String path, DiskFile file) throws SnapshotDamage {
     long size = file.size();
@@ -32,7 +33,7 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     byte[] head = bytes(file, 0, (int) Math.min(footerStart, SnapshotFormat.MAX_HEADER_BYTES));
     int headerEnd = indexOfLineFeed(head) + 1;
     if (headerEnd == 0 || lines - 1 != footer.records()) {
-      throw new SnapshotDamage("does not have the lines that its footer counts");
+      throw new SnapshotDamage("does not have the number of lines that its footer specifies");
     }
     SnapshotFormat.Header header = SnapshotFormat.readHeader(path, Arrays.copyOf(head, headerEnd));
     return new SnapshotFile(new Snapshot(header.id(), header.voters(), size), header.clusterId(), headerEnd,
@@ -78,10 +79,10 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     return bytes.array();
   }
 
-  /** Reads to the buffer's limit and flips. */
+  /** Fills the buffer up to its limit and flips it. */
   private static void fill(DiskFile file, ByteBuffer bytes, long position) throws SnapshotDamage {
     if (file.read(bytes, position) < bytes.limit()) {
-      throw new SnapshotDamage("became shorter while it was read");
+      throw new SnapshotDamage("was truncated while it was being read");
     }
     bytes.flip();
   }
@@ -103,7 +104,10 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     }
   }
 
-  /** A file is not a whole snapshot; the message continues a sentence that begins with the file's name. */
+  /**
+   * Thrown if a snapshot file is incomplete or corrupt. The message continues a sentence that starts with the file's
+   * name.
+   */
   static final class SnapshotDamage extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -111,7 +115,7 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
       super(found);
     }
 
-    /** Never null, unlike {@link #getMessage}. */
+    /** Returns the description of the problem. Unlike {@link #getMessage}, it is never null. */
     String found() {
       return String.valueOf(getMessage());
     }

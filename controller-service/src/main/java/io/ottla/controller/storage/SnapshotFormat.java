@@ -15,24 +15,27 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** First and last line of a snapshot's file, JSON. The same snapshot has the same bytes on every node. */
+/**
+ * Encodes and decodes the JSON header and footer lines of a snapshot file. The encoding is deterministic, so the same
+ * snapshot has the same bytes on every node.
+ */
 final class SnapshotFormat {
   static final int VERSION = 1;
-  /** Far more than any voter set needs. */
+  /** The maximum header size, which is far more than any voter set needs. */
   static final int MAX_HEADER_BYTES = 64 * 1024;
   static final int MAX_FOOTER_BYTES = 256;
 
   private SnapshotFormat() {
   }
 
-  /** What a snapshot is of. */
+  /** The first line of a snapshot file, which identifies the snapshot. */
   record Header(String clusterId, SnapshotId id, VoterSet voters) {}
 
   /**
-   * What makes a file whole.
+   * The last line of a snapshot file, which proves that the file is complete and intact.
    *
-   * @param records number of lines between header and footer
-   * @param sha256 digest of everything before the footer, in hex
+   * @param records the number of lines between the header and the footer
+   * @param sha256 the hexadecimal digest of all bytes before the footer
    */
   record Footer(long records, String sha256) {}
 
@@ -63,17 +66,18 @@ final class SnapshotFormat {
   }
 
   /**
-   * Reads the first line of a file whose digest is right.
+   * Parses the header line of a file whose digest has been verified.
    *
-   * @param file path, for messages
-   * @throws ConfigException when newer software wrote it: nothing is damaged, and nothing else in it can be relied on
+   * @param file the file's path, for use in messages
+   * @throws ConfigException if a newer software version wrote the file; the file is not corrupt, but this version
+   *     cannot interpret the rest of it
    */
   static Header readHeader(String file, byte[] line) throws SnapshotDamage {
     try {
       HeaderLine header = WireJson.read(line, HeaderLine.class);
       if (header.version() != VERSION) {
-        throw new ConfigException(file + " has format version " + header.version() + ", and this software reads "
-            + VERSION + " only; start the software that wrote it");
+        throw new ConfigException(file + " has format version " + header.version() + ", but this software supports version "
+            + VERSION + " only; run the software version that wrote the file");
       }
       List<Voter> voters = new ArrayList<>();
       for (Member member : present(header.voters())) {
@@ -83,7 +87,7 @@ final class SnapshotFormat {
       return new Header(present(header.clusterId()), new SnapshotId(header.lastIndex(), header.lastTerm()),
           new VoterSet(voters));
     } catch (IOException | IllegalArgumentException e) {
-      throw new SnapshotDamage("has a header that makes no sense");
+      throw new SnapshotDamage("has an invalid header");
     }
   }
 

@@ -5,13 +5,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names of snapshots' files: last index, last term; and of what is on its way to become one. */
+/**
+ * Builds and parses the names of snapshot files, which consist of the last index and the last term, and defines the
+ * suffixes of temporary and corrupt files.
+ */
 final class SnapshotName {
-  /** Being written here. */
+  /** The suffix of a snapshot that this node is writing. */
   static final String WRITING = Directory.TEMPORARY;
-  /** Being received from another node. */
+  /** The suffix of a snapshot that is being received from another node. */
   static final String RECEIVING = ".incoming";
-  /** Set aside by a start: found damaged, and not needed. */
+  /** The suffix of a snapshot that startup has moved aside because it is corrupt and not needed. */
   static final String DAMAGED = ".damaged";
 
   private static final Pattern FORM = Pattern.compile("(\\d{20})-(\\d{10,19})\\.snapshot");
@@ -23,7 +26,7 @@ final class SnapshotName {
     return String.format("%020d-%010d.snapshot", id.lastIndex(), id.lastTerm());
   }
 
-  /** The snapshot that a file of this name holds; empty for the name of anything else. */
+  /** Returns the snapshot id in a file name, or empty if the name is not that of a snapshot. */
   static Optional<SnapshotId> parse(String name) {
     Matcher matcher = FORM.matcher(name);
     if (!matcher.matches()) {
@@ -33,11 +36,11 @@ final class SnapshotName {
       SnapshotId id = new SnapshotId(Long.parseLong(matcher.group(1)), Long.parseLong(matcher.group(2)));
       return of(id).equals(name) ? Optional.of(id) : Optional.empty();
     } catch (IllegalArgumentException e) {
-      return Optional.empty(); // no such index or term exists
+      return Optional.empty(); // the index or term is out of range
     }
   }
 
-  /** Whether the file is one that was never finished. */
+  /** Returns whether the name belongs to a partially written or partially received snapshot. */
   static boolean isUnfinished(String name) {
     return isFormer(name, WRITING) || isFormer(name, RECEIVING);
   }

@@ -6,11 +6,11 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * Writes a snapshot's file from front to back: buffered, counting lines, and digesting what passes. Forced in between,
- * so that the last force is short and the log's forces do not queue behind all of a big snapshot.
+ * A buffered output stream for a snapshot file that also counts lines and computes the digest. It flushes the file
+ * periodically, so that the final flush is short and log flushes do not queue behind a whole large snapshot.
  */
 final class SnapshotOutput extends OutputStream {
-  /** So many bytes may be unforced. */
+  /** The number of unflushed bytes that triggers a flush. */
   static final int FORCE_EVERY_BYTES = 8 * 1024 * 1024;
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -70,21 +70,21 @@ final class SnapshotOutput extends OutputStream {
     buffer.clear();
   }
 
-  /** Whether the disk, not the state's writer, has failed. */
+  /** Returns whether a disk operation has failed, as opposed to the state writer. */
   boolean failed() {
     return failed;
   }
 
-  /** Bytes so far. */
+  /** Returns the number of bytes written so far, including buffered bytes. */
   long position() {
     return position + buffer.position();
   }
 
-  /** Ends the file with its footer and makes it durable; returns where the footer begins. */
+  /** Writes the footer, flushes the file, and returns the footer's position. */
   long finish() {
     drain();
     if (lastByte != '\n') {
-      throw new IllegalArgumentException("the last line of a snapshot's state is not ended by a line feed");
+      throw new IllegalArgumentException("the last line of a snapshot's state does not end with a line feed");
     }
     long end = position;
     byte[] footer = SnapshotFormat

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What snapshots a directory has at start: the newest whole one, and those after it that are damaged. Older ones are
- * left alone; they are read only when a newer one turns out to be damaged. What was never finished is removed.
+ * Scans a directory at startup for the newest valid snapshot and for any newer, corrupt snapshots. An older snapshot is
+ * read only if all newer ones are corrupt. The scan deletes partially written files.
  */
 final class SnapshotScan {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScan.class);
@@ -28,7 +28,7 @@ final class SnapshotScan {
     this.clusterId = clusterId;
   }
 
-  /** A whole snapshot, its file open. */
+  /** A valid snapshot and its open file. */
   record Whole(SnapshotFile content, DiskFile file) {
     SnapshotId id() {
       return content.snapshot().id();
@@ -36,17 +36,17 @@ final class SnapshotScan {
   }
 
   /**
-   * A file that has the name of a snapshot and is none.
+   * A file that has a snapshot's name but fails validation.
    *
-   * @param id what it is the remains of, by its name
-   * @param found what is wrong with it; continues a sentence that begins with its name
+   * @param id the snapshot id in the file's name
+   * @param found a description of the problem, which continues a sentence that starts with the file's name
    */
   record Damaged(SnapshotId id, String found) {}
 
   /**
-   * Looks.
+   * Scans the directory.
    *
-   * @throws StorageCorruptionException when a snapshot belongs to another cluster
+   * @throws StorageCorruptionException if a snapshot belongs to another cluster
    */
   static SnapshotScan of(Directory directory, String clusterId) {
     SnapshotScan scan = new SnapshotScan(directory, clusterId);
@@ -59,7 +59,7 @@ final class SnapshotScan {
     return scan;
   }
 
-  /** The snapshots that the directory has by name, whole or not. */
+  /** Returns the ids of all snapshot files in the directory, based on their names and without validating them. */
   static NavigableSet<SnapshotId> ids(Directory directory) {
     NavigableSet<SnapshotId> ids = new TreeSet<>();
     directory.names().forEach(name -> SnapshotName.parse(name).ifPresent(ids::add));
@@ -85,7 +85,7 @@ final class SnapshotScan {
       }
       if (!content.clusterId().equals(clusterId)) {
         throw new StorageCorruptionException(path, "is a snapshot of cluster " + content.clusterId()
-            + ", and this directory belongs to cluster " + clusterId);
+            + ", but this directory belongs to cluster " + clusterId);
       }
       newest = new Whole(content, file);
     } catch (SnapshotDamage e) {
@@ -101,14 +101,14 @@ final class SnapshotScan {
     return Optional.ofNullable(newest);
   }
 
-  /** Newest first; all newer than {@link #newest}. */
+  /** Returns the corrupt snapshots, newest first. All of them are newer than {@link #newest}. */
   List<Damaged> damaged() {
     return damaged;
   }
 
   /**
-   * Puts the damaged files out of the way, durably, once it is clear that nothing is lost without them; they are kept
-   * for people.
+   * Durably renames the corrupt files, which are kept for manual inspection. Must be called only after recovery has
+   * verified that no data is lost without them.
    */
   void setDamagedAside() {
     for (Damaged one : damaged) {

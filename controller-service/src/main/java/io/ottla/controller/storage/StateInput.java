@@ -3,7 +3,10 @@ package io.ottla.controller.storage;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 
-/** The state in a snapshot's file, read a buffer at a time; holds the file open until it is closed. For one thread. */
+/**
+ * A buffered input stream over the state section of a snapshot file. It keeps the file open until the stream is closed.
+ * This class is not thread-safe.
+ */
 final class StateInput extends InputStream {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -15,8 +18,8 @@ final class StateInput extends InputStream {
   private boolean closed;
 
   /**
-   * @param path for messages
-   * @param file acquired by the caller, released by {@link #close}
+   * @param path the file's path, for use in messages
+   * @param file a reference that the caller has acquired and that {@link #close} releases
    */
   StateInput(String path, SharedFile file, long start, long end) {
     this.path = path;
@@ -55,7 +58,7 @@ final class StateInput extends InputStream {
     }
     buffer.clear().limit((int) Math.min(BUFFER_BYTES, end - position));
     if (file.read(buffer, position) < buffer.limit()) {
-      throw new StorageCorruptionException(path, "became shorter after it had been found whole");
+      throw new StorageCorruptionException(path, "was truncated after it was verified");
     }
     position += buffer.flip().limit();
     return true;

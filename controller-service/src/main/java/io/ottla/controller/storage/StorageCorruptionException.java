@@ -1,28 +1,26 @@
 package io.ottla.controller.storage;
 
 /**
- * Files are damaged in a way that a crash cannot explain, so entries or promises this voter once acknowledged may be
- * missing. The node must not take part in the quorum with this directory. The message names the file, what was found,
- * and what the operator does.
+ * Thrown if the controller's files are corrupt in a way that a crash cannot explain, so acknowledged entries or votes
+ * may be missing. The node must not participate in the quorum with this directory. The message names the file, the
+ * problem and the remedy.
  */
 public final class StorageCorruptionException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The one repair of a directory that may have forgotten something; docs/guides/recovery.md tells it at length. */
+  /** The only remedy for a directory that may have lost data. docs/guides/recovery.md describes it in detail. */
   private static final String REPAIR =
-      " Something this controller once acknowledged may be missing, so it must not vote with"
-          + " this directory. As long as a majority of the other controllers is sound: keep a copy of the directory, "
+      " Data that this controller acknowledged may be missing, so it must not vote with"
+          + " this directory. If a majority of the other controllers is healthy, back up the directory, "
           + "empty it,"
-          + " and start the node again, with the other controllers in its controller.quorum.bootstrap.servers if it "
-          + "is its only"
-          + " initial voter; it comes back as an observer under a new directory id. Then"
-          + " `ottla quorum add-voter <id>`, and then `ottla quorum remove-voter <id> --directory <old id>`"
+          + " and restart the node. If the node is its own only initial voter, first list the other controllers in its controller.quorum.bootstrap.servers. The node rejoins as an observer with a new directory id. Then run"
+          + " `ottla quorum add-voter <id>`, followed by `ottla quorum remove-voter <id> --directory <old id>`"
           + " (see docs/guides/recovery.md).";
 
   /**
-   * Says what was found; the repair is added.
+   * Creates an exception that describes the problem and appends the remedy.
    *
-   * @param file path of the damaged file or of the directory; the sentence begins with it
+   * @param file the path of the corrupt file or of the directory, which starts the sentence
    * @param found the rest of the sentence, without the full stop
    */
   StorageCorruptionException(String file, String found) {

@@ -7,18 +7,18 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * What was written to a file and has not reached it: pages in memory over the bytes on disk, as an operating system
- * keeps them. Any thread.
+ * A simulated page cache for fault injection. It keeps a file's unflushed writes in memory as dirty pages that overlay
+ * the bytes on disk. This class is thread-safe.
  */
 final class UnforcedPages {
   private static final int PAGE_BYTES = 4096;
 
   private final Map<Long, byte[]> dirty = new TreeMap<>();
   private long size;
-  /** Bytes of the file that are in force; whatever it holds beyond them was cut. */
+  /** The length of the on-disk prefix that is still valid. Bytes on disk beyond it have been logically truncated. */
   private long kept;
 
-  /** Of a file that holds everything. */
+  /** Creates a cache without dirty pages for a file of the given size. */
   UnforcedPages(long fileSize) {
     this.size = fileSize;
     this.kept = fileSize;
@@ -30,7 +30,7 @@ final class UnforcedPages {
 
   synchronized void write(DiskFile file, ByteBuffer bytes, long position) {
     for (long gap = size / PAGE_BYTES; gap * PAGE_BYTES < position; gap++) {
-      page(file, gap); // zeros, also where the file still has what was cut
+      page(file, gap); // fill the gap with zeros, even where the file on disk still has truncated data
     }
     long at = position;
     while (bytes.hasRemaining()) {
@@ -90,7 +90,7 @@ final class UnforcedPages {
     kept = Math.min(kept, newSize);
   }
 
-  /** Brings everything to the file, not forced. */
+  /** Writes all dirty pages and any pending truncation to the file, without flushing it. */
   synchronized void writeBack(DiskFile file) {
     if (file.size() > kept) {
       file.truncate(kept);
@@ -105,7 +105,7 @@ final class UnforcedPages {
     file.write(ByteBuffer.wrap(page, 0, (int) Math.min(PAGE_BYTES, size - from)), from);
   }
 
-  /** Brings any of the pages to the file, which may leave holes between them; all stay unforced. */
+  /** Writes a random subset of the dirty pages to the file, which may leave holes. All pages remain dirty. */
   synchronized void writeBackSome(DiskFile file, Random random) {
     dirty.forEach((number, page) -> {
       if (random.nextBoolean()) {

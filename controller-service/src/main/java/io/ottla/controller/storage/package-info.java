@@ -1,5 +1,6 @@
 /**
- * The controllers' files: metadata log, term and vote, identity; every write in the order that survives a power cut.
+ * The controller's files: the metadata log, the term and vote, and the identity. All writes are ordered so that the
+ * files remain consistent after a power failure.
  */
 @NullMarked
 package io.ottla.controller.storage;
