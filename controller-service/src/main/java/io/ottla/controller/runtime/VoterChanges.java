@@ -5,7 +5,10 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.controller.raft.RaftNotice;
 import io.ottla.controller.raft.VoterChange;
 
-/** Converts the reason for a rejected voter change into the error that the operator receives. */
+/**
+ * Converts the reason for a rejected voter change into the error that the operator receives. The CLI matches the phrase
+ * "is a voter already", so that phrase must not change.
+ */
 final class VoterChanges {
   private VoterChanges() {
   }
