@@ -75,7 +75,7 @@ public final class Ottla extends CommandGroup {
     return context;
   }
 
-  /** Runs the command line of this process. */
+  /** Runs the command given by the process arguments and exits with its exit code. */
   public static void main(String[] arguments) {
     Map<String, String> environment = System.getenv();
     Console console = Console.system(environment, System.getProperty("ottla.tty", ""));
@@ -105,7 +105,7 @@ public final class Ottla extends CommandGroup {
     CommandLine line = failure.getCommandLine();
     console.say("ottla: " + failure.getMessage());
     if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, line.getErr())) {
-      console.say("       `" + line.getCommandSpec().qualifiedName() + " --help` shows what it takes");
+      console.say("       `" + line.getCommandSpec().qualifiedName() + " --help` shows the usage");
     }
     return ExitCode.USAGE;
   }
@@ -115,7 +115,7 @@ public final class Ottla extends CommandGroup {
       console.flush();
       failure.printStackTrace(console.err());
     }
-    // Errors are JSON only if --json is a flag, not if it specifies a file.
+    // Print the error as JSON only if --json is a flag. In some commands, --json specifies an output file instead.
     boolean json = failed.getParseResult() != null
         && Boolean.TRUE.equals(failed.getParseResult().matchedOptionValue("--json", (Object) false));
     return switch (failure) {
@@ -125,7 +125,7 @@ public final class Ottla extends CommandGroup {
       case InterruptedException interrupted ->
           report(console, new CommandFailure(ExitCode.FAILED, "interrupted"), json);
       default ->
-          report(console, new CommandFailure(ExitCode.FAILED, "unexpected: " + failure, "--debug shows where"), json);
+          report(console, new CommandFailure(ExitCode.FAILED, "unexpected error: " + failure, "add --debug to print the stack trace"), json);
     };
   }
 
@@ -154,7 +154,7 @@ public final class Ottla extends CommandGroup {
     }
   }
 
-  /** The output of {@code ottla --version}, from the jar's manifest. */
+  /** Provides the output of {@code ottla --version}, which is read from the jar's manifest. */
   static final class Version implements IVersionProvider {
     @Override
     public String[] getVersion() {

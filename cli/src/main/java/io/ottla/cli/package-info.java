@@ -1,4 +1,7 @@
-/** The {@code ottla} command: one class per command, no Spring, exit codes that mean something. */
+/**
+ * The {@code ottla} command-line tool. It has one class per command, does not use Spring, and reports each kind of
+ * failure with its own exit code.
+ */
 @NullMarked
 package io.ottla.cli;
 

@@ -50,30 +50,32 @@ final class AclOptions {
 
   private record Resource(String type, @Nullable String name) {}
 
-  /** @param hosts empty if no address is specified */
+  /**
+   * @param hosts the client addresses, or an empty list if none is specified
+   */
   private record Principal(@Nullable String name, String permission, List<String> hosts) {}
 
-  /** Whether no filter is specified. */
+  /** Returns whether no filter is specified. */
   boolean isEmpty() {
     return resources().isEmpty() && principals().isEmpty() && hosts.isEmpty() && operations.isEmpty();
   }
 
-  /** The ACLs to create. An unspecified host or operation means all hosts or operations. */
+  /** Returns the ACLs to create. An unspecified host or operation means all hosts or operations. */
   List<ObjectNode> toMake() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
-      throw new IllegalArgumentException("say for what (--topic, --group, --cluster) and for whom (--allow-principal)");
+      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster) and a principal (--allow-principal)");
     }
     return combined(resources(), principals(), "*", orElse(operations, "ALL"), LITERAL);
   }
 
-  /** Filters for a listing, in which an option that is not specified matches every ACL. */
+  /** Returns the filters for listing ACLs. An option that is not specified matches every ACL. */
   List<ObjectNode> toFind() {
     return filters(ANY);
   }
 
   /**
-   * As {@link #toFind}, except that a resource name matches only literal ACLs unless a pattern type is specified, as in
-   * kafka-acls.
+   * Returns the filters for removing ACLs. Unlike in {@link #toFind}, a resource name matches only literal ACLs unless
+   * a pattern type is specified, as in kafka-acls.
    */
   List<ObjectNode> toRemove() {
     return filters(removesOnlyLiterals() ? LITERAL : ANY);
@@ -117,7 +119,10 @@ final class AclOptions {
     return all;
   }
 
-  /** Without any principal, a host option selects the ACLs of all principals that have its permission. */
+  /**
+   * Returns the selected principals for one permission type. If no principal is specified at all, {@code --allow-host}
+   * or {@code --deny-host} selects every principal with that permission type.
+   */
   private List<Principal> principals(List<String> names, String permission, List<String> ownHosts) {
     List<String> from = Stream.concat(hosts.stream(), ownHosts.stream()).toList();
     if (!names.isEmpty() || ownHosts.isEmpty()) {
@@ -149,7 +154,7 @@ final class AclOptions {
     return all;
   }
 
-  /** DescribeConfigs is DESCRIBE_CONFIGS. */
+  /** Converts an operation name to its API constant, such as DescribeConfigs to DESCRIBE_CONFIGS. */
   private static String constant(@Nullable String operation) {
     return String.valueOf(operation).replaceAll("([a-z])([A-Z])", "$1_$2").toUpperCase(Locale.ROOT);
   }

@@ -55,7 +55,7 @@ public final class AclsCommand extends CommandGroup {
   void remove(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print a JSON array.") boolean json) {
     if (options.isEmpty()) {
-      throw new IllegalArgumentException("say which entries to remove");
+      throw new IllegalArgumentException("specify at least one filter for the ACLs to remove");
     }
     ClusterClient client = server.client(context());
     Set<JsonNode> removed = new LinkedHashSet<>();

@@ -26,13 +26,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a cluster that may be in use into a directory. Groups come first and records after them, so that no group is
- * further than the records.
+ * Writes an online backup of a cluster to a directory. Group offsets are copied before the records, so that no group
+ * offset is beyond the records in the backup.
  */
 public final class Backup {
   /**
-   * The field of {@code cluster.json} with topic defaults that a restore cannot set for the cluster. Older backups lack
-   * it.
+   * The field of {@code cluster.json} that holds the topic defaults that a restore cannot set cluster-wide. Older
+   * backups do not have this field.
    */
   static final String READ_ONLY_CONFIGS = "read_only_configs";
   private final Console console;
@@ -41,7 +41,9 @@ public final class Backup {
   private final Topics topics;
   private final Maintenance maintenance;
 
-  /** @param credentials null to leave them out */
+  /**
+   * @param credentials the client for users, API keys, ACLs and quotas, or null to exclude them from the backup
+   */
   public Backup(Console console, ClusterClient client, @Nullable Credentials credentials) {
     this.console = console;
     this.client = client;
@@ -51,7 +53,7 @@ public final class Backup {
   }
 
   /**
-   * Writes everything into an empty directory.
+   * Writes the backup to a directory, which must be empty or not exist.
    *
    * @return the command's exit code
    */
@@ -80,7 +82,7 @@ public final class Backup {
           throw failure;
         }
         directory.removeRecords(topic.name());
-        console.say("topic " + topic.name() + " was deleted meanwhile");
+        console.say("topic " + topic.name() + " was deleted during the backup");
       }
     }
     directory.complete(cluster);
@@ -92,7 +94,10 @@ public final class Backup {
     return exitCode;
   }
 
-  /** A backup without them is better than none, but not what was asked for. */
+  /**
+   * Adds the users, API keys, ACLs and quotas to the backup, and returns the exit code. If they cannot be read, the
+   * backup continues without them and counts as a partial success.
+   */
   private int addCredentials(ObjectNode cluster) throws InterruptedException {
     if (credentials == null || !hasCredentials()) {
       return ExitCode.OK;
@@ -101,14 +106,17 @@ public final class Backup {
       cluster.set(StoredCredentials.FIELD, credentials.read(client.clusterId()));
       return ExitCode.OK;
     } catch (CommandFailure failure) {
-      console.say("users, API keys, access control entries and quotas are left out: " + failure.text());
+      console.say("the backup does not include users, API keys, ACLs and quotas: " + failure.text());
       console.say(
-          "       " + (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "--without-users if that is meant");
+          "       " + (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them intentionally");
       return ExitCode.PARTLY_DONE;
     }
   }
 
-  /** Most clusters that are open have none, and nobody need find their controllers. */
+  /**
+   * Returns whether the cluster may have users, ACLs or quotas. Most unsecured clusters have none, so their backup
+   * needs no access to the controllers.
+   */
   private boolean hasCredentials() {
     return Stream.of("/users", "/acls", "/quotas")
         .map(kind -> client.read(client.cluster() + kind, ClusterClient.JSON))
@@ -132,7 +140,7 @@ public final class Backup {
       Console out = new Console(InputStream.nullInputStream(), file, console.err(), Terminals.NONE, false);
       new ConsumeRun(out, client, new ConsumeRun.Request(topic.name(), partitions, true, null, false, -1, false)).run();
     }
-    if (file.checkError()) { // also when the last bytes failed
+    if (file.checkError()) { // also detects a failure to write the last bytes on close
       throw new IOException("the records of " + topic.name() + " could not be written to " + directory.path());
     }
   }

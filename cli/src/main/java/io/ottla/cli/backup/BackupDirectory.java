@@ -20,8 +20,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
- * The files of a backup, which only their owner can read: the records of each topic in one of their own, and
- * {@code cluster.json} with all else. That one is written last, so a directory without it is no backup.
+ * The directory layout of a backup: one file of records per topic, and {@code cluster.json} for everything else. Only
+ * the owner can read the files. {@code cluster.json} is written last, so a directory without it is not a complete
+ * backup.
  */
 record BackupDirectory(Path path) {
   private static final int FORMAT = 1;
@@ -29,12 +30,12 @@ record BackupDirectory(Path path) {
   private static final FileAttribute<?> FOR_OWNER_ONLY = PosixFilePermissions
       .asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-  /** A new one; the directory must be empty or not exist. */
+  /** Creates the directory for a new backup. The directory must be empty or not exist. */
   static BackupDirectory create(Path path) throws IOException {
     Files.createDirectories(path);
     try (Stream<Path> files = Files.list(path)) {
       if (files.findAny().isPresent()) {
-        throw new CommandFailure(ExitCode.CONFLICT, path + " is not empty", "a backup needs a directory of its own");
+        throw new CommandFailure(ExitCode.CONFLICT, path + " is not empty", "specify an empty or new directory for the backup");
       }
     }
     Files.createDirectory(path.resolve("topics"));
@@ -62,7 +63,7 @@ record BackupDirectory(Path path) {
     Files.deleteIfExists(recordsFile(topic));
   }
 
-  /** Makes it a backup. Everything is on the disk when this returns. */
+  /** Completes the backup by writing {@code cluster.json}. All files are flushed to disk before this method returns. */
   void complete(JsonNode cluster) throws IOException {
     try (Stream<Path> files = Files.list(path.resolve("topics"))) {
       for (Path file : files.toList()) {
@@ -83,16 +84,16 @@ record BackupDirectory(Path path) {
     }
   }
 
-  /** All but the records. */
+  /** Reads {@code cluster.json}, which contains everything except the records. */
   JsonNode cluster() throws IOException {
     if (!Files.isRegularFile(clusterFile())) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, path + " holds no backup, or one that was never finished",
-          "`ottla backup` writes one");
+      throw new CommandFailure(ExitCode.NOT_FOUND, path + " does not contain a complete backup",
+          "create a backup with `ottla backup`");
     }
     JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
     int format = cluster.path("format").asInt();
     if (format != FORMAT) {
-      throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", and this version reads "
+      throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version supports only format "
           + FORMAT, "restore it with the version that wrote it, or a newer one");
     }
     return cluster;

@@ -28,8 +28,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Puts a backup into a cluster that has none of its topics. Records go to the partitions that they came from, in their
- * order and with their times; offsets begin at 0 again, and those of groups are moved accordingly.
+ * Restores a backup into a cluster that has none of the backup's topics. Records keep their partition, order and
+ * timestamp. Offsets restart at 0, and the offsets of consumer groups are translated accordingly.
  */
 public final class Restore {
   /** Cluster-wide settings that can delete records of the topics that inherit them. */
@@ -51,17 +51,17 @@ public final class Restore {
   }
 
   /**
-   * What to restore, and how.
+   * The options of a restore.
    *
-   * @param only names of topics; if empty, the whole backup is restored
-   * @param replicationFactor of all topics, instead of the one that each had
-   * @param withUsers whether a whole restore includes users, API keys, ACLs and quotas
+   * @param only the names of the topics to restore; if empty, the whole backup is restored
+   * @param replicationFactor if present, overrides the original replication factor of every topic
+   * @param withUsers whether a full restore includes users, API keys, ACLs and quotas
    * @param applyRetention whether topics get their original retention limits even if these delete restored records
    *     immediately
    */
   public record Options(List<String> only, OptionalInt replicationFactor, boolean withUsers, boolean applyRetention) {}
 
-  /** Restores everything, or some topics with the offsets that groups have in them. */
+  /** Restores the whole backup, or only the selected topics and the consumer group offsets in those topics. */
   public void read(Path path, Options options) throws IOException, InterruptedException {
     BackupDirectory directory = new BackupDirectory(path);
     JsonNode cluster = directory.cluster();
@@ -87,30 +87,34 @@ public final class Restore {
     groups.restore(client, contents);
     console.print("restored " + wanted.size() + " topics");
     if (users) {
-      restoreUsers(missing); // last: nobody writes to what is not whole yet, and no quota slows this down
+      // Restore users and quotas last, so that no restored user can produce to an incomplete topic and no quota
+      // throttles the restore.
+      restoreUsers(missing);
     }
   }
 
   /**
-   * Before any topic: without entries it may be open to all.
+   * Restores the ACLs. This must happen before any topic is created, because a topic without ACLs may be accessible to
+   * all users.
    *
-   * @return all that the cluster lacked
+   * @return all users, API keys, ACLs and quotas of the backup that the cluster did not have
    */
   private ObjectNode restoreRights(JsonNode cluster) throws InterruptedException {
     try {
       ObjectNode missing = missingUsers(cluster);
       if (!missing.isEmpty() && StoredCredentials.rights(missing).isEmpty()) {
-        credentials.requireWriteAccess(); // users are written last, when it is too late to fail cleanly
+        // Check access now, because users are written last, when it is too late to fail cleanly.
+        credentials.requireWriteAccess();
       }
       credentials.make(StoredCredentials.rights(missing));
       return missing;
     } catch (CommandFailure failure) {
-      throw new CommandFailure(failure.exitCode(), "no topic was restored, since users cannot be: " + failure.text(),
-          (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "--without-users leaves them out");
+      throw new CommandFailure(failure.exitCode(), "no topic was restored, because users and ACLs cannot be restored: " + failure.text(),
+          (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them");
     }
   }
 
-  /** Restores only users, API keys, access control entries and quotas. What is there already stays. */
+  /** Restores only users, API keys, ACLs and quotas. Entries that already exist in the cluster are not changed. */
   public void readUsers(Path path) throws IOException, InterruptedException {
     JsonNode cluster = new BackupDirectory(path).cluster();
     if (!cluster.has(StoredCredentials.FIELD)) {
@@ -134,21 +138,23 @@ public final class Restore {
     return topic.path("name").asText();
   }
 
-  /** Those topics of the backup; none may exist. */
+  /**
+   * Returns the backup's topics that are selected for the restore. Fails if any of them already exists in the cluster.
+   */
   private static List<JsonNode> wanted(JsonNode all, List<String> only, List<Summary> existing) {
     List<JsonNode> wanted = new ArrayList<>();
     all.forEach(wanted::add);
     Set<String> missing = new TreeSet<>(only);
     wanted.forEach(topic -> missing.remove(name(topic)));
     if (!missing.isEmpty()) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "the backup has no topics " + String.join(", ", missing));
+      throw new CommandFailure(ExitCode.NOT_FOUND, "the backup does not contain the topics " + String.join(", ", missing));
     }
     wanted.removeIf(topic -> !only.isEmpty() && !only.contains(name(topic)));
     Set<String> taken = new TreeSet<>(existing.stream().map(Summary::name).toList());
     taken.retainAll(wanted.stream().map(Restore::name).toList());
     if (!taken.isEmpty()) {
-      throw new CommandFailure(ExitCode.CONFLICT, "there are already topics " + String.join(", ", taken)
-          + "; nothing was restored", "restore into a new cluster, or others with --topic, or delete these first");
+      throw new CommandFailure(ExitCode.CONFLICT, "the cluster already has the topics " + String.join(", ", taken)
+          + "; nothing was restored", "restore into a new cluster, select other topics with --topic, or delete the existing topics first");
     }
     return wanted;
   }
@@ -170,9 +176,10 @@ public final class Restore {
   }
 
   /**
-   * Runs before any topic is created, so that topics inherit these defaults as they did in the source cluster.
+   * Restores the cluster-wide defaults. This runs before any topic is created, so that topics inherit the defaults as
+   * they did in the source cluster.
    *
-   * @param otherTopics whether the cluster has topics of its own, whose records a changed default must not delete
+   * @param otherTopics whether the cluster already has topics, whose records a changed default must not delete
    */
   private void restoreDefaults(Map<String, String> stored, OptionalInt replicationFactor, boolean otherTopics) {
     Map<String, String> defaults = new LinkedHashMap<>(stored);
@@ -183,7 +190,7 @@ public final class Restore {
         String value = current.path("value").asText();
         if (DELETES_RECORDS.matcher(name).matches() && !defaults.getOrDefault(name, value).equals(value)) {
           console.say("the cluster keeps " + name + "=" + value + ", because the backup's value "
-              + defaults.remove(name) + " would also apply to the topics that exist already");
+              + defaults.remove(name) + " would also apply to the existing topics");
         }
       }
     }

@@ -41,7 +41,7 @@ public final class RestoreCommand extends ClientCommand {
   @Override
   public Integer call() throws InterruptedException {
     if (onlyUsers && (withoutUsers || !topics.isEmpty())) {
-      throw new IllegalArgumentException("--only-users goes with neither --topic nor --without-users");
+      throw new IllegalArgumentException("--only-users cannot be combined with --topic or --without-users");
     }
     Restore restore = new Restore(console(), client(), server.credentials(context()));
     try {

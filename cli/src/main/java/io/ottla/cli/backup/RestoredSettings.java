@@ -24,13 +24,13 @@ final class RestoredSettings {
       RETENTION_BYTES, "-1", "max.message.bytes", Integer.toString(Integer.MAX_VALUE), "message.timestamp.type",
       "CreateTime", "message.timestamp.before.max.ms", Long.toString(Long.MAX_VALUE), "message.timestamp.after.max.ms",
       Long.toString(Long.MAX_VALUE));
-  /** The least time that expired records stay after a restore. */
+  /** The minimum time for which already expired records are retained after a restore. */
   private static final long GRACE_MS = Duration.ofDays(1).toMillis();
 
   private final String topic;
   private final int replicationFactor;
   private final Consumer<String> notes;
-  /** The topic-level settings that the restored topic ends up with. */
+  /** The final topic-level settings of the restored topic. */
   private final Map<String, String> own;
   /** The source cluster's default for each topic setting. */
   private final Map<String, String> inherited = new TreeMap<>();
@@ -48,7 +48,7 @@ final class RestoredSettings {
     }
   }
 
-  /** The settings to create the topic with. */
+  /** Returns the settings to create the topic with. */
   Map<String, String> atCreation() {
     Map<String, String> settings = new TreeMap<>(own);
     settings.putAll(WHILE_LOADING);
@@ -56,7 +56,8 @@ final class RestoredSettings {
   }
 
   /**
-   * Turns each inherited value that the target cluster would change into a topic-level setting.
+   * Preserves inherited values: if the target cluster's default differs from the source cluster's, the source value
+   * becomes a topic-level setting.
    *
    * @param sourceDefaults the cluster-wide settings in the backup
    * @param described the new topic's settings with their synonyms, which are ordered from the topic's value to the
@@ -89,7 +90,10 @@ final class RestoredSettings {
     return beforeLoading;
   }
 
-  /** A topic from a small cluster must not weaken the durability that the target cluster provides by default. */
+  /**
+   * Returns the higher of the two min ISR values, with the source value capped at the replication factor. A topic from
+   * a small cluster must not weaken the durability that the target cluster provides by default.
+   */
   private String stricterMinInsync(String source, String target) {
     int wanted = Math.min(Integer.parseInt(source), replicationFactor);
     return wanted > Integer.parseInt(target) ? Integer.toString(wanted) : target;
@@ -122,7 +126,7 @@ final class RestoredSettings {
         + " `ottla topics alter " + topic + " --config " + name + "=" + from + "`");
   }
 
-  /** The change that replaces the settings for loading with the final ones. */
+  /** Returns the change that replaces the temporary settings used during loading with the final settings. */
   Changes afterLoading() {
     Map<String, String> set = new LinkedHashMap<>(own);
     set.keySet().retainAll(WHILE_LOADING.keySet());

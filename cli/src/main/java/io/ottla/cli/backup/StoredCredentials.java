@@ -15,15 +15,16 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Users, API keys, access control entries and quotas of a backup, as {@link io.ottla.cli.client.Credentials} has them.
+ * Helper methods for the users, API keys, ACLs and quotas in a backup, which are stored in the JSON format of
+ * {@link io.ottla.cli.client.Credentials}.
  */
 final class StoredCredentials {
-  /** Their place in {@code cluster.json}. */
+  /** The field of {@code cluster.json} that holds the users, API keys, ACLs and quotas. */
   static final String FIELD = "security";
-  /** No request comes from there: an entry for it allows nobody anything. */
+  /** An address that no request comes from. An allow ACL for this host therefore grants no access. */
   private static final String NO_HOST = "0.0.0.0";
 
-  /** Users come before what is theirs. */
+  /** The kinds of stored entries. Users come first, because the other kinds refer to users. */
   private enum Kind {
     USER("users", "users", "/name", "/name"),
     KEY("newKeys", "API keys", "/user", "/id"),
@@ -36,8 +37,9 @@ final class StoredCredentials {
     private final String identity;
 
     /**
-     * @param owner where the user is named
-     * @param identity where that is by which one is told from the others; the whole if empty
+     * @param owner the JSON pointer to the user that an entry belongs to
+     * @param identity the space-separated JSON pointers to the fields that identify an entry; if empty, the whole entry
+     *     is its identity
      */
     Kind(String field, String words, String owner, String identity) {
       this.field = field;
@@ -59,18 +61,21 @@ final class StoredCredentials {
   private StoredCredentials() {
   }
 
-  /** How many of each there are. */
+  /** Returns a summary with the number of users, API keys, ACLs and quotas. */
   static String count(JsonNode credentials) {
     return Arrays.stream(Kind.values()).map(kind -> credentials.path(kind.field).size() + " " + kind.words)
         .collect(Collectors.joining(", "));
   }
 
-  /** The access control entries alone. */
+  /** Returns a copy that contains only the ACLs. */
   static ObjectNode rights(ObjectNode credentials) {
     return credentials.deepCopy().retain(Kind.ACL.field);
   }
 
-  /** Names the users and API keys, since some may have been revoked after they were stored. */
+  /**
+   * Returns messages that list the restored users and API keys, because some of them may have been revoked after the
+   * backup was taken.
+   */
   static List<String> logins(JsonNode credentials) {
     return Stream.of(Kind.USER, Kind.KEY).filter(kind -> !credentials.path(kind.field).isEmpty())
         .map(kind -> "these " + kind.words + " are valid again: " + StreamSupport
@@ -80,12 +85,15 @@ final class StoredCredentials {
   }
 
   /**
-   * What a cluster lacks of the stored ones. A user that it has otherwise, or that was not stored, may be another
-   * person, who gets nothing of the namesake's. What was denied stays denied to everybody, and what has entries keeps
-   * some: without any it may be open to all.
+   * Returns the entries of the backup that the cluster does not have.
    *
-   * @param existing what the cluster has
-   * @param kept told of what it has otherwise than it was stored, and keeps
+   * <p>An existing user that differs from the backup's user of the same name, or that is not in the backup, may be a
+   * different person. Such a user receives none of the API keys, permissions or quotas stored for that name. Deny ACLs
+   * are always restored. The user's allow ACLs are restored for a host that matches no client, because a resource
+   * without any ACL may be accessible to all users.
+   *
+   * @param existing the entries that the cluster has
+   * @param kept receives a message for each existing entry that differs from the backup and is left unchanged
    */
   static ObjectNode missing(JsonNode stored, JsonNode existing, Consumer<String> kept) {
     ObjectNode missing = Json.object();
@@ -101,7 +109,7 @@ final class StoredCredentials {
         String owner = kind.owner(one);
         boolean others = namesakes.contains(owner) && !one.path("permission").asText().equals("DENY");
         if (others && named.add(owner)) {
-          kept.accept("user " + owner + " is there already, and keeps its password, API keys and rights");
+          kept.accept("user " + owner + " already exists and keeps its password, API keys and permissions");
         }
         if (others && kind != Kind.ACL) {
           continue;
@@ -110,14 +118,14 @@ final class StoredCredentials {
         if (known.putIfAbsent(kind.identity(wanted), wanted.toString()) == null) {
           missing.withArrayProperty(kind.field).add(wanted);
         } else if (!others) {
-          kept.accept(kind.words + ": " + kind.identity(one) + " is there already, and stays as it is");
+          kept.accept(kind.words + ": " + kind.identity(one) + " already exists and is left unchanged");
         }
       }
     }
     return missing;
   }
 
-  /** The cluster's users but those that are as they were stored. */
+  /** Returns the names of the cluster's users that have no identical entry in the backup. */
   private static Set<String> namesakes(JsonNode stored, JsonNode existing) {
     Set<JsonNode> same = new HashSet<>();
     stored.path(Kind.USER.field).forEach(same::add);

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The consumer groups in {@code cluster.json}. Each has its commits in {@code offsets} and, for partitions without a
- * commit, its start positions in {@code starts}, which older backups lack.
+ * The consumer groups in a backup's {@code cluster.json}. For each group, {@code offsets} holds the committed offsets,
+ * and {@code starts} holds the start positions in partitions without a commit. Older backups have no {@code starts}.
  */
 final class StoredGroups {
   private static final String COMMITS = "offsets";
@@ -44,7 +44,7 @@ final class StoredGroups {
     }
   }
 
-  /** Reads all groups of a cluster, in the form that {@code cluster.json} has. */
+  /** Reads all consumer groups of a cluster and returns them in the format of {@code cluster.json}. */
   static JsonNode read(ClusterClient client) {
     ArrayNode all = Json.array();
     for (JsonNode listed : new Groups(client).list()) {
@@ -65,7 +65,7 @@ final class StoredGroups {
 
   private static List<Position> positions(ClusterClient client, String group) {
     Reply reply = client.read(path(client, group), ClusterClient.JSON);
-    if (reply.status() == 404) { // The broker is of the previous release, or the group was deleted after it was listed.
+    if (reply.status() == 404) { // The broker runs the previous release, or the group was deleted after it was listed.
       return new Groups(client).offsets(group).entrySet().stream()
           .map(commit -> new Position(commit.getKey(), commit.getValue(), "", false)).toList();
     }
@@ -75,7 +75,7 @@ final class StoredGroups {
         .toList();
   }
 
-  /** The offsets of all groups in a topic, by partition. */
+  /** Returns the offsets of all groups in a topic, by partition. */
   Map<Integer, Set<Long>> offsets(String topic) {
     Map<Integer, Set<Long>> found = new HashMap<>();
     positions.values().stream().flatMap(List::stream).filter(position -> position.partition().topic().equals(topic))
@@ -85,7 +85,8 @@ final class StoredGroups {
   }
 
   /**
-   * Stores the translated offsets of each group in the restored topics. A group that fails does not stop the others.
+   * Stores the translated offsets of each group for the restored topics. If one group fails, the other groups are still
+   * restored before the failure is thrown.
    */
   void restore(ClusterClient client, Map<String, TopicContents> restored) {
     Map<String, CommandFailure> failures = new LinkedHashMap<>();

@@ -19,15 +19,15 @@ import java.util.TreeMap;
  */
 final class TopicContents {
   /**
-   * The most that a record adds to its key, value and headers on disk: a batch header of its own, and a compression
-   * frame.
+   * The maximum on-disk overhead of a record in addition to its key, value and headers. It assumes that the record has
+   * its own batch header and compression frame.
    */
   private static final int RECORD_OVERHEAD = 64;
 
   private final List<PartitionContents> partitions = new ArrayList<>();
 
   private static final class PartitionContents {
-    /** For each group offset, the number of records from the next lower group offset up to it. */
+    /** Maps each group offset to the number of records between the next lower group offset and that offset. */
     private final NavigableMap<Long, Long> recordsBefore = new TreeMap<>();
     private long records;
     private long bytes;
@@ -80,8 +80,8 @@ final class TopicContents {
   }
 
   /**
-   * The offset in the restored partition that corresponds to an offset of the original: the number of records before
-   * it.
+   * Translates an offset of the original partition to the restored partition. The result is the number of records in
+   * the backup before that offset.
    */
   long translate(int partition, long offset) {
     return partitions.get(partition).recordsBefore.headMap(offset, true).values().stream().mapToLong(Long::longValue)
@@ -89,14 +89,14 @@ final class TopicContents {
   }
 
   /**
-   * The oldest timestamp among the first records of the partitions. Retention deletes nothing until a first record has
-   * expired.
+   * Returns the oldest timestamp among the first records of the partitions. Time-based retention deletes nothing until
+   * the first record of a partition has expired.
    */
   OptionalLong oldestFirstTimestamp() {
     return partitions.stream().flatMapToLong(partition -> partition.firstTimestamp.stream()).min();
   }
 
-  /** An upper bound of the largest partition's size on disk. */
+  /** Returns an upper bound of the largest partition's size on disk. */
   long largestPartitionBytes() {
     return partitions.stream().mapToLong(partition -> partition.bytes).max().orElse(0);
   }

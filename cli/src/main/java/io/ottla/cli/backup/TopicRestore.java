@@ -52,7 +52,9 @@ final class TopicRestore {
     this.maintenance = new Maintenance(client);
   }
 
-  /** @param topic its entry in {@code cluster.json} */
+  /**
+   * @param topic the topic's entry in {@code cluster.json}
+   */
   void restore(JsonNode topic, TopicContents contents) throws IOException, InterruptedException {
     String name = topic.path("name").asText();
     int factor = options.replicationFactor().orElse(topic.path("replication_factor").asInt());
@@ -89,8 +91,8 @@ final class TopicRestore {
   }
 
   /**
-   * The translated offsets of groups are correct only if each partition has exactly the backup's records, from offset
-   * 0.
+   * Checks that each partition contains exactly the backup's records, starting at offset 0. The translated group
+   * offsets are correct only in that case.
    */
   private void verify(String topic, TopicContents contents) {
     for (int partition = 0; partition < contents.partitionCount(); partition++) {

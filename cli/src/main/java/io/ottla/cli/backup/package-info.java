@@ -1,4 +1,7 @@
-/** A cluster's topics, records and groups in a directory, and back. */
+/**
+ * The {@code backup} and {@code restore} commands, which copy a cluster's topics, records and consumer groups to and
+ * from a directory.
+ */
 @NullMarked
 package io.ottla.cli.backup;
 

@@ -8,8 +8,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes uncompressed record batches (v2) apart while they come, with the work of Kafka's consumer: each checksum is
- * verified, and each key and value is copied out. One thread.
+ * A streaming parser for uncompressed record batches in format v2. It does the same work as Kafka's consumer: it
+ * verifies each checksum and copies each key and value. Not thread-safe.
  */
 final class BatchReader {
   private static final int LENGTH_AT = 8;
@@ -22,15 +22,20 @@ final class BatchReader {
 
   private final BiConsumer<byte @Nullable [], byte @Nullable []> records;
   private final CRC32C crc = new CRC32C();
-  /** The batch that is coming; its limit is where it ends, as far as that is known. */
+  /**
+   * The batch that is being received. The buffer's limit is the end of the length field until that field is read, and
+   * then the end of the batch.
+   */
   private ByteBuffer batch = ByteBuffer.allocate(RECORDS_AT).limit(LENGTH_END);
 
-  /** @param records gets each key and value */
+  /**
+   * @param records receives the key and value of each record
+   */
   BatchReader(BiConsumer<byte @Nullable [], byte @Nullable []> records) {
     this.records = records;
   }
 
-  /** Takes all bytes, however they are cut. */
+  /** Consumes all remaining bytes of the buffer. The bytes may start and end anywhere within a batch. */
   void accept(ByteBuffer bytes) {
     while (bytes.hasRemaining()) {
       int part = Math.min(bytes.remaining(), batch.remaining());

@@ -14,7 +14,10 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Warms a target up, then measures all rows, one after the other, as often as wanted. */
+/**
+ * Runs a benchmark: warms up the target, then measures each workload (one row of the report) in sequence, for the
+ * configured number of repetitions.
+ */
 public final class Bench {
   private static final double NANOS = 1e9;
   private static final int WARMUP_ROUND_SECONDS = 5;
@@ -27,7 +30,9 @@ public final class Bench {
   private long nanos;
   private long processorNanos;
 
-  /** @param progress hears what was measured, as it comes */
+  /**
+   * @param progress receives a line for each measurement as soon as it completes
+   */
   public Bench(BenchOptions options, BenchTarget target, Consumer<String> progress) {
     this.options = options;
     this.target = target;
@@ -35,10 +40,10 @@ public final class Bench {
   }
 
   /**
-   * Runs everything.
+   * Runs the warm-up and all measurements, and returns the report.
    *
-   * @param subject what is measured, as the report calls it
-   * @param setting further lines of the report
+   * @param subject the name of the measured system in the report
+   * @param setting additional report lines that describe the setup
    */
   public BenchReport run(String subject, Map<String, String> setting) {
     inTurn(List.of(this));
@@ -46,8 +51,9 @@ public final class Bench {
   }
 
   /**
-   * Warms all up, then measures each row on one after the other, every other time the other way round: a machine whose
-   * speed drifts then favours none. All have the same options.
+   * Warms up all benchmarks, then runs each workload on one benchmark after another. The order is reversed in every
+   * second repetition, so that a drift in the machine's speed favours no benchmark. All benchmarks must have the same
+   * options.
    */
   public static void inTurn(List<Bench> all) {
     all.forEach(Bench::warmUp);
@@ -74,7 +80,7 @@ public final class Bench {
     keep(work, measured);
   }
 
-  /** What was measured; the arguments are those of {@link #run}. */
+  /** Returns the report of the measurements so far. The parameters are the same as for {@link #run}. */
   public BenchReport report(String subject, Map<String, String> setting) {
     Map<String, String> lines = new LinkedHashMap<>(setting);
     lines.putAll(options.described());
@@ -82,7 +88,10 @@ public final class Bench {
     return new BenchReport(subject, lines, rows);
   }
 
-  /** Each kind of request for its share of the time, so that the servers have compiled what will be measured. */
+  /**
+   * Cycles through the workloads for the warm-up period, so that the servers have JIT-compiled the code that will be
+   * measured.
+   */
   private void warmUp() {
     if (options.warmupSeconds > 0)
       progress.accept("warming up for " + options.warmupSeconds + " s");
@@ -114,7 +123,7 @@ public final class Bench {
     Measured measured = target.drain(format);
     if (measured.records() != drained) {
       throw new CommandFailure(ExitCode.FAILED,
-          drained + " records were acknowledged, " + measured.records() + " came back");
+          drained + " records were acknowledged, but " + measured.records() + " were consumed");
     }
     return measured;
   }

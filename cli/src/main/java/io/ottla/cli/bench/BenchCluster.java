@@ -19,7 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** A temporary cluster with its own ports and directory. It never outlives the command. */
+/** A temporary local cluster for a benchmark, with its own ports and directory. Its nodes never outlive the command. */
 final class BenchCluster implements AutoCloseable {
   /** The conventional exit code after SIGINT. */
   private static final int INTERRUPTED = 130;
@@ -87,7 +87,7 @@ final class BenchCluster implements AutoCloseable {
     return lines;
   }
 
-  /** Resident memory of all nodes. */
+  /** Returns the total resident memory of all nodes, formatted for the report. */
   String memory() {
     long bytes = running().stream().mapToLong(process -> Machine.residentBytes(process.pid())).sum();
     return (bytes >> 20) + " MiB resident, all nodes together";
@@ -121,7 +121,7 @@ final class BenchCluster implements AutoCloseable {
     Runtime.getRuntime().halt(INTERRUPTED);
   }
 
-  /** Repeats until no node is running, because another thread may still be starting nodes. */
+  /** Kills all nodes. Repeats until no node is running, because another thread may still be starting nodes. */
   private void end() {
     for (List<ProcessHandle> running = running(); !running.isEmpty(); running = running()) {
       running.forEach(ProcessHandle::destroyForcibly);

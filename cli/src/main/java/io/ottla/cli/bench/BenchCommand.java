@@ -50,7 +50,7 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   public Integer call() throws InterruptedException {
     options.check();
     if (where.urls.isEmpty() && login.isNamed()) {
-      throw new IllegalArgumentException("a login goes with --url: the cluster that is started here is open");
+      throw new IllegalArgumentException("authentication and TLS options require --url: the temporary cluster has no security");
     }
     Map<String, String> setting = Machine.described();
     Path disk = directory;

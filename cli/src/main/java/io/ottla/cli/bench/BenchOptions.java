@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What is run, whatever it is run on. */
+/** The options that define a benchmark's workloads, independent of the system that is measured. */
 public final class BenchOptions {
   private static final List<Integer> USUAL_CALLERS = List.of(1, 16, 64);
   private static final List<Integer> USUAL_RECORDS = List.of(1, 100);
@@ -68,7 +68,7 @@ public final class BenchOptions {
   @Nullable
   Path beside;
 
-  /** A produce row. */
+  /** A produce workload: the number of records per request and the number of concurrent clients. */
   record Shape(int records, int callers) {}
 
   List<Shape> shapes() {
@@ -83,7 +83,7 @@ public final class BenchOptions {
     return shapes;
   }
 
-  /** Refuses numbers that make no sense, before anything is started. */
+  /** Validates the numeric options. Call this method before any server is started. */
   public void check() {
     for (Shape shape : shapes()) {
       atLeast("--records", shape.records(), 1);
@@ -98,7 +98,7 @@ public final class BenchOptions {
     if (!(seconds > 0 && seconds < 1e6))
       throw new IllegalArgumentException("--seconds must be more than 0, not " + seconds);
     if (!(rate >= 0 && rate < 1e9))
-      throw new IllegalArgumentException("--rate must be a number of requests a second, not " + rate);
+      throw new IllegalArgumentException("--rate must be a number of requests per second, not " + rate);
   }
 
   private static void atLeast(String option, long value, int least) {
@@ -106,7 +106,7 @@ public final class BenchOptions {
       throw new IllegalArgumentException(option + " must be at least " + least + ", not " + value);
   }
 
-  /** The lines of the report that tell what was run. */
+  /** Returns the report lines that describe the workloads. */
   Map<String, String> described() {
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("topic", topic.isEmpty() ? partitions + " partitions, " + replicas + " replicas" : topic);

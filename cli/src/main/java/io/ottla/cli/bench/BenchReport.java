@@ -21,16 +21,16 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A complete run, for people and for scripts.
+ * The results of a benchmark run, which can be printed as Markdown tables or written as JSON.
  *
- * @param subject what was measured
- * @param setting on what, and how
- * @param rows each row's repetitions
+ * @param subject the name of the measured system
+ * @param setting the lines that describe the machine, the cluster and the options
+ * @param rows the measurements of each workload, one per repetition
  */
 public record BenchReport(String subject, Map<String, String> setting, SequencedMap<Work, List<Measured>> rows) {
   private static final double NANOS_PER_MS = 1e6;
 
-  /** Of all repetitions of a row. */
+  /** The minimum, median and maximum of a metric over all repetitions of a workload. */
   private record Spread(double min, double median, double max) {
     static Spread of(List<Measured> repetitions, ToDoubleFunction<Measured> figure) {
       double[] sorted = repetitions.stream().mapToDouble(figure).sorted().toArray();
@@ -45,14 +45,14 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     }
   }
 
-  /** The same report with further lines about the setting. */
+  /** Returns a copy of this report with additional lines that describe the setup. */
   public BenchReport with(Map<String, String> lines) {
     Map<String, String> all = new LinkedHashMap<>(setting);
     all.putAll(lines);
     return new BenchReport(subject, all, rows);
   }
 
-  /** Writes the JSON where the options want it, and prints the tables. */
+  /** Prints the tables, and writes the report as JSON if the options specify a file. */
   public void publish(BenchOptions options, Consumer<String> print) {
     publish(options, null, print);
   }
@@ -65,12 +65,13 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
       Path beside = options.beside;
       markdown(beside == null ? peer : Json.parse(Files.readAllBytes(beside))).forEach(print);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, "cannot use a report's file: " + e);
+      throw new CommandFailure(ExitCode.FAILED, "cannot read or write a report file: " + e);
     }
   }
 
   /**
-   * Prints the tables of a peer that was measured in the same run, then publishes this report with the ratios to it.
+   * Prints the tables of a peer system that was measured in the same run, then publishes this report with its
+   * throughput ratios relative to the peer.
    */
   public void publishBeside(BenchReport peer, BenchOptions options, Consumer<String> print) {
     peer.markdown(null).forEach(print);
@@ -78,7 +79,10 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     publish(options, peer.json(), print);
   }
 
-  /** Two tables, the second with the ratios to another report if its JSON is given. */
+  /**
+   * Returns the lines of two Markdown tables: the setup and the results. If the JSON of another report is given, the
+   * results include the throughput ratios relative to that report.
+   */
   List<String> markdown(@Nullable JsonNode other) {
     List<String> lines = new ArrayList<>(List.of("| " + subject + " | |", "|---|---|"));
     setting.forEach((name, value) -> lines.add("| " + name + " | " + value + " |"));
@@ -142,17 +146,17 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
   }
 
   /**
-   * One row of the report.
+   * A workload, which is one row of the report.
    *
-   * @param callers how many requests are under way at once
+   * @param callers the number of concurrent requests
    */
   public record Work(String name, int callers) {
-    /** Produce requests of so many records. */
+    /** Returns the workload of produce requests with the given number of records each. */
     public static Work produce(int records, int callers) {
       return new Work("produce, " + records + (records == 1 ? " record" : " records"), callers);
     }
 
-    /** One reader of a whole topic. */
+    /** Returns the workload of one consumer that reads a whole topic. */
     public static Work drain(ReadFormat format) {
       return new Work("drain, " + format.word(), 1);
     }

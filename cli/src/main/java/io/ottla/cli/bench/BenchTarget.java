@@ -1,23 +1,24 @@
 package io.ottla.cli.bench;
 
-/** What is measured: something that takes records and gives them back. The first failure ends the run. */
+/** The system that a benchmark measures by producing and consuming records. The first failure ends the run. */
 public interface BenchTarget {
   /**
-   * So many callers send requests of so many records and wait for the answers of all in-sync replicas, until the
-   * schedule ends.
+   * Sends produce requests from concurrent clients until the schedule ends. Each request contains the given number of
+   * records and waits for the acknowledgment of all in-sync replicas.
    */
   Measured produce(int records, int callers, Schedule schedule);
 
   /**
-   * Writes about so many records to the topic that is drained and returns how many there are now; 0 where nothing can
-   * be drained.
+   * Produces approximately the given number of records to the topic that {@link #drain} consumes.
+   *
+   * @return the number of records in that topic, or 0 if the target has no topic to consume
    */
   long fill(long records);
 
-  /** Reads that topic from its start to its end. */
+  /** Consumes all records of the topic that {@link #fill} has filled. */
   Measured drain(ReadFormat format);
 
-  /** Whether records can be read so. */
+  /** Returns whether the target can return records in this format. */
   default boolean gives(ReadFormat format) {
     return true;
   }

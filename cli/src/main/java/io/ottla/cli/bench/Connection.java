@@ -60,7 +60,8 @@ final class Connection implements AutoCloseable {
       http.sendRequestEntity(request);
       http.flush();
     } catch (IOException e) {
-      // An overloaded server may respond and close without reading the body. If it did not respond, the read fails.
+      // An overloaded server may respond and close the connection without reading the body, so still try to read a
+      // response. If there is none, that read fails.
       reusable = false;
     }
     ClassicHttpResponse received = http.receiveResponseHeader();
@@ -79,7 +80,7 @@ final class Connection implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // No response is outstanding, or the run has already failed.
+      // Ignore the error: no response is outstanding, or the run has already failed.
     }
   }
 }

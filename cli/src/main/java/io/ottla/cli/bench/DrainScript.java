@@ -58,13 +58,13 @@ final class DrainScript implements Script {
     int records = response.status() == 200 ? response.offsets() + fromBatches : 0;
     fromBatches = 0;
     if (records == 0) {
-      throw new CommandFailure(ExitCode.FAILED, "a read of " + path + " at " + offset + " of " + endOffset
+      throw new CommandFailure(ExitCode.FAILED, "a read of " + path + " at offset " + offset + " of " + endOffset
           + " failed, status " + response.status() + ": " + response.bodyText());
     }
     String nextOffset = response.header("Next-Offset");
     if (!nextOffset.isEmpty() && Long.parseLong(nextOffset) != offset + records) {
       throw new CommandFailure(ExitCode.FAILED, path + " at " + offset + ": " + records
-          + " records, but the next offset is said to be " + nextOffset);
+          + " records, but the Next-Offset header is " + nextOffset);
     }
     offset += records;
     return records;

@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Servers of the Kafka REST conventions, with topics made for the run and deleted after it, or one that exists. */
+/**
+ * A benchmark target for servers with a Kafka REST Proxy API. It uses an existing topic, or creates temporary topics
+ * and deletes them on close.
+ */
 public final class HttpTarget implements BenchTarget, AutoCloseable {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
   private static final Duration IN_SYNC_LIMIT = Duration.ofMinutes(1);
   private static final long STEP_MS = 100;
   private static final int FILL_RECORDS = 100;
   private static final int FILL_CALLERS = 16;
-  /** Further callers of a server send the requests of these. */
+  /** The number of clients per server that build their own requests. Additional clients reuse those requests. */
   private static final int DISTINCT_CALLERS = 32;
 
   private final BenchOptions options;
@@ -35,7 +38,9 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   private final String drained;
   private final boolean givesBatches;
 
-  /** Connections are spread over the servers, which are one cluster's. */
+  /**
+   * @param servers the servers of one cluster; connections are spread evenly over them
+   */
   public HttpTarget(List<URI> servers, BenchOptions options, Login login) throws InterruptedException {
     this.options = options;
     this.endpoints = servers.stream().map(server -> Endpoint.of(server, login)).toList();
@@ -63,7 +68,10 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     return name;
   }
 
-  /** Other servers read through consumer groups only. */
+  /**
+   * Returns whether the server can read a partition directly. Other REST proxies support reads only through consumer
+   * groups.
+   */
   private boolean givesRecords() {
     return client.read("/topics/" + written + "/partitions/0/records?offset=earliest", "*/*").ok();
   }
@@ -79,7 +87,7 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     return format != ReadFormat.BATCHES || givesBatches;
   }
 
-  /** How the servers make records durable, if they tell. */
+  /** Returns the servers' {@code durability} setting, or empty if they do not report it. */
   public Optional<String> durability() {
     Reply clusters = client.read("/v3/clusters", ClusterClient.JSON);
     if (!clusters.ok())

@@ -24,7 +24,10 @@ import org.apache.hc.core5.http.HttpException;
  */
 final class LoadLoop {
   private static final Duration STALL_LIMIT = Duration.ofSeconds(40);
-  /** Platform threads need less CPU time per request, but thousands of them can exceed the process limit. */
+  /**
+   * Runs with more clients than this use virtual threads. Platform threads need less CPU time per request, but
+   * thousands of them can exceed the process limit.
+   */
   private static final int MAX_PLATFORM_THREADS = 256;
 
   private final Schedule schedule;
@@ -69,7 +72,7 @@ final class LoadLoop {
       int waiting = inFlight.get();
       if (waiting > 0 && now() - lastProgressAt > STALL_LIMIT.toNanos())
         throw new CommandFailure(ExitCode.FAILED,
-            "no answer on any of " + waiting + " connections within " + STALL_LIMIT.toSeconds() + " s");
+            "no response on any of " + waiting + " connections within " + STALL_LIMIT.toSeconds() + " s");
     }
     return result();
   }
@@ -138,7 +141,7 @@ final class LoadLoop {
       }
     }
 
-    /** Returns false if the script or the schedule has ended. */
+    /** Sends the next request and reads its response. Returns false if the script or the schedule has ended. */
     private boolean sendNext() throws IOException, HttpException {
       long due = schedule.next(now());
       ClassicHttpRequest request = due == Schedule.OVER ? null : script.next();

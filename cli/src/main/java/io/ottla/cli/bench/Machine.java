@@ -12,14 +12,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What figures were measured on, from {@code /proc}; unknown or zero where there is none. */
+/**
+ * Describes the machine that a benchmark runs on. Values are read from {@code /proc}, and are unknown or zero on
+ * systems without it.
+ */
 public final class Machine {
   private static final int FORCES = 200;
 
   private Machine() {
   }
 
-  /** The lines of a report that tell about the machine. */
+  /** Returns the report lines that describe the machine. */
   public static Map<String, String> described() {
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("processors", Runtime.getRuntime().availableProcessors() + " × " + cpuModel());
@@ -29,19 +32,17 @@ public final class Machine {
     return lines;
   }
 
-  /** The processor's name. */
   public static String cpuModel() {
     return lines(Path.of("/proc/cpuinfo")).stream().filter(line -> line.startsWith("model name"))
         .map(line -> line.substring(line.indexOf(':') + 1).strip()).findFirst().orElse("unknown");
   }
 
-  /** The line of {@code /proc/loadavg}. */
+  /** Returns the content of {@code /proc/loadavg}, or an empty string if it cannot be read. */
   public static String loadAverage() {
     List<String> lines = lines(Path.of("/proc/loadavg"));
     return lines.isEmpty() ? "" : lines.getFirst();
   }
 
-  /** Resident memory of a process, bytes. */
   public static long residentBytes(long pid) {
     return kibibytes(Path.of("/proc/" + pid + "/status"), "VmRSS:") << 10;
   }
@@ -59,7 +60,10 @@ public final class Machine {
     }
   }
 
-  /** Median time to write 4 KiB at the end of a file and force it, microseconds: what an ack costs at least. */
+  /**
+   * Returns the median time in microseconds to append 4 KiB to a file and flush it to disk. This is a lower bound for
+   * the latency of an acknowledged write.
+   */
   public static long forceMicros(Path directory) {
     Path file = directory.resolve("force-probe");
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,

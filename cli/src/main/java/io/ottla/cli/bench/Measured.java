@@ -3,17 +3,17 @@ package io.ottla.cli.bench;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one run of one row gave.
+ * The result of one run of one workload.
  *
- * @param requests completed requests, all of them successful
- * @param records records in them
- * @param refused further requests that an overloaded server told to come back later
- * @param nanos wall time
+ * @param requests the number of requests that completed successfully
+ * @param records the number of records in those requests
+ * @param refused the number of additional requests that an overloaded server rejected as retriable
+ * @param nanos the elapsed wall-clock time
  */
 public record Measured(long requests, long records, long refused, long nanos, Histogram latencies) {
   private static final double NANOS = 1e9;
 
-  /** A run in which nothing was refused. */
+  /** Creates the result of a run without rejected requests. */
   public Measured(long requests, long records, long nanos, Histogram latencies) {
     this(requests, records, 0, nanos, latencies);
   }

@@ -17,7 +17,9 @@ final class ProduceScript implements Script {
   private long left;
   private int turn;
 
-  /** @param most the number of requests after which it ends */
+  /**
+   * @param most the number of requests after which the script ends
+   */
   ProduceScript(Endpoint endpoint, String topic, RecordFormat format, int recordsPerRequest, SampleRecords samples,
       long most) {
     this.endpoint = endpoint;
@@ -32,7 +34,7 @@ final class ProduceScript implements Script {
     }
   }
 
-  /** Shares another script's requests, so that thousands of connections need little memory. */
+  /** Creates a script that shares another script's requests, so that thousands of connections need little memory. */
   ProduceScript(ProduceScript like, int firstTurn, boolean toleratesOverload) {
     this.endpoint = like.endpoint;
     this.recordsPerRequest = like.recordsPerRequest;
@@ -71,7 +73,7 @@ final class ProduceScript implements Script {
     // A rejected record has no offset or a null offset.
     if (response.status() != 200 || response.offsets() != recordsPerRequest) {
       throw new CommandFailure(ExitCode.FAILED,
-          "a produce failed, status " + response.status() + ": " + response.bodyText());
+          "a produce request failed, status " + response.status() + ": " + response.bodyText());
     }
     return recordsPerRequest;
   }

@@ -2,11 +2,11 @@ package io.ottla.cli.bench;
 
 import java.util.Locale;
 
-/** How a drain asks for records. */
+/** The format in which the consume benchmark requests records. */
 public enum ReadFormat {
-  /** Record batches as they are stored, which is what Kafka's consumer gets. */
+  /** Record batches in their stored format, as Kafka's consumer receives them. */
   BATCHES("application/vnd.kafka.records.v1+octet-stream"),
-  /** Base64 in JSON. */
+  /** JSON with Base64-encoded keys and values. */
   BINARY(RecordFormat.BINARY.mediaType()),
   JSON(RecordFormat.JSON.mediaType());
 

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
 
-/** How keys and values are written in a request or an answer. */
+/** The embedded format of keys and values in a request or response. */
 public enum RecordFormat {
   BINARY,
   JSON;
@@ -17,7 +17,7 @@ public enum RecordFormat {
     return "application/vnd.kafka." + word() + ".v2+json";
   }
 
-  /** A JSON text as this format embeds it. */
+  /** Returns a JSON text encoded as a key or value of this format. */
   String embed(String json) {
     return this == JSON ? json
         : "\"" + Base64.getEncoder().encodeToString(json.getBytes(StandardCharsets.UTF_8)) + "\"";

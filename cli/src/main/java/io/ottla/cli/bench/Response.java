@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Response {
   private static final byte[] LABEL = "\"offset\":".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] SHIFTS = shifts();
-  /** Leaves room for spaces between a label and its number. */
+  /** The number of bytes that must follow a label in the buffer, which allows for spaces before the label's number. */
   private static final int LOOK_AHEAD = 16;
   private static final int MAX_KEPT_BYTES = 64 << 10;
 
@@ -60,30 +60,36 @@ final class Response {
     return head.getCode();
   }
 
-  /** The value of a header, or an empty string if it is absent. */
+  /** Returns the value of a header, or an empty string if it is absent. */
   String header(String name) {
     Header header = head.getFirstHeader(name);
     return header == null ? "" : header.getValue();
   }
 
-  /** The body, or the end of a long body. */
+  /** Returns the body, or only the end of a long body. */
   String bodyText() {
     return new String(body, 0, length, StandardCharsets.UTF_8);
   }
 
-  /** Whether the server rejected the request with Retry-After, or rejected some of its records for lack of memory. */
+  /**
+   * Returns whether the server rejected the request with Retry-After, or rejected some of its records for lack of
+   * memory.
+   */
   boolean isOverloaded() {
     String text = bodyText();
     return !text.contains("\"outcome\":\"unknown\"") && (status() == 200 ? text.contains("\"error_code\":50302")
         : (status() == 429 || status() == 503) && head.containsHeader("Retry-After"));
   }
 
-  /** The number of offsets in the body, which is the number of records produced or consumed. */
+  /** Returns the number of offsets in the body, which is the number of records produced or consumed. */
   int offsets() {
     return discardedOffsets + countOffsets(length - 1);
   }
 
-  /** Counts the labels that end before the limit and are followed by a number, with a Horspool search. */
+  /**
+   * Counts the {@code "offset":} labels that end before the limit and are followed by a number. Uses a
+   * Boyer-Moore-Horspool search.
+   */
   private int countOffsets(int limit) {
     int count = 0;
     for (int end = LABEL.length - 1; end < limit;) {
@@ -96,7 +102,10 @@ final class Response {
     return count;
   }
 
-  /** For each byte, the minimum distance to the end of a label. Only the label's last byte has distance 0. */
+  /**
+   * Builds the Horspool shift table: for each byte value, the minimum distance to the end of the label. Only the
+   * label's last byte has distance 0.
+   */
   private static byte[] shifts() {
     byte[] shifts = new byte[256];
     Arrays.fill(shifts, (byte) LABEL.length);

@@ -2,7 +2,7 @@ package io.ottla.cli.bench;
 
 import java.util.Random;
 
-/** Keys and values to write: JSON, the same from the same seed. */
+/** Generates JSON keys and values for a benchmark. The same seed yields the same sequence. */
 public final class SampleRecords {
   private static final int KEYS = 10_000;
 
@@ -18,7 +18,10 @@ public final class SampleRecords {
     return "\"customer-" + random.nextInt(KEYS) + "\"";
   }
 
-  /** An object of the wanted size, or a little more when that is too small for one. */
+  /**
+   * Returns a JSON object of the configured size, or a slightly larger one if that size is too small for the object's
+   * fields.
+   */
   public String value() {
     StringBuilder value = new StringBuilder("{\"amount\":").append(random.nextInt(100_000)).append(",\"note\":\"");
     while (value.length() < valueBytes - 2) {

@@ -4,13 +4,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 
 /**
- * When requests begin, in nanoseconds since the start of the run. In a closed loop each caller begins its next one when
- * it has the answer to the last. At a fixed rate each request has its time, whether a caller is free then or not: a
- * server that hangs for a second is charged with all requests that should have begun in it, not only with those that
- * were under way. Safe for use by many threads.
+ * Determines the start time of each request, in nanoseconds since the start of the run. Thread-safe.
+ *
+ * <p>In a closed loop, each client sends its next request when it has received the previous response. At a fixed rate,
+ * each request has a scheduled start time whether or not a client is free, which avoids coordinated omission: if a
+ * server stalls for a second, the stall counts for all requests scheduled in that second, not only for those in flight.
  */
 public final class Schedule {
-  /** Says that no further request begins. */
+  /** The result of {@link #next} when no more requests are to be sent. */
   public static final long OVER = -1;
   private static final double NANOS = 1e9;
 
@@ -23,19 +24,25 @@ public final class Schedule {
     this.gap = gap;
   }
 
-  /** A closed loop that ends when there is nothing left to do. */
+  /** Returns a closed-loop schedule without a time limit. The run ends when the clients have no requests left. */
   public static Schedule untilDone() {
     return new Schedule(Long.MAX_VALUE, 0);
   }
 
-  /** A closed loop when the rate is 0, else so many requests a second, of all callers together. */
+  /**
+   * Returns a schedule of the given duration with a fixed total rate for all clients, or a closed loop if the rate is
+   * 0.
+   */
   public static Schedule lasting(long nanos, double requestsPerSecond) {
     return new Schedule(nanos, requestsPerSecond == 0 ? 0 : NANOS / requestsPerSecond);
   }
 
-  /** When the next request of a caller that is free now should begin, or should have begun; or {@link #OVER}. */
+  /**
+   * Returns the scheduled start of the next request for a client that is free now, or {@link #OVER} if the schedule has
+   * ended. The time may be in the past.
+   */
   public long next(long now) {
-    if (gap == 0) // one request at least, however busy the machine was meanwhile
+    if (gap == 0) // Allow at least one request, even if a busy machine delayed it past the end.
       return taken.getAndIncrement() == 0 || now < end ? now : OVER;
     if (now >= end)
       return OVER;
@@ -43,7 +50,10 @@ public final class Schedule {
     return start < end ? start : OVER;
   }
 
-  /** At the end: requests whose time came, but no free caller, count with the time that they had waited by then. */
+  /**
+   * Records the requests that were scheduled but never sent because no client was free. Call this method at the end of
+   * the run. The latency of such a request is the time from its scheduled start to the end of the schedule.
+   */
   public void addMissed(Histogram latencies) {
     if (gap == 0)
       return;

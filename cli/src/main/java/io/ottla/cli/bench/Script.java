@@ -18,12 +18,15 @@ interface Script {
     return new Response(null);
   }
 
-  /** The size of the connection's buffers. It is small by default, because a run may have thousands of connections. */
+  /**
+   * Returns the size of the connection's buffers. The default is small, because a run may have thousands of
+   * connections.
+   */
   default int bufferBytes() {
     return 4 << 10;
   }
 
-  /** Whether a rejection by an overloaded server is counted instead of ending the run. */
+  /** Returns whether a rejection by an overloaded server is counted instead of ending the run. */
   default boolean toleratesOverload() {
     return false;
   }

@@ -1,6 +1,6 @@
 /**
- * The load generator behind {@code ottla bench}: one event loop over plain sockets, because it shares the machine with
- * the servers that it measures.
+ * The load generator of {@code ottla bench}. It uses one thread and one plain blocking socket per client and keeps its
+ * CPU usage low, because it shares the machine with the servers that it measures.
  */
 @NullMarked
 package io.ottla.cli.bench;

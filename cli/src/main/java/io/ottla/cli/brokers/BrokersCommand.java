@@ -68,7 +68,7 @@ public final class BrokersCommand extends CommandGroup {
               + "a topic with one replica, is only listed. To check a controller, set OTTLA_CONTROLLERS or use a "
               + "local cluster."})
   static final class RestartCheck extends ClientCommand {
-    /** A voter does not count if it exceeds this silence or this lag. */
+    /** A voter counts as up to date only if the age of its last acknowledgment and its lag are within these limits. */
     private static final long MAX_SILENCE_MS = 2_000;
     private static final long MAX_LAG = 1_000;
 
@@ -77,7 +77,10 @@ public final class BrokersCommand extends CommandGroup {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
-    /** @param others voters beside this one that are up to date, of which {@code needed} make a majority */
+    /**
+     * @param others the number of up-to-date voters other than the node to restart
+     * @param needed the number of voters that form a majority
+     */
     private record Quorum(int voters, int others, int needed) {
       boolean isSafe() {
         return others >= needed || voters - 1 < needed;
@@ -91,11 +94,11 @@ public final class BrokersCommand extends CommandGroup {
       @Nullable
       Quorum quorum = controllers.isEmpty() ? null : quorum(QuorumStatusCommand
           .leader(context().internalCalls(server.dataDirectory()), controllers)
-          .orElseThrow(() -> new ServerUnreachable("no controller leads", "`ottla quorum status` shows each of them")));
+          .orElseThrow(() -> new ServerUnreachable("the controller quorum has no leader", "`ottla quorum status` shows the state of each controller")));
       if (broker.isEmpty() && quorum == null) {
         throw new CommandFailure(ExitCode.NOT_FOUND,
-            "node " + node + " is neither a broker nor a controller that is known here",
-            "`ottla brokers list` and `ottla quorum status` show what there is");
+            "node " + node + " is not a known broker or controller",
+            "`ottla brokers list` and `ottla quorum status` list the nodes");
       }
       boolean safe = broker.map(found -> found.path("is_safe").asBoolean()).orElse(true)
           && (quorum == null || quorum.isSafe());
@@ -112,7 +115,7 @@ public final class BrokersCommand extends CommandGroup {
       return safe ? ExitCode.OK : ExitCode.FAILED;
     }
 
-    /** Returns null if the node is not a controller. */
+    /** Returns the state of the quorum without the node to restart, or null if that node is not a controller. */
     private @Nullable Quorum quorum(JsonNode leader) {
       int voters = leader.path("voters").size();
       boolean member = Stream.of("voters", "observers").flatMap(kind -> leader.path(kind).findValues("nodeId").stream())
@@ -172,7 +175,7 @@ public final class BrokersCommand extends CommandGroup {
     @Override
     public Integer call() throws InterruptedException {
       if (cancel && wait) {
-        throw new CommandFailure(ExitCode.USAGE, "--cancel has nothing to wait for; leave --wait out");
+        throw new CommandFailure(ExitCode.USAGE, "--cancel cannot be combined with --wait");
       }
       Maintenance maintenance = new Maintenance(client());
       if (cancel) {

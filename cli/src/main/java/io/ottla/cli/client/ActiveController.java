@@ -13,32 +13,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The active one of several controllers: each is asked until one does not say that it is another's business. For one
- * thread.
+ * A client for the active controller. It sends a request to each controller in order, and skips those that are
+ * unreachable or respond that they are not active. Not thread-safe.
  */
 public final class ActiveController {
   private final HttpTransport transport;
   private final List<URI> controllers;
   private final Duration timeout;
 
-  /** @param controllers internal URLs */
+  /**
+   * @param controllers the URLs of the controllers' internal listeners
+   */
   public ActiveController(HttpTransport transport, List<URI> controllers, Duration timeout) {
     this.transport = transport;
     this.controllers = List.copyOf(controllers);
     this.timeout = timeout;
   }
 
-  /** Asks the active controller; answers and failures are as of {@link #post}. */
+  /** Sends a GET request to the active controller. See {@link #post} for the result and the exceptions. */
   public Reply get(String path) throws InterruptedException {
     return exchange(Call.get(path, ClusterClient.JSON));
   }
 
   /**
-   * Posts to the active controller.
+   * Sends a POST request to the active controller.
    *
-   * @return its answer, 2xx or a refusal
-   * @throws OutcomeUnknown when the answer was lost
-   * @throws ServerUnreachable when none of them is active, or none can be reached
+   * @return the controller's response, which may be an error response
+   * @throws OutcomeUnknown if the response was lost
+   * @throws ServerUnreachable if no controller is both reachable and active
    */
   public Reply post(String path, Object body) throws InterruptedException {
     return exchange(new Call("POST", path, ClusterClient.JSON, ClusterClient.JSON,
@@ -60,25 +62,28 @@ public final class ActiveController {
       }
     }
     if (controllers.isEmpty()) {
-      throw new ServerUnreachable("no controller is known", "OTTLA_CONTROLLERS names their internal listeners");
+      throw new ServerUnreachable("no controller is known", "set OTTLA_CONTROLLERS to the controllers' internal listeners");
     }
     throw new ServerUnreachable("no active controller among "
         + String.join(", ", controllers.stream().map(URI::toString).toList()) + ": "
         + ServerUnreachable.describe(reasons),
-        "`ottla quorum status` shows what each of them says");
+        "`ottla quorum status` shows the state of each controller");
   }
 
-  /** Between nodes the code is a name, so that it cannot be mistaken for a status. */
+  /**
+   * Returns whether the response indicates that this controller is not active. Internal endpoints return error codes as
+   * names, so that a code cannot be mistaken for an HTTP status.
+   */
   private static boolean isElsewhere(Reply reply) {
     return !reply.ok() && reply.json().path("code").asText().matches("NOT_CONTROLLER|CONTROLLER_NOT_AVAILABLE");
   }
 
-  /** Whether the same request may succeed later. */
+  /** Returns whether the controller responded that it is busy, in which case a retry may succeed. */
   public static boolean isBusy(Reply reply) {
     return !reply.ok() && reply.json().path("code").asText().equals("BUSY");
   }
 
-  /** The failure that a refusal means. */
+  /** Converts an error response to a command failure. */
   public static CommandFailure failure(Reply reply) {
     boolean unknown = reply.json().path("code").asText().equals("INDETERMINATE");
     int exit = unknown ? ExitCode.UNKNOWN_OUTCOME : ExitCode.FAILED;

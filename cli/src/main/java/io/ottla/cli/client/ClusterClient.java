@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster behind a list of brokers. Any broker answers any request, so the first that can be reached is asked, and
- * the next only when that one certainly has not seen the request (or when asking twice does no harm). Safe for use by
- * many threads.
+ * A REST client with failover across a list of brokers. Any broker can serve any request, so the client uses the first
+ * broker that it can reach. It retries on the next broker only if the request was definitely not sent or is safe to
+ * repeat. Thread-safe.
  */
 public final class ClusterClient {
   public static final String V2 = "application/vnd.kafka.v2+json";
@@ -33,24 +33,28 @@ public final class ClusterClient {
   private final Duration timeout;
   private final Consumer<String> warnings;
   private volatile @Nullable String clusterPath;
-  /** The broker that was last of use; asked first next time. */
+  /**
+   * The index of the broker that last responded without a server error. The next request is sent to that broker first.
+   */
   private final AtomicInteger preferred = new AtomicInteger();
 
   public ClusterClient(List<URI> servers, Duration timeout) {
     this(servers, timeout, warning -> {}, Login.NONE);
   }
 
-  /** For what nodes serve only to each other. */
+  /** Creates a client for the nodes' internal endpoints. */
   public ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout) {
     this(transport, servers, timeout, warning -> {});
   }
 
-  /** As the other; {@code warnings} hears what servers add to their answers to changes. */
+  /**
+   * @param warnings receives the {@code Warning} headers of responses to list and change requests
+   */
   public ClusterClient(List<URI> servers, Duration timeout, Consumer<String> warnings, Login login) {
     this(new HttpTransport(login), servers, timeout, warnings);
   }
 
-  /** As the other, with a transport that the caller has configured. */
+  /** Creates a client with a transport that the caller has configured. */
   public ClusterClient(HttpTransport transport, List<URI> servers, Duration timeout, Consumer<String> warnings) {
     this.transport = transport;
     if (servers.isEmpty())
@@ -61,8 +65,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Has the cluster's other brokers asked as well when those that are known do not answer. One that cannot be reached
-   * now is left out.
+   * Discovers the cluster's other brokers and adds them as fallback servers. A broker that is currently unreachable is
+   * not added.
    */
   public void learnBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
@@ -75,13 +79,16 @@ public final class ClusterClient {
     }
   }
 
-  /** An address such as localhost may be another cluster's from here. */
+  /**
+   * Returns whether the server at this URL belongs to this cluster. An advertised address such as localhost may lead to
+   * a different cluster from this machine.
+   */
   private boolean isOneOfThem(URI url) throws InterruptedException {
     return transport.exchange(url, Call.get(cluster(), JSON), timeout) instanceof Result.Answered(Reply reply)
         && reply.ok();
   }
 
-  /** The path of the cluster's own resources. */
+  /** Returns the base path of the cluster's v3 resources, {@code /v3/clusters/ID}. */
   public String cluster() {
     String path = clusterPath;
     if (path == null) {
@@ -91,7 +98,6 @@ public final class ClusterClient {
     return path;
   }
 
-  /** By which the cluster is told from others. */
   public String clusterId() {
     return cluster().substring(CLUSTERS.length() + 1);
   }
@@ -100,7 +106,10 @@ public final class ClusterClient {
     return timeout;
   }
 
-  /** A 2xx answer to a GET as JSON; any other is thrown as the failure it means. */
+  /**
+   * Sends a GET request and returns the response body as JSON. Throws a {@link CommandFailure} unless the status is
+   * 2xx.
+   */
   public JsonNode get(String path) {
     return checked(read(path, "*/*")).json();
   }
@@ -115,30 +124,36 @@ public final class ClusterClient {
     return checked(write(method, cluster() + path, body));
   }
 
-  /** A GET's answer, whatever its status, from the first server that gives one. */
+  /** Sends a GET request and returns the first response that any server gives, regardless of its status. */
   public Reply read(String path, String accept) {
     return call(Call.get(path, accept), true, timeout);
   }
 
-  /** As {@link #read(String, String)}, with a time limit of its own (a long poll's). */
+  /** Same as {@link #read(String, String)}, but with a separate timeout, for example for a long poll. */
   public Reply read(String path, String accept, Duration limit) {
     return call(Call.get(path, accept), true, limit);
   }
 
-  /** A change, sent to one server only once it may have been seen. */
+  /**
+   * Sends a request that changes state. Once a server may have received the request, it is not retried on another
+   * server.
+   */
   public Reply write(String method, String path, Object body) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
     return warned(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
   }
 
-  /** Passes on the {@code Warning} headers of a response, and returns the response. */
+  /** Reports the {@code Warning} headers of a response to the user, and returns the response. */
   private Reply warned(Reply reply) {
     reply.headers().allValues("Warning")
         .forEach(text -> warnings.accept("warning: " + text.replaceFirst("^299 - ", "")));
     return reply;
   }
 
-  /** Makes a call of one server of the list: {@code turn} rotates through them. */
+  /**
+   * Sends a request to a single server, without failover. {@code turn} selects the server by its position after the
+   * preferred server, so a caller rotates through the servers by incrementing it.
+   */
   public Result attempt(Call call, int turn, Duration limit) throws InterruptedException {
     return exchange(call, Math.floorMod(preferred.get() + turn, servers.size()), limit);
   }
@@ -184,10 +199,10 @@ public final class ClusterClient {
     }
   }
 
-  /** The failure to report when no server of the list gave an answer. */
+  /** Returns the failure to report when no server responded. */
   public ServerUnreachable unreachable(String reason, boolean connected) {
     String names = String.join(", ", servers.stream().map(URI::toString).toList());
-    return new ServerUnreachable((connected ? "no answer from " : "cannot reach ") + names + ": " + reason,
+    return new ServerUnreachable((connected ? "no response from " : "cannot reach ") + names + ": " + reason,
         hint(reason));
   }
 
@@ -198,18 +213,18 @@ public final class ClusterClient {
     if (reason.contains("certification path")) {
       return "the broker's certificate is not trusted: specify its CA with --ca-file";
     }
-    return "is the cluster up? `ottla status` shows the local one, `--server URL` names another"
-        + (reason.contains("connect timed out") ? ", --connect-timeout waits longer" : "");
+    return "check that the cluster is running: `ottla status` shows the local cluster, `--server URL` selects another cluster"
+        + (reason.contains("connect timed out") ? ", --connect-timeout sets a longer timeout" : "");
   }
 
-  /** The reply if it is 2xx; else the failure it means. */
+  /** Returns the response if its status is 2xx, and otherwise throws the corresponding {@link CommandFailure}. */
   public static Reply checked(Reply reply) {
     if (reply.ok())
       return reply;
     throw failure(reply);
   }
 
-  /** The failure that a non-2xx answer means. */
+  /** Converts an error response to a command failure with the matching exit code. */
   public static CommandFailure failure(Reply reply) {
     int exitCode = exitCode(reply.status());
     if (reply.outcome().equals("unknown")) {
@@ -232,7 +247,7 @@ public final class ClusterClient {
     };
   }
 
-  /** One path segment, percent-encoded. */
+  /** Percent-encodes a name for use as one path segment. */
   public static String segment(String name) {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
   }

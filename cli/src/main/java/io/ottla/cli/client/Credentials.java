@@ -16,36 +16,36 @@ import java.util.Map.Entry;
 import java.util.function.Supplier;
 
 /**
- * Users, API keys, access control entries and quotas, with what passwords and keys are checked with. Controllers tell
- * it to those who know a secret of the nodes, and take changes from them; the REST API never does. All of it is in the
- * form of the request that makes it.
+ * A client for the users, API keys, ACLs and quotas that the controllers store, including the hashes of passwords and
+ * keys. Controllers serve this data only to callers that know a node secret; the REST API never exposes the hashes. The
+ * data is read in the same JSON format as the request that creates it.
  */
 public final class Credentials {
   private static final String PATH = "/cluster/v1/credentials";
   /**
-   * So that a request never is too large for one entry of the metadata log; nearly always one is enough, and then all
-   * is made or nothing.
+   * The maximum number of changes per request, so that a request always fits into one metadata log entry. One request
+   * is almost always enough, and then the changes are atomic.
    */
   private static final int CHANGES_AT_ONCE = 5_000;
 
   private final Supplier<ActiveController> controllers;
 
   /**
-   * @param controllers made when they are needed: not everybody who backs up an open cluster has the nodes' secret or
-   * certificate
+   * @param controllers creates the controller client on demand, because a user who backs up an unsecured cluster may
+   *     not have the nodes' secret or certificate
    */
   public Credentials(Supplier<ActiveController> controllers) {
     this.controllers = controllers;
   }
 
-  /** All that a cluster has. */
+  /** Returns all users, API keys, ACLs and quotas. Fails if the controllers belong to a cluster with a different id. */
   public JsonNode read(String clusterId) throws InterruptedException {
     JsonNode answer = read();
     String theirs = answer.path("clusterId").asText();
     if (!theirs.equals(clusterId)) {
       throw new CommandFailure(ExitCode.CONFLICT,
-          "the controllers are of cluster " + theirs + ", and the brokers of " + clusterId,
-          "OTTLA_CONTROLLERS names controllers");
+          "the controllers belong to cluster " + theirs + ", but the brokers belong to cluster " + clusterId,
+          "set OTTLA_CONTROLLERS to the controllers of the brokers' cluster");
     }
     return answer.path("security");
   }
@@ -53,8 +53,8 @@ public final class Credentials {
   private JsonNode read() throws InterruptedException {
     Reply reply = controllers.get().get(PATH);
     if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.FAILED, "what answers there does not tell who may log in",
-          "a controller of an older version does not, nor one that is still starting, nor a broker");
+      throw new CommandFailure(ExitCode.FAILED, "the server at the controller address does not provide users and credentials",
+          "it may be a controller of an older version, a controller that is still starting, or a broker");
     }
     return checked(reply).json();
   }
@@ -67,12 +67,13 @@ public final class Credentials {
   }
 
   /**
-   * Makes what {@link #read(String)} has told of a cluster. If more than {@link #CHANGES_AT_ONCE}, a failure can leave
-   * some of it made.
+   * Creates the given entries, which have the format that {@link #read(String)} returns. If there are more than
+   * {@link #CHANGES_AT_ONCE} entries, a failure may leave only some of them created.
    */
   public void make(JsonNode wanted) throws InterruptedException {
     List<Entry<String, JsonNode>> changes = new ArrayList<>();
-    for (String kind : List.of("users", "newAcls", "quotas", "newKeys")) { // keys need their users
+    // A key's user must be created before the key.
+    for (String kind : List.of("users", "newAcls", "quotas", "newKeys")) {
       wanted.path(kind).forEach(one -> changes.add(Map.entry(kind, one)));
     }
     for (int from = 0; from < changes.size(); from += CHANGES_AT_ONCE) {
@@ -109,10 +110,10 @@ public final class Credentials {
   }
 
   /**
-   * Lets a user log in with this password and change the cluster, whatever stood in the way. API keys that the user had
-   * are removed: a user is disabled for a reason, which may be one of them.
+   * Makes a user an administrator: creates or enables the user, sets the password, and allows the user to change the
+   * cluster. The user's API keys are removed, because a compromised key may be the reason why the user was disabled.
    *
-   * @return what was removed: keys, and entries that denied it
+   * @return the removed API keys, and the removed ACLs that denied the user changes to the cluster
    */
   public List<JsonNode> makeAdministrator(String user, String password) throws InterruptedException {
     String verifier = verifier(password);
@@ -144,7 +145,7 @@ public final class Credentials {
     return removed;
   }
 
-  /** As brokers make it when they are given a new password. */
+  /** Validates and hashes a password in the same way as a broker does for a new password. */
   private static String verifier(String password) {
     PasswordRules.problem(password).ifPresent(problem -> {
       throw new IllegalArgumentException("the password " + problem);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Consumer groups over the REST API. */
+/** A client for the consumer group operations of the REST API. */
 public final class Groups {
   private static final int NOT_FOUND_CODE = 40_405;
   private static final int UNKNOWN_TOPIC_CODE = 40_403;
@@ -22,22 +22,25 @@ public final class Groups {
     this.client = client;
   }
 
-  /** All groups by name. */
+  /** Returns all consumer groups, sorted by name. */
   public JsonNode list() {
     return client.get(client.cluster() + "/consumer-groups").path("data");
   }
 
-  /** One group; empty when there is none of that name. */
+  /** Returns the group, or empty if it does not exist. */
   public Optional<JsonNode> find(String group) {
     return found(client.read(path(group), ClusterClient.JSON));
   }
 
-  /** Its members; empty when the group is gone. */
+  /** Returns the group's members, or empty if the group does not exist. */
   public Optional<JsonNode> members(String group) {
     return found(client.read(path(group) + "/consumers", ClusterClient.JSON)).map(list -> list.path("data"));
   }
 
-  /** How far it is in each partition that has a member or a committed offset; empty when the group is gone. */
+  /**
+   * Returns the group's offset and lag in each partition that has an assigned member or a committed offset, or empty if
+   * the group does not exist.
+   */
   public Optional<JsonNode> lags(String group) {
     return found(client.read(path(group) + "/lags", ClusterClient.JSON)).map(list -> list.path("data"));
   }
@@ -46,7 +49,7 @@ public final class Groups {
     return reply.status() == 404 ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
-  /** Where it reads on, in the partitions in which it has committed. */
+  /** Returns the group's committed offsets. */
   public Map<Partition, Long> offsets(String group) {
     Map<Partition, Long> offsets = new LinkedHashMap<>();
     client.get(offsetsPath(group)).path("offsets").forEach(one -> offsets
@@ -55,8 +58,8 @@ public final class Groups {
   }
 
   /**
-   * Returns the topics in which the group has a start position; none if the group does not exist or the broker is
-   * older.
+   * Returns the topics in which the group has a start position. The list is empty if the group does not exist or the
+   * broker is too old to report start positions.
    */
   public List<String> startedTopics(String group) {
     return found(client.read(path(group) + "/offsets", ClusterClient.JSON)).stream()
@@ -64,7 +67,7 @@ public final class Groups {
         .map(one -> one.path("topic_name").asText()).distinct().toList();
   }
 
-  /** Has it read on elsewhere; refused while members share its partitions. */
+  /** Overwrites the group's committed offsets. Fails while the group has active members. */
   public void reset(String group, Map<Partition, Long> offsets) {
     ObjectNode body = Json.object();
     ArrayNode entries = body.putArray("offsets");
@@ -73,7 +76,7 @@ public final class Groups {
     checked(client.write("PUT", offsetsPath(group), body), group);
   }
 
-  /** Deletes it with its offsets; refused while members read. */
+  /** Deletes the group and its offsets. Fails while the group has active members. */
   public void delete(String group) {
     checked(client.write("DELETE", path(group), ""), group);
   }
@@ -93,8 +96,8 @@ public final class Groups {
 
   private static void checked(Reply reply, String group) {
     if (reply.status() == 409) {
-      throw new CommandFailure(ExitCode.CONFLICT, "group " + group + " has members that read; nothing was changed",
-          "stop them first; `ottla groups describe " + group + "` shows who they are");
+      throw new CommandFailure(ExitCode.CONFLICT, "group " + group + " has active members; nothing was changed",
+          "stop the members first; `ottla groups describe " + group + "` lists them");
     }
     if (reply.status() == 404 && reply.errorCode() == NOT_FOUND_CODE) {
       throw notFound(group);
@@ -102,10 +105,10 @@ public final class Groups {
     ClusterClient.checked(reply);
   }
 
-  /** The failure of a command about a group that is not there. */
+  /** Returns the failure for a group that does not exist. */
   public static CommandFailure notFound(String group) {
     return new CommandFailure(ExitCode.NOT_FOUND, "group " + group + " does not exist",
-        "`ottla groups list` shows what does");
+        "`ottla groups list` shows the existing groups");
   }
 
   private String path(String group) {

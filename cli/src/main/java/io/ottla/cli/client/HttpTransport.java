@@ -25,17 +25,21 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP exchange with one server, its failures sorted by the only question that matters to a writer: can the server
- * have seen the request? Safe for use by many threads.
+ * Sends an HTTP request to one server. Failures are classified by whether the server may have received the request,
+ * which determines whether a write can be retried safely. Thread-safe.
  */
 public final class HttpTransport {
   private static final String SESSION_HEADER = "Ottla-Session";
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-  /** The JDK counts the TLS handshake as part of connecting, and a handshake needs CPU time on both sides. */
+  /**
+   * The connect timeout is longer with TLS, because the JDK counts the handshake as part of connecting, and a handshake
+   * needs CPU time on both sides.
+   */
   private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
   static {
-    // Else it repeats every GET by itself when the connection breaks: that would lose the records of a consumer's poll.
+    // Disable the JDK client's automatic retry of a GET after a broken connection. Retrying a consumer's poll would
+    // lose the records of the first response.
     System.setProperty("jdk.httpclient.redirects.retrylimit", "1");
     System.setProperty("jdk.httpclient.disableRetryConnect", "true");
   }
@@ -45,15 +49,15 @@ public final class HttpTransport {
   private final Supplier<NodeSecrets> secrets;
   private final @Nullable NodeCertificate certificate;
   private final Map<String, CallerSession> sessions = new ConcurrentHashMap<>();
-  /** Nodes that were found to have no TLS. */
+  /** The addresses of nodes that were found not to use TLS. */
   private final Set<String> plain = ConcurrentHashMap.newKeySet();
 
-  /** As nobody in particular. */
+  /** Creates a transport without credentials. */
   public HttpTransport() {
     this(Login.NONE);
   }
 
-  /** For clients' listeners. */
+  /** Creates a transport for client listeners. */
   public HttpTransport(Login login) {
     this(login, defaultConnectTimeout(login.trust() != null));
   }
@@ -63,17 +67,21 @@ public final class HttpTransport {
     this(login.authorization(), login.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
   }
 
-  /** The connect timeout unless the user specifies one. */
+  /** Returns the connect timeout to use if the user does not specify one. */
   public static Duration defaultConnectTimeout(boolean tls) {
     return tls ? TLS_CONNECT_TIMEOUT : CONNECT_TIMEOUT;
   }
 
-  /** @param secrets of nodes, empty where none has one */
+  /**
+   * @param secrets supplies the node secrets, which are empty if the nodes do not use a secret
+   */
   public HttpTransport(Supplier<NodeSecrets> secrets) {
     this(secrets, null);
   }
 
-  /** As the other, with a certificate where nodes talk TLS. */
+  /**
+   * @param certificate the TLS configuration for internal listeners, or null if they do not use TLS
+   */
   public HttpTransport(Supplier<NodeSecrets> secrets, @Nullable NodeCertificate certificate) {
     this(null, certificate == null ? null : certificate.tls(), secrets, certificate,
         defaultConnectTimeout(certificate != null));
@@ -89,22 +97,22 @@ public final class HttpTransport {
     this.client = (trust == null ? builder : builder.sslContext(trust)).build();
   }
 
-  /** What became of an exchange. */
+  /** The result of sending a request. */
   public sealed interface Result {
-    /** The server answered, with whatever status. */
+    /** The server sent a response, which may have any status. */
     record Answered(Reply reply) implements Result {}
 
-    /** The connection could not be made: the server has seen nothing. */
+    /** The request was definitely not processed, usually because no connection could be established. */
     record NotSent(String reason) implements Result {}
 
-    /** The connection broke, or time ran out, after the request may have arrived. */
+    /** The connection broke or the request timed out, and the server may have received the request. */
     record NoAnswer(String reason) implements Result {}
   }
 
   /**
-   * A request to be made of any one server: the path with its query, and the body if there is one.
+   * An HTTP request that can be sent to any server. The path includes the query, and the body may be empty.
    *
-   * @param again whether it is sent once more when its connection breaks, which the server may just have closed
+   * @param again whether to retry once if the connection breaks, since the server may have just closed the connection
    */
   public record Call(String method, String path, String accept, String contentType, byte[] body, boolean again) {
     public Call(String method, String path, String accept, String contentType, byte[] body) {
@@ -115,22 +123,22 @@ public final class HttpTransport {
       return new Call("GET", path, accept, "", new byte[0], true);
     }
 
-    /** The same, but never sent again. */
+    /** Returns a copy of this request that is never retried. */
     public Call once() {
       return new Call(method, path, accept, contentType, body);
     }
   }
 
-  /** Makes the call and waits for the whole answer, {@code timeout} at most. */
+  /** Sends the request and waits at most {@code timeout} for the complete response. */
   public Result exchange(URI server, Call call, Duration timeout) throws InterruptedException {
     CallerSession known = sessions.get(server.getAuthority());
     if (known == null && !secrets.get().all().isEmpty()) {
-      known = begin(server, timeout); // nodes count and report calls without one
+      known = begin(server, timeout); // Start a session first, because nodes count and report requests without one.
     }
     Result result = send(server, call, timeout, known);
     if (result instanceof Result.Answered(Reply reply) && reply.status() == 400
         && reply.text().contains("requires TLS")) {
-      return new Result.NotSent("it talks only TLS; name it with https://, or, if it is for nodes only, set"
+      return new Result.NotSent("the server requires TLS; use an https:// URL or, for an internal listener, set"
           + " OTTLA_SSL_BUNDLE_INTERNAL as for a node");
     }
     if (!asksForSecret(result)) {
@@ -139,8 +147,7 @@ public final class HttpTransport {
     CallerSession begun = begin(server, timeout);
     Result again = begun == null ? result : send(server, call, timeout, begun);
     return asksForSecret(again)
-        ? new Result.NotSent("it answers only those who know its secret, and OTTLA_CONTROLLER_SECRET_FILE or"
-            + " OTTLA_BROKER_SECRET_FILE names none that it accepts")
+        ? new Result.NotSent("the node requires a secret; set OTTLA_CONTROLLER_SECRET_FILE or OTTLA_BROKER_SECRET_FILE to a file with a secret that the node accepts")
         : again;
   }
 
@@ -149,7 +156,7 @@ public final class HttpTransport {
         && reply.headers().firstValue("WWW-Authenticate").filter(SESSION_HEADER::equals).isPresent();
   }
 
-  /** Null when this node cannot be convinced. */
+  /** Starts an authenticated session with a node. Returns null if the handshake fails. */
   private @Nullable CallerSession begin(URI server, Duration timeout) throws InterruptedException {
     CallerSession.Hello hello = CallerSession.Hello.of(secrets.get(), UUID.randomUUID().toString(), "");
     HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout)
@@ -195,7 +202,10 @@ public final class HttpTransport {
     }
   }
 
-  /** Over TLS, if nodes talk it. */
+  /**
+   * Sends the request, over TLS if a node certificate applies to the server. Falls back to plaintext if TLS is optional
+   * and the node does not use it.
+   */
   private HttpResponse<byte[]> send(URI server, URI uri, HttpRequest.Builder request)
       throws IOException, InterruptedException {
     NodeCertificate shown = certificate == null || !certificate.isFor(server) || plain.contains(server.getAuthority())

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes of topics, partitions and brokers over the REST API. */
+/** A client for the REST API's administrative operations on topics, partitions and brokers. */
 public final class Maintenance {
   private final ClusterClient client;
 
@@ -18,9 +18,9 @@ public final class Maintenance {
     this.client = client;
   }
 
-  /** A partition by name and number. */
+  /** Identifies a partition by topic name and partition number. */
   public record Partition(String topic, int number) {
-    /** The partition that an element of a v3 response refers to. */
+    /** Returns the partition that an element of a v3 response refers to. */
     public static Partition of(JsonNode element) {
       return new Partition(element.path("topic_name").asText(), element.path("partition_id").asInt());
     }
@@ -33,9 +33,9 @@ public final class Maintenance {
           return new Partition(text.substring(0, colon), Integer.parseUnsignedInt(text.substring(colon + 1)));
         }
       } catch (NumberFormatException e) {
-        // reported below, with the whole text
+        // Fall through to the error below, which quotes the whole text.
       }
-      throw new IllegalArgumentException("not a partition: " + text + " (write TOPIC:NUMBER, as in orders:0)");
+      throw new IllegalArgumentException("invalid partition: " + text + " (expected TOPIC:NUMBER, such as orders:0)");
     }
 
     @Override
@@ -44,15 +44,15 @@ public final class Maintenance {
     }
   }
 
-  /** Where a partition is to go; no brokers cancel a move. */
+  /** A partition reassignment. If the target replicas are absent, the partition's current reassignment is cancelled. */
   public record Move(Partition partition, Optional<List<Integer>> replicas) {}
 
   /**
-   * Changes of settings, all or none.
+   * A set of configuration changes that are applied atomically.
    *
-   * @param set by name
-   * @param reset those that go back to their defaults
-   * @param dryRun whether they are only checked
+   * @param set the new values by setting name
+   * @param reset the names of the settings to reset to their defaults
+   * @param dryRun whether the changes are only validated
    */
   public record Changes(Map<String, String> set, List<String> reset, boolean dryRun) {
     private ObjectNode body() {
@@ -66,22 +66,21 @@ public final class Maintenance {
 
   // ---- topics
 
-  /** All settings in force for a topic, each with its source. */
+  /** Returns all effective settings of a topic, each with its source. */
   public JsonNode configs(String topic) {
     return checked(client.read(topicPath(topic) + "/configs", ClusterClient.JSON), topic).json().path("data");
   }
 
-  /** Changes settings of a topic. */
   public void alterConfigs(String topic, Changes changes) {
     Reply reply = client.write("POST", topicPath(topic) + "/configs:alter", changes.body());
     if (reply.status() == 404 && reply.errorCode() == 404) {
       throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(),
-          "`ottla topics config " + topic + "` lists the settings there are");
+          "`ottla topics config " + topic + "` lists the available settings");
     }
     checked(reply, topic);
   }
 
-  /** Gives a topic more partitions. */
+  /** Increases a topic's partition count to the given total. */
   public JsonNode grow(String topic, int partitions) {
     return checked(client.write("PATCH", topicPath(topic), Json.object().put("partitions_count", partitions)), topic)
         .json();
@@ -89,14 +88,14 @@ public final class Maintenance {
 
   // ---- partitions
 
-  /** Partitions that are moving, of a topic or of all. */
+  /** Returns the reassignments in progress for one topic, or for all topics if none is given. */
   public JsonNode reassignments(Optional<String> topic) {
     String path = topic.map(this::topicPath).orElseGet(() -> client.cluster() + "/topics/-");
     Reply reply = client.read(path + "/partitions/-/reassignment", ClusterClient.JSON);
     return topic.map(name -> checked(reply, name)).orElseGet(() -> ClusterClient.checked(reply)).json().path("data");
   }
 
-  /** Begins moves, or cancels them; the answer lists successes and failures. */
+  /** Starts or cancels reassignments. The response lists the successes and the failures. */
   public JsonNode reassign(List<Move> moves) {
     ObjectNode body = Json.object();
     ArrayNode list = body.putArray("reassignments");
@@ -113,7 +112,7 @@ public final class Maintenance {
         .json();
   }
 
-  /** Elects leaders; the answer lists those elected and failures. */
+  /** Triggers preferred or unclean leader elections. The response lists the elected leaders and the failures. */
   public JsonNode elect(Optional<String> topic, Optional<Integer> partition, boolean unclean) {
     String path = topic.map(this::topicPath).orElseGet(() -> client.cluster() + "/topics/-") + "/partitions/"
         + partition.map(String::valueOf).orElse("-") + "/leader:elect";
@@ -122,9 +121,9 @@ public final class Maintenance {
   }
 
   /**
-   * Removes a partition's records before an offset.
+   * Deletes a partition's records before an offset.
    *
-   * @return its new first offset
+   * @return the partition's new log start offset
    */
   public long deleteRecords(Partition partition, long beforeOffset) {
     String path = topicPath(partition.topic()) + "/partitions/" + partition.number() + "/records:delete";
@@ -134,52 +133,56 @@ public final class Maintenance {
 
   // ---- brokers
 
-  /** The settings that are the same on all brokers, or those in force for one, each with its source. */
+  /**
+   * Returns one broker's effective settings, or the cluster-wide settings if no broker is given, each with its source.
+   */
   public JsonNode brokerConfigs(Optional<Integer> broker) {
     String path = broker.map(id -> brokerPath(id) + "/configs").orElseGet(() -> client.cluster() + "/broker-configs");
     return checkedBroker(client.read(path, ClusterClient.JSON)).json().path("data");
   }
 
-  /** Changes settings of all brokers. */
   public void alterClusterConfigs(Changes changes) {
     Reply reply = client.write("POST", client.cluster() + "/broker-configs:alter", changes.body());
     if (reply.status() == 404) {
       throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(),
-          "`ottla configs` lists the settings there are");
+          "`ottla configs` lists the available settings");
     }
     ClusterClient.checked(reply);
   }
 
-  /** All registered brokers with their state. */
+  /** Returns all registered brokers with their state. */
   public JsonNode brokers() {
     return client.get(client.cluster() + "/brokers/-/status").path("data");
   }
 
-  /** What a restart of a broker would cost now; empty when there is no such broker. */
+  /** Returns the impact of restarting a broker now, or empty if the broker does not exist. */
   public Optional<JsonNode> restartCheck(int broker) {
     Reply reply = client.read(brokerPath(broker) + "/restart-check", ClusterClient.JSON);
-    // A broker of an earlier version does not know the question, and would hide one that it does know.
+    // A broker of an earlier version has no restart-check endpoint and also returns 404. Query the status endpoint, so
+    // that an existing broker is not reported as missing.
     return reply.status() == 404 && client.read(brokerPath(broker) + "/status", ClusterClient.JSON).status() == 404
         ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
-  /** Begins to decommission a broker. */
+  /** Starts to decommission a broker. */
   public JsonNode decommission(int broker) {
     return checkedBroker(client.write("POST", brokerPath(broker) + "/decommission", Json.object())).json();
   }
 
-  /** How far a broker is from being gone; empty when it is gone, or is to stay. */
+  /**
+   * Returns the progress of a broker's decommissioning, or empty if the broker has been removed or is not being
+   * decommissioned.
+   */
   public Optional<JsonNode> decommissionProgress(int broker) {
     Reply reply = client.read(brokerPath(broker) + "/decommission", ClusterClient.JSON);
     return reply.status() == 404 ? Optional.empty() : Optional.of(ClusterClient.checked(reply).json());
   }
 
-  /** The broker is to stay after all. */
   public void cancelDecommission(int broker) {
     checkedBroker(client.write("DELETE", brokerPath(broker) + "/decommission", ""));
   }
 
-  /** Forgets a broker that has stopped and holds nothing. */
+  /** Unregisters a broker that has stopped and has no replicas. */
   public void unregister(int broker) {
     checkedBroker(client.write("DELETE", brokerPath(broker), ""));
   }
@@ -190,14 +193,14 @@ public final class Maintenance {
           reply.errorCode() == 40402 ? reply.errorMessage() : "topic " + topic + " does not exist",
           reply.errorCode() == 40402
               ? "`ottla topics describe " + topic + "` lists its partitions"
-              : "`ottla topics list` shows what does");
+              : "`ottla topics list` shows the existing topics");
     }
     return ClusterClient.checked(reply);
   }
 
   private static Reply checkedBroker(Reply reply) {
     if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(), "`ottla brokers list` shows what there is");
+      throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(), "`ottla brokers list` shows the registered brokers");
     }
     return ClusterClient.checked(reply);
   }

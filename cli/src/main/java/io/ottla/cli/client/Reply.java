@@ -9,42 +9,42 @@ import java.net.URI;
 import java.net.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 
-/** One complete HTTP answer and the server that gave it. */
+/** A complete HTTP response and the server that sent it. */
 public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
-  /** Whether the status is 2xx. */
+  /** Returns whether the status is 2xx. */
   public boolean ok() {
     return status / 100 == 2;
   }
 
-  /** The body as JSON; a server that sends something else is reported as such. */
+  /** Parses the body as JSON. Throws a {@link CommandFailure} that names the server if the body is not JSON. */
   public JsonNode json() {
     try {
       return Json.parse(body);
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, server + " answered " + status + " with something that is not JSON",
-          "is this an Ottla broker's client port?");
+      throw new CommandFailure(ExitCode.FAILED, server + " returned status " + status + " with a body that is not JSON",
+          "check that the URL is the client port of an Ottla broker");
     }
   }
 
-  /** The {@code error_code} of an error body, or the status where there is none. */
+  /** Returns the {@code error_code} of an error body, or the HTTP status if the body has none. */
   public int errorCode() {
     return errorBody().path("error_code").asInt(status);
   }
 
-  /** The {@code message} of an error body, or a general one. */
+  /** Returns the {@code message} of an error body, or a generic message if the body has none. */
   public String errorMessage() {
     return errorBody().path("message").asText("HTTP status " + status);
   }
 
   /**
-   * What an error body says about the request's effect: {@code refused}, {@code unknown}, or empty from servers that do
-   * not say.
+   * Returns the {@code outcome} of an error body, which indicates whether the request may have taken effect:
+   * {@code refused}, {@code unknown}, or an empty string if the server does not report it.
    */
   public String outcome() {
     return errorBody().path("outcome").asText();
   }
 
-  /** Whether an error body has this member. */
+  /** Returns whether the error body has a field with this name. */
   public boolean errorNames(String member) {
     return errorBody().has(member);
   }
@@ -57,7 +57,7 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
     }
   }
 
-  /** The body as text, for messages. */
+  /** Returns the body as text, for use in error messages. */
   public String text() {
     return new String(body, StandardCharsets.UTF_8);
   }

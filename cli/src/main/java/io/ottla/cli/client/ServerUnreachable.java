@@ -6,7 +6,9 @@ import java.net.URI;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** No connection could be made to any of the servers: nothing was sent, so nothing was done. */
+/**
+ * Thrown when no server could serve a request. The request was either not processed by any server or is safe to retry.
+ */
 public final class ServerUnreachable extends CommandFailure {
   private static final long serialVersionUID = 1L;
 
@@ -14,7 +16,7 @@ public final class ServerUnreachable extends CommandFailure {
     super(ExitCode.UNREACHABLE, message, hint);
   }
 
-  /** The error of each server, or the single error if it is the same for all. */
+  /** Returns the error of each server, or a single error if it is the same for all servers. */
   static String describe(Map<URI, String> reasons) {
     return reasons.values().stream().distinct().count() == 1 ? reasons.values().iterator().next()
         : reasons.entrySet().stream().map(one -> one.getKey().getAuthority() + ": " + one.getValue())

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Topic administration over the REST API. */
+/** A client for the topic operations of the REST API. */
 public final class Topics {
   private static final int EXISTS_CODE = 40002;
   private final ClusterClient client;
@@ -20,14 +20,17 @@ public final class Topics {
     this.client = client;
   }
 
-  /** One topic as a list shows it. */
+  /** A topic's entry in the topic list. */
   public record Summary(String name, int partitions, int replicationFactor, boolean internal) {}
 
-  /** What a new topic is to be; counts left out are the cluster's defaults. */
+  /**
+   * The specification of a topic to create. If the partition count or replication factor is absent, the cluster's
+   * default applies.
+   */
   public record NewTopic(String name, OptionalInt partitions, OptionalInt replicationFactor,
       Map<String, String> configs) {}
 
-  /** All topics by name. */
+  /** Returns all topics, sorted by name. */
   public List<Summary> list() {
     List<Summary> topics = new ArrayList<>();
     for (JsonNode topic : client.get(topicsPath()).path("data")) {
@@ -37,7 +40,10 @@ public final class Topics {
     return topics;
   }
 
-  /** The topic's partitions, leaders, replicas and effective configuration; fails with "not found". */
+  /**
+   * Returns the topic's partitions, leaders, replicas and effective configuration. Fails with "not found" if the topic
+   * does not exist.
+   */
   public JsonNode describe(String name) {
     Reply reply = client.read("/topics/" + ClusterClient.segment(name), ClusterClient.V2);
     if (reply.status() == 404)
@@ -45,7 +51,10 @@ public final class Topics {
     return ClusterClient.checked(reply).json();
   }
 
-  /** Whether a topic's description has this many partitions with a leader and this many in-sync replicas. */
+  /**
+   * Returns whether a topic's description has the given number of partitions that each have a leader and the given
+   * number of in-sync replicas.
+   */
   public static boolean isInSync(JsonNode description, int partitions, int replicas) {
     return partitions == description.path("partitions").valueStream()
         .filter(one -> one.path("leader").asInt(-1) >= 0
@@ -53,7 +62,7 @@ public final class Topics {
         .count();
   }
 
-  /** First readable offset and the offset the next record will get. */
+  /** A partition's first readable offset, and the offset that the next record will be assigned. */
   public record Offsets(long beginning, long end) {}
 
   public Offsets offsets(String name, int partition) {
@@ -62,13 +71,16 @@ public final class Topics {
     return new Offsets(offsets.path("beginning_offset").asLong(), offsets.path("end_offset").asLong());
   }
 
-  /** The offset of the first record that is not earlier than the time, as people write it; the end if there is none. */
+  /**
+   * Returns the offset of the first record at or after the given time, or the end offset if there is no such record.
+   * The time is the text that the user typed; the broker parses it.
+   */
   public long offsetAt(String name, int partition, String time) {
     return client.get("/topics/" + ClusterClient.segment(name) + "/partitions/" + partition + "/offsets?timestamp="
         + ClusterClient.segment(time)).path("offset").asLong();
   }
 
-  /** Creates the topic and returns what the cluster made; a name that is taken fails with "conflict". */
+  /** Creates the topic and returns its description. Fails with "conflict" if the topic already exists. */
   public JsonNode create(NewTopic topic) {
     ObjectNode body = Json.object().put("topic_name", topic.name());
     topic.partitions().ifPresent(count -> body.put("partitions_count", count));
@@ -78,15 +90,15 @@ public final class Topics {
       topic.configs().forEach((key, value) -> configs.addObject().put("name", key).put("value", value));
     }
     Reply reply = client.write("POST", topicsPath(), body);
-    // The API says "exists" with the same number as for other refusals, so look whether it does.
+    // The API uses the same error code for an existing topic as for other errors, so check whether the topic exists.
     if (reply.errorCode() == EXISTS_CODE && exists(topic.name())) {
-      throw new CommandFailure(ExitCode.CONFLICT, "topic " + topic.name() + " exists already",
-          "--if-not-exists makes that a success");
+      throw new CommandFailure(ExitCode.CONFLICT, "topic " + topic.name() + " already exists",
+          "add --if-not-exists to treat this as a success");
     }
     return ClusterClient.checked(reply).json();
   }
 
-  /** Deletes the topic and everything in it; fails with "not found". */
+  /** Deletes the topic and its records. Fails with "not found" if the topic does not exist. */
   public void delete(String name) {
     Reply reply = client.write("DELETE", topicsPath() + "/" + ClusterClient.segment(name), "");
     if (reply.status() == 404)
@@ -100,7 +112,7 @@ public final class Topics {
 
   private CommandFailure notFound(String name) {
     return new CommandFailure(ExitCode.NOT_FOUND, "topic " + name + " does not exist",
-        "`ottla topics list` shows what does, `ottla topics create " + name + "` makes it");
+        "`ottla topics list` shows the existing topics, `ottla topics create " + name + "` creates this topic");
   }
 
   private String topicsPath() {

@@ -1,4 +1,4 @@
-/** The brokers' REST API as the commands see it, with refusals and unknown outcomes kept apart. */
+/** The REST client that the commands use. It distinguishes rejected requests from requests whose outcome is unknown. */
 @NullMarked
 package io.ottla.cli.client;
 

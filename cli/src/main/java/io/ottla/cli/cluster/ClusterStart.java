@@ -41,15 +41,18 @@ public final class ClusterStart {
     this.commandLine = new NodeCommandLine(context.java());
   }
 
-  /** Stores the wanted cluster. If a cluster is already stored, adds the wanted settings and brokers to it. */
+  /**
+   * Stores the requested cluster layout in the data directory. If the directory already has a cluster, adds the
+   * requested settings and brokers to that cluster.
+   */
   public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted) {
     return adopt(directory, wanted, List.of());
   }
 
   /**
-   * As the other, for {@code up} and {@code dev}. A node reads its settings only when it starts, so a running node with
-   * other settings is stopped if the user allows a restart. Otherwise the command fails; the settings stay stored, for
-   * a restart of one node at a time.
+   * Stores the requested cluster layout and settings for {@code up} and {@code dev}. A node reads its settings only at
+   * startup, so running nodes with outdated settings are stopped if {@code restart} is true. Otherwise the command
+   * fails, but the new settings remain stored so that the user can restart one node at a time.
    */
   public LocalCluster adopt(DataDirectory directory, ClusterSpec wanted, List<String> unset, boolean restart)
       throws InterruptedException {
@@ -77,8 +80,8 @@ public final class ClusterStart {
     ClusterSpec stored = directory.load().orElse(wanted);
     if (!wanted.extendsBrokersOf(stored)) {
       throw new CommandFailure(ExitCode.CONFLICT,
-          directory.root() + " holds a cluster of another shape: " + shape(stored),
-          "leave the options out to start that one, choose another --data-dir, or `ottla down --wipe` first");
+          directory.root() + " contains a cluster with a different layout: " + shape(stored),
+          "omit the layout options to start that cluster, choose another --data-dir, or run `ottla down --wipe` first");
     }
     for (String name : unset) {
       if (wanted.settings().containsKey(name)) {
@@ -91,7 +94,8 @@ public final class ClusterStart {
     ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes())
         .withSettings(wanted.settings()).withoutSettings(unset);
     if (directory.load().isEmpty()) {
-      directory.createSecrets(); // a cluster that has none keeps running without
+      // Only a new cluster gets secrets. An existing cluster without secrets keeps running without them.
+      directory.createSecrets();
     }
     directory.store(spec);
     return new LocalCluster(directory, spec);
@@ -105,14 +109,14 @@ public final class ClusterStart {
 
   /** Builds the missing AOT caches of these nodes. */
   public void train(List<NodeSpec> nodes) throws InterruptedException {
-    // Check the ports first, because training takes a while.
+    // Check the ports first, because AOT training takes a while.
     Ports.requireFree(nodes);
     if (!context.environment().containsKey("OTTLA_NO_AOT")) {
       new AotTraining(distribution, commandLine, message -> context.console().say(faint(message))).train(apps(nodes));
     }
   }
 
-  /** Starts the nodes and waits until the awaited nodes are ready. */
+  /** Starts {@code nodes} and waits until all {@code awaited} nodes are ready. */
   public void start(LocalCluster cluster, List<NodeSpec> nodes, List<NodeSpec> awaited, Duration limit)
       throws InterruptedException {
     Map<App, Packaged> packaged = new EnumMap<>(App.class);

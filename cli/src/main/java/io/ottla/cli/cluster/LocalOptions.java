@@ -15,13 +15,16 @@ final class LocalOptions {
       description = "The cluster's data directory. Default: the directories of `up` and `dev`.")
   private @Nullable Path dataDirectory;
 
-  /** Returns the specified cluster or those in the default directories. Fails if there is none. */
+  /**
+   * Returns the cluster in the specified directory, or else the clusters in the default directories. Fails if there is
+   * none.
+   */
   List<LocalCluster> clusters(Context context) {
     List<LocalCluster> clusters = find(context);
     if (clusters.isEmpty()) {
       throw new CommandFailure(ExitCode.NOT_FOUND,
           "no local cluster in " + context.defaultClusterDirectory().getParent(),
-          "`ottla up` starts one, `--data-dir DIR` names another place");
+          "start one with `ottla up`, or specify its directory with `--data-dir DIR`");
     }
     return clusters;
   }

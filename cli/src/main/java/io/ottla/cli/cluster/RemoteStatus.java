@@ -19,11 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The nodes of a cluster that was not started here, as its controllers and brokers describe it. */
+/** The status of a cluster that was not started locally, as reported by its controllers and brokers. */
 final class RemoteStatus {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  /** The state is a controller's Raft role or a broker's registration state. */
+  /** One node of the cluster. Its state is the Raft role for a controller, and the registration state for a broker. */
   private record Node(int id, String role, String address, String state, boolean inService) {}
 
   private final List<Node> nodes = new ArrayList<>();
@@ -51,8 +51,9 @@ final class RemoteStatus {
   }
 
   /**
-   * Judges a controller by its status report. An observer that waits to become a voter is in service. An observer whose
-   * node id belongs to a voter is not: it has lost its disk, and the quorum lacks that vote.
+   * Returns whether a controller is in service according to its status report. An observer that is waiting to become a
+   * voter is in service. An observer that has the node id of a voter is not: it has lost its disk, and the quorum lacks
+   * that vote.
    */
   static boolean isInService(JsonNode report) {
     return switch (report.path("role").asText()) {
@@ -72,7 +73,9 @@ final class RemoteStatus {
     inSync += broker.path("in_sync").asInt();
   }
 
-  /** Whether all nodes are in service and in sync, so that stopping one node removes only one replica or vote. */
+  /**
+   * Returns whether all nodes are in service and in sync, so that stopping one node removes only one replica or vote.
+   */
   boolean inSync() {
     return replicas == inSync && nodes.stream().anyMatch(node -> node.state().equals("leader"))
         && nodes.stream().allMatch(Node::inService);

@@ -50,7 +50,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
 
   abstract Path defaultDirectory();
 
-  /** The layout to start. Anything that the options do not specify stays as it is stored. */
+  /** Returns the layout to start. Anything that the options do not specify is taken from the stored layout. */
   abstract ClusterSpec wanted(Optional<ClusterSpec> stored, int firstPort);
 
   abstract void printSummary(ClusterSpec spec, boolean started, double seconds);
@@ -102,7 +102,10 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
     console.print("  ./ottla consume demo --from-beginning" + dataDirectory(cluster));
   }
 
-  /** Commands find a cluster in a default directory without this option. */
+  /**
+   * Returns the {@code --data-dir} option for the example commands, or an empty string if the cluster is in a default
+   * directory, where commands find it automatically.
+   */
   private static String dataDirectory(LocalCluster cluster) {
     boolean standard = cluster.directory().root().getParent() != null
         && cluster.directory().root().getParent().endsWith(".ottla");

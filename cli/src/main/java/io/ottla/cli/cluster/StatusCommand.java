@@ -43,7 +43,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     List<LocalCluster> clusters = options.clusters(context());
     Console console = console();
     if (json) {
-      // Scripts always get one object: the running cluster, or else the first.
+      // Always print exactly one JSON object for scripts: the running cluster, or else the first cluster.
       console.print(
           StatusJson.of(clusters.stream().filter(LocalCluster::isRunning)
               .findFirst().orElse(clusters.getFirst())));
@@ -74,7 +74,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
           node.clientPort() == 0 ? "-" : settings.clientUrl(), node.internalUrl(), node.managementUrl());
     }
     table.printTo(console);
-    // Scripts read every line of standard output as a node.
+    // Print these lines to standard error, because scripts parse every line of standard output as a node.
     notes.forEach((line, nodes) -> console
         .say(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
   }

@@ -8,7 +8,7 @@ import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Json;
 
-/** The stable JSON of {@code status --json}; {@code up --json} and {@code dev --json} print the same. */
+/** Builds the JSON output of {@code status --json}, {@code up --json} and {@code dev --json}. The format is stable. */
 final class StatusJson {
   private StatusJson() {
   }

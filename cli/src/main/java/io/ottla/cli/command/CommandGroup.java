@@ -9,6 +9,6 @@ public abstract class CommandGroup extends BaseCommand implements Runnable {
   @Override
   public final void run() {
     throw new ParameterException(spec().commandLine(),
-        "which command? Specify one of " + String.join(", ", spec().subcommands().keySet()));
+        "missing command: specify one of " + String.join(", ", spec().subcommands().keySet()));
   }
 }

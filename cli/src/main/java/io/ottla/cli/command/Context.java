@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The environment in which a command runs.
  *
- * @param home  the checkout or the unpacked archive that this command belongs to
- * @param java  the {@code java} executable that starts nodes
+ * @param home the source checkout or the unpacked distribution archive that this command belongs to
+ * @param java the {@code java} executable that starts nodes
  */
 public record Context(Console console, Path home, String java, Map<String, String> environment) {
   public Installation installation() {
@@ -31,8 +31,8 @@ public record Context(Console console, Path home, String java, Map<String, Strin
   }
 
   /**
-   * A transport for internal listeners. It uses the secrets and the certificate that the environment specifies, or else
-   * those of the local clusters.
+   * Returns a transport for internal listeners. It uses the node secrets and the certificate that the environment
+   * specifies, or else those of the local clusters.
    *
    * @param dataDirectory the directory of a local cluster, or null for the default directories
    */
@@ -47,7 +47,10 @@ public record Context(Console console, Path home, String java, Map<String, Strin
     }, certificate(places));
   }
 
-  /** The certificate that the environment specifies, or else a local cluster's, which is valid only for its nodes. */
+  /**
+   * Returns the certificate that the environment specifies, or else a local cluster's certificate, which is used only
+   * for that cluster's nodes. Returns null if there is neither.
+   */
   private @Nullable NodeCertificate certificate(List<DataDirectory> places) {
     NodeCertificate found = NodeCertificate.of(this::nodeSetting);
     for (int i = 0; found == null && i < places.size(); i++) {
@@ -62,7 +65,7 @@ public record Context(Console console, Path home, String java, Map<String, Strin
     try {
       return place.load().orElse(null);
     } catch (CommandFailure e) {
-      return null; // another cluster may be meant
+      return null; // Ignore an unreadable directory, because the command may be meant for another cluster.
     }
   }
 
@@ -72,13 +75,13 @@ public record Context(Console console, Path home, String java, Map<String, Strin
     return environment.getOrDefault("OTTLA_" + variable, environment.getOrDefault(variable, ""));
   }
 
-  /** The local clusters in the specified data directory, or in the default directories if it is null. */
+  /** Returns the local clusters in the specified data directory, or in the default directories if it is null. */
   public Stream<LocalCluster> localClusters(@Nullable Path dataDirectory) {
     return directories(dataDirectory)
         .flatMap(place -> place.load().map(spec -> new LocalCluster(place, spec)).stream());
   }
 
-  /** The local cluster in this data directory, which must contain one. */
+  /** Returns the local cluster in this data directory. Fails if the directory contains no cluster. */
   public LocalCluster localCluster(Path dataDirectory) {
     DataDirectory directory = new DataDirectory(dataDirectory);
     return new LocalCluster(directory, directory.require());
@@ -89,13 +92,13 @@ public record Context(Console console, Path home, String java, Map<String, Strin
         : Stream.of(dataDirectory)).map(DataDirectory::new);
   }
 
-  /** The default data directory of {@code up}. */
+  /** Returns the default data directory of {@code up}. */
   public Path defaultClusterDirectory() {
     String chosen = environment.get("OTTLA_DATA_DIR");
     return chosen == null ? installation().state().resolve("cluster") : Path.of(chosen);
   }
 
-  /** The default data directory of {@code dev}. */
+  /** Returns the default data directory of {@code dev}. */
   public Path defaultDevDirectory() {
     String chosen = environment.get("OTTLA_DATA_DIR");
     return chosen == null ? installation().state().resolve("dev") : Path.of(chosen);

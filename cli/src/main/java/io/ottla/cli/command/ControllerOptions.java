@@ -33,9 +33,8 @@ public final class ControllerOptions {
     if (chosen == null && !named.isBlank())
       return Arrays.stream(named.split(",")).map(String::trim).map(ServerOptions::url).toList();
     return context.localClusters(chosen).filter(cluster -> chosen != null || cluster.isRunning()).findFirst()
-        .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster runs here",
-            "`ottla up` starts one, `--controller HOST:PORT` or OTTLA_CONTROLLERS names internal listeners of "
-                + "controllers"))
+        .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster is running",
+            "start one with `ottla up`, or specify the controllers' internal listeners with `--controller HOST:PORT` or OTTLA_CONTROLLERS"))
         .spec().controllers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();
   }
 

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Client credentials. Options override environment variables. Passwords are never arguments, because other users of the
- * machine can read those.
+ * The options for client credentials. They override the corresponding environment variables. Passwords are never passed
+ * as arguments, because other users of the machine can read a process's arguments.
  */
 public final class LoginOptions {
   @Option(names = "--user", paramLabel = "NAME",
@@ -38,7 +38,7 @@ public final class LoginOptions {
           + "certificate's file.")
   private @Nullable Path key;
 
-  /** Whether any of these options was given. */
+  /** Returns whether any of these options was specified. */
   public boolean isNamed() {
     return user != null || passwordFile != null || tokenFile != null || authorities != null || certificate != null
         || key != null;
@@ -64,7 +64,7 @@ public final class LoginOptions {
     String name = named ? user : context.environment().get("OTTLA_USER");
     Path token = named ? tokenFile : path(context, "OTTLA_TOKEN_FILE");
     if (name != null && token != null) {
-      throw new IllegalArgumentException("log in with a user or with a token, not with both");
+      throw new IllegalArgumentException("specify either a user or a token, not both");
     }
     if (token != null) {
       return "Bearer " + SecretFile.read(token);
@@ -82,8 +82,8 @@ public final class LoginOptions {
     java.io.Console terminal = context.console().terminals().in() ? System.console() : null;
     char[] typed = terminal == null ? null : terminal.readPassword("%s: ", question);
     if (typed == null) {
-      throw new CommandFailure(ExitCode.USAGE, "no password, and nobody is there to ask",
-          "name a file that has it; --help shows how");
+      throw new CommandFailure(ExitCode.USAGE, "no password was specified, and there is no terminal to prompt for one",
+          "specify a file that contains the password; see --help");
     }
     return new String(typed);
   }

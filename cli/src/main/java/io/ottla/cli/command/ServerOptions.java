@@ -67,13 +67,16 @@ public final class ServerOptions {
     return Duration.ofSeconds(seconds);
   }
 
-  /** A client for the password and API key hashes that the controllers store. */
+  /** Returns a client for the password and API key hashes that the controllers store. */
   public Credentials credentials(Context context) {
     return new Credentials(
         () -> new ActiveController(context.internalCalls(dataDirectory), controllers(context), timeout()));
   }
 
-  /** The internal URLs of the local cluster's controllers, or else of {@code OTTLA_CONTROLLERS}. May be empty. */
+  /**
+   * Returns the internal URLs of the local cluster's controllers, or else the URLs in {@code OTTLA_CONTROLLERS}. The
+   * list may be empty.
+   */
   public List<URI> controllers(Context context) {
     Optional<LocalCluster> local = local(context);
     if (local.isPresent()) {
@@ -83,7 +86,7 @@ public final class ServerOptions {
         : new ControllerOptions().urls(context);
   }
 
-  /** The local cluster to use, unless a server is specified. */
+  /** Returns the local cluster to use, or empty if a server is specified or no local cluster is running. */
   private Optional<LocalCluster> local(Context context) {
     if (!servers.isEmpty() || context.environment().containsKey("OTTLA_SERVER"))
       return Optional.empty();
@@ -100,7 +103,7 @@ public final class ServerOptions {
     return local(context).map(ServerOptions::brokersOf).orElse(List.of(FALLBACK));
   }
 
-  /** The client URLs of the brokers, running brokers first. */
+  /** Returns the client URLs of the brokers, running brokers first. */
   private static List<URI> brokersOf(LocalCluster cluster) {
     return cluster.spec().brokers().stream().sorted(Comparator.comparing(cluster.stopped()::contains))
         .map(node -> URI.create(new RunningSettings(cluster, node).clientUrl())).toList();

@@ -11,7 +11,9 @@ public final class ConfigReport {
   private ConfigReport() {
   }
 
-  /** @param shown whether to show settings from there; those with a warning are shown in any case */
+  /**
+   * @param shown selects the sources whose settings are printed; a setting with a warning is always printed
+   */
   public static void print(Console console, JsonNode configs, Predicate<String> shown, boolean json) {
     Table table = new Table("SETTING", "VALUE", "FROM");
     var array = Json.array();

@@ -44,7 +44,7 @@ public final class ConfigsCommand extends ClientCommand {
     @Override
     public Integer call() {
       if (changes.isEmpty()) {
-        throw new CommandFailure(ExitCode.USAGE, "nothing to change: give --config or --reset");
+        throw new CommandFailure(ExitCode.USAGE, "nothing to change: specify --config or --reset");
       }
       new Maintenance(client()).alterClusterConfigs(changes.get());
       if (json) {

@@ -59,14 +59,13 @@ public final class ConsumeCommand extends ClientCommand {
     String shared = group;
     if (shared != null) {
       if (atEnd) {
-        console().say("going on where group " + shared
-            + " is, or with new records (--from-beginning: with the first) where it has not been");
+        console().say("resuming at the offsets of group " + shared + "; partitions without an offset start at the end (with --from-beginning: at the first record)");
       }
       return new GroupRun(console(), client,
           new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values)).run();
     }
     if (atEnd) {
-      console().say("waiting for new records (--from-beginning shows those that are there)");
+      console().say("waiting for new records (--from-beginning also prints the existing records)");
     }
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
@@ -77,11 +76,11 @@ public final class ConsumeCommand extends ClientCommand {
   private void requireSense() {
     if (group != null && (offset != null || !partitions.isEmpty())) {
       throw new CommandFailure(ExitCode.USAGE,
-          "--group decides which partitions are read and from where; leave --partition and --offset out",
-          "`ottla groups reset-offsets` moves a group");
+          "--group cannot be combined with --partition or --offset, because the group determines the partitions and offsets",
+          "`ottla groups reset-offsets` changes a group's offsets");
     }
     if (group == null && topicNames.size() > 1) {
-      throw new CommandFailure(ExitCode.USAGE, "one topic at a time, or several with --group");
+      throw new CommandFailure(ExitCode.USAGE, "consuming more than one topic requires --group");
     }
     if (offset != null && partitions.size() != 1) {
       throw new CommandFailure(ExitCode.USAGE,

@@ -18,13 +18,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code consume}: a virtual thread per partition fetches pages and prints them whole, so that every
- * partition is in order. Reading changes nothing, so a page that did not come is simply asked for again.
+ * Runs {@code consume} without a group. One virtual thread per partition fetches pages of records and prints each page
+ * as a unit, so the records of each partition stay in order. Reads have no side effects, so a failed fetch is simply
+ * retried.
  */
 public final class ConsumeRun {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final int PAGE_BYTES = 1 << 20;
-  /** Of a topic with many partitions; those that wait for new records are mostly empty. */
+  /**
+   * The maximum number of concurrent fetches, which matters for topics with many partitions. The limit does not apply
+   * with {@code --follow}, where most fetches are waiting for new records and hold no data.
+   */
   private static final int PAGES_AT_ONCE = 8;
   private static final long POLL_MS = 10_000;
   private static final Duration MARGIN = Duration.ofSeconds(10);
@@ -38,15 +42,18 @@ public final class ConsumeRun {
   private final Semaphore pages;
   private final AtomicReference<@Nullable CommandFailure> failure = new AtomicReference<>();
   private final AtomicBoolean printedWhy = new AtomicBoolean();
-  /** The topic's id, once an answer named it: offsets mean nothing in another topic that was given the name. */
+  /**
+   * The topic's id, or an empty string until a response provides it. Later fetches send the id, because the offsets are
+   * not valid in a re-created topic of the same name.
+   */
   private volatile String topicId = "";
 
   /**
-   * What the user asked for.
+   * The options of a run.
    *
-   * @param offset where to start in every partition, or null: at the beginning or at the end
-   * @param max    most records in total; negative for no limit
-   * @param values print values only, raw
+   * @param offset the start offset for every partition, or null to start at the beginning or at the end
+   * @param max the maximum total number of records; negative for no limit
+   * @param values whether to print only the raw values
    */
   public record Request(String topic, List<Integer> partitions, boolean fromBeginning, @Nullable Long offset,
       boolean follow, long max, boolean values) {}
@@ -60,10 +67,13 @@ public final class ConsumeRun {
     this.output = new RecordOutput(console, request.max(), request.values());
   }
 
-  /** Where one partition's reading starts, and where it ends when it does not follow. */
+  /** The offset range to read from one partition. With {@code --follow}, the end is unbounded. */
   private record Span(int partition, long start, long end) {}
 
-  /** Reads until the ends noted at the start, the limit, or for ever; returns the exit status. */
+  /**
+   * Consumes until it reaches the record limit or the end offsets that the partitions had at the start. With
+   * {@code --follow}, only the record limit applies. Returns the exit code.
+   */
   public int run() throws InterruptedException {
     List<Span> spans = request.partitions().stream().map(this::span).toList();
     CountDownLatch done = new CountDownLatch(spans.size());
@@ -74,14 +84,14 @@ public final class ConsumeRun {
         } catch (CommandFailure e) {
           fail(e);
         } catch (RuntimeException | Error e) {
-          fail(new CommandFailure(ExitCode.FAILED, "partition " + span.partition() + " cannot be read on: " + e));
+          fail(new CommandFailure(ExitCode.FAILED, "cannot continue to read partition " + span.partition() + ": " + e));
         } finally {
           done.countDown();
         }
       });
     }
     output.await(done, () -> !output.isOver());
-    // The thread that stops the run may still be printing: the last record is taken before it is written.
+    // Wait for the output lock: the thread that reaches the record limit ends the run before it prints the last record.
     synchronized (output) {
       console.flush();
     }
@@ -115,7 +125,7 @@ public final class ConsumeRun {
     }
   }
 
-  /** Fetches and prints one page; returns the offset to go on at. */
+  /** Fetches and prints one page, and returns the next offset to fetch. */
   private long page(Span span, long offset) {
     long wait = request.follow() ? POLL_MS : 1000;
     String path = "/topics/" + ClusterClient.segment(request.topic()) + "/partitions/" + span.partition()
@@ -143,7 +153,7 @@ public final class ConsumeRun {
   private long trimmed(Span span, long offset) {
     long beginning = topics.offsets(request.topic(), span.partition()).beginning();
     console.say("partition " + span.partition() + ": offsets " + offset + " to " + (beginning - 1)
-        + " are removed already, going on at " + beginning);
+        + " have been deleted; continuing at " + beginning);
     return Math.max(offset + 1, beginning);
   }
 
