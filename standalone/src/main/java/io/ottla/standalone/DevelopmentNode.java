@@ -8,7 +8,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** What a process is that was told no roles: the same node on this machine alone that {@code ottla dev} starts. */
+/**
+ * The default configuration of a process without {@code process.roles}: the same local-only single node that
+ * {@code ottla dev} starts.
+ */
 final class DevelopmentNode {
   private static final String CLIENT = "127.0.0.1:8080";
   private static final String INTERNAL = "127.0.0.1:9080";
@@ -16,7 +19,10 @@ final class DevelopmentNode {
   private DevelopmentNode() {
   }
 
-  /** Adds those settings of a development node that the environment leaves open, and says so. */
+  /**
+   * If no roles are set, adds the development defaults for all settings that the environment does not define, and
+   * prints them.
+   */
   static void complete(ConfigurableEnvironment environment) {
     if (!Binder.get(environment).bind("process.roles", String.class).orElse("").isBlank()) {
       return;

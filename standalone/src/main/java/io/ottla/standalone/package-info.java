@@ -1,6 +1,4 @@
-/**
- * Both roles in one process: a controller and a broker that share nothing but the process and its internal listener.
- */
+/** Runs a controller and a broker in one process. The two roles share only the process and its internal listener. */
 @NullMarked
 package io.ottla.standalone;
 

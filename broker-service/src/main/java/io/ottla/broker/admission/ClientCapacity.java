@@ -10,18 +10,24 @@ import io.ottla.common.memory.MemoryBudget;
  * @param listeners the number of client listeners, which get equal shares
  */
 public record ClientCapacity(long heapBytes, long maxFiles, int listeners) {
-  /** The buffers and objects of a connection without a request. */
+  /** The memory that the buffers and objects of an idle connection take. */
   public static final long BYTES_PER_CONNECTION = 24 * 1024;
   private static final int MIN_CONNECTIONS = 100;
   private static final int MAX_CONNECTIONS = 20_000;
   private static final int MIN_PERMITS = 160;
 
-  /** Returns the size of the memory budget. With more, garbage collection of a small heap takes most of the CPU. */
+  /**
+   * Returns the size of the memory budget. With a larger budget, garbage collection of a small heap takes most of the
+   * CPU.
+   */
   public long memoryBytes() {
     return heapBytes / 5 * 2;
   }
 
-  /** Connections get a sixth of the heap and half of the descriptors. Logs and other nodes need the other half. */
+  /**
+   * Returns the connection limit. Client connections get a sixth of the heap and half of the file descriptors. Logs and
+   * connections to other nodes need the other descriptors.
+   */
   public int connections() {
     return Math.clamp(Math.min(heapBytes / 6 / BYTES_PER_CONNECTION, maxFiles / 2), MIN_CONNECTIONS, MAX_CONNECTIONS);
   }

@@ -70,10 +70,10 @@ public final class ConcurrencyLimiter {
     this.lastResponseMs = clock.millis();
   }
 
-  /** @param held the tasks that the connection has submitted meanwhile */
+  /** A muted connection, with the tasks that it has submitted since it was muted. */
   private record Mute(long endMs, List<Consumer<? super Permit>> held) {}
 
-  /** The right to process the requests that one connection has sent. Only the task that received it may use it. */
+  /** A permit to process the requests of one connection. Only the task that received the permit may use it. */
   public final class Permit {
     private final Object connection;
     private final Consumer<? super Permit> task;
@@ -121,7 +121,7 @@ public final class ConcurrencyLimiter {
         muted.putIfAbsent(sharedConnection ? this : connection, new Mute(clock.millis() + waitMs, new ArrayList<>()));
         scheduleCheck();
         return new ThrottledException(ErrorCode.OVERLOADED,
-            "This broker is overloaded; nothing was done. Try again shortly, or with fewer requests at once.", waitMs);
+            "This broker is overloaded and did not process the request. Retry shortly, or send fewer concurrent requests.", waitMs);
       }
     }
 
@@ -167,7 +167,10 @@ public final class ConcurrencyLimiter {
     threads.execute(permit::run);
   }
 
-  /** Grants at most one more than were freed, because a request allocates its memory only some time after it starts. */
+  /**
+   * Grants permits to queued requests. Grants at most one permit more than were freed, because a request allocates its
+   * memory only some time after it starts.
+   */
   private List<Permit> grant(int freed) {
     if (queued.isEmpty()) {
       return List.of();

@@ -3,7 +3,7 @@ package io.ottla.broker.admission;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 
-/** A rejection that has changed nothing, with the time after which the client may retry. */
+/** Rejects a request without any effect, and carries the time after which the client may retry. */
 public sealed class ThrottledException extends OttlaException permits UserLimits.TooManyConnectionsException {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Limits each authenticated user to half of the connections and half of the long-lived requests that a broker can hold.
- * Anonymous clients cannot be told apart, so only the broker's own limits apply to them. Thread-safe.
+ * Anonymous clients cannot be distinguished from each other, so only the broker-wide limits apply to them. Thread-safe.
  */
 public final class UserLimits {
   private static final long RETRY_MS = 1_000;
@@ -26,7 +26,10 @@ public final class UserLimits {
     boolean isOpen();
   }
 
-  /** A user has reached its share of a listener's connections. The listener closes the connection after responding. */
+  /**
+   * Thrown when a user has reached its share of a listener's connections. The listener closes the connection after
+   * responding.
+   */
   public static final class TooManyConnectionsException extends ThrottledException {
     private static final long serialVersionUID = 1L;
 

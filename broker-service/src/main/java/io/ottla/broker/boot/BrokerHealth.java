@@ -35,8 +35,8 @@ final class BrokerHealth {
   }
 
   /**
-   * Whether a load balancer should send requests to this broker. The state of the quorum and of other brokers is
-   * ignored: it is a matter for alerts.
+   * Reports whether a load balancer should send requests to this broker. The state of the quorum and of other brokers
+   * is ignored, because alerts cover it.
    */
   Health readiness() {
     BrokerStatus now = source.status();
@@ -63,7 +63,10 @@ final class BrokerHealth {
         .withDetail("metadataCommitIndex", now.metadataCommitIndex()).build();
   }
 
-  /** Topics whose metadata this broker cannot apply are listed, but do not change the status. */
+  /**
+   * Reports the state of the replicas. Topics whose metadata this broker cannot apply are listed, but do not change the
+   * status.
+   */
   Health replicas() {
     BrokerStatus now = source.status();
     Status status = !isCaughtUp() ? CATCHING_UP
@@ -84,8 +87,8 @@ final class BrokerHealth {
   }
 
   /**
-   * Liveness: DOWN if threads are deadlocked or the heartbeat loop has not run for a minute. Whether a controller
-   * responded does not matter, because a restart would not help with that.
+   * Reports liveness, which is DOWN if threads are deadlocked or the heartbeat loop has not run for a minute. Whether a
+   * controller responded does not matter, because a restart would not help with that.
    */
   Health loops() {
     OptionalLong age = source.heartbeatAgeMs();
@@ -96,9 +99,9 @@ final class BrokerHealth {
   }
 
   /**
-   * Whether every replica has been in its ISR once since start-up, or ten minutes have passed. The result then stays
-   * true, because slow disks later must not take all brokers out of service together. A replica whose partition has no
-   * leader cannot catch up, so it is ignored until a leader is elected.
+   * Returns whether every replica has been in its ISR once since start-up, or ten minutes have passed. The result then
+   * stays true, so that slow disks cannot later take all brokers out of service together. A replica whose partition has
+   * no leader cannot catch up, so it is ignored until a leader is elected.
    */
   synchronized boolean isCaughtUp() {
     if (caughtUp) {

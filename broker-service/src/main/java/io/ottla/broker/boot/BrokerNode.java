@@ -60,12 +60,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker without its client API: log directory, membership, metadata, replicas, and their part of the internal
- * server. A plain object, for the broker's application and for a process with both roles. {@link #start} is called
- * once, {@link #close} counts once; the rest by any thread.
+ * The broker server without its client API, comparable to Kafka's {@code BrokerServer}. It owns the log directories,
+ * the registration, the metadata, the replicas and the broker's endpoints on the internal server. It is a plain object
+ * that both the broker-only and the combined application use.
  *
- * <p>Start: open and recover the logs, register, follow the metadata up to the own registration, be unfenced. Stop:
- * hand leaderships over, force and close the logs, write the clean-shutdown mark last.
+ * <p>On start-up, the broker opens and recovers its logs, registers, applies the metadata up to its own registration,
+ * and is unfenced. On shutdown, it transfers its leaderships, flushes and closes the logs, and writes the
+ * clean-shutdown marker last.
+ *
+ * <p>{@link #start} must be called only once, and only the first call of {@link #close} has an effect. All other
+ * methods are thread-safe.
  */
 public final class BrokerNode implements HealthSource, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerNode.class);
@@ -103,13 +107,14 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private @Nullable Thread starter;
 
   /**
-   * @param server the internal server, running; routes are added once the logs are ready
-   * @param wallClock milliseconds since 1970, for records only
-   * @param onFatal told once, of what makes this process useless; it should end
-   * @param faults what this node does wrong in tests
-   * @param memory what clients and other nodes can make this broker hold
-   * @param peers the way to other brokers
-   * @param observer counts what happens to the partitions
+   * @param server the running internal server; the broker adds its routes once the logs are ready
+   * @param wallClock milliseconds since the Unix epoch, for record timestamps and to detect that the machine was
+   *     suspended
+   * @param onFatal called once with an unrecoverable failure; it should stop the process
+   * @param faults the faults that tests inject into this node
+   * @param memory the memory budget for requests from clients and other nodes
+   * @param peers the connections to other brokers
+   * @param observer receives partition events for metrics
    * @param resilience the circuit breakers and the retry policy for requests to the controllers
    */
   public BrokerNode(NodeConfig config, InternalServer server, MonotonicClock clock, LongSupplier wallClock,
@@ -133,7 +138,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
         server.credentials());
   }
 
-  /** Starts on a thread of its own and returns at once: web servers answer while logs are recovered. */
+  /**
+   * Starts the broker on a separate thread and returns immediately, so that the web servers respond during log
+   * recovery.
+   */
   public void start() {
     synchronized (startLock) {
       starter = NodeThreads.loop("ottla-broker-start", this::run);
@@ -211,7 +219,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
   }
 
-  /** A new directory learns from the quorum which cluster it belongs to. */
+  /**
+   * Returns the configured cluster id, or else waits for it from the controllers. Used when all log directories are
+   * new.
+   */
   private String awaitClusterId() throws InterruptedException {
     String configured = config.clusterId();
     if (configured != null) {
@@ -237,7 +248,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
   }
 
-  /** Something that leaves no way on: storage, an invariant, or this broker's identity taken over. */
+  /**
+   * Handles an unrecoverable failure: a storage failure, a violated invariant, or another process that has registered
+   * with this broker's id.
+   */
   private void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
       state = BrokerState.FAILED;
@@ -251,7 +265,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
   }
 
-  /** What this broker knows of itself and the cluster. */
+  /** Returns a live view of this broker's registration and of the cluster metadata. */
   public BrokerView view() {
     return new LiveBrokerView(session, catalog, maxWaitMs -> {
       HeartbeatLoop beat = heartbeats;
@@ -259,27 +273,27 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     });
   }
 
-  /** What clients may do, as nodes decide it among themselves. */
+  /** Returns the ACL enforcer for client requests that are forwarded between nodes. */
   public AclEnforcer rights() {
     return rights;
   }
 
-  /** The way to the active controller. */
+  /** Returns the client for the active controller. */
   public ControllerCalls controllers() {
     return controllers;
   }
 
-  /** The partitions led here; null before the broker is up. */
+  /** Returns the service for the partitions that this broker leads, or null before the broker has started. */
   public @Nullable PartitionService partitions() {
     return replicas;
   }
 
-  /** The coordinators of consumer groups here; null before the broker is up. */
+  /** Returns this broker's group coordinators, or null before the broker has started. */
   public @Nullable GroupCoordinatorService groups() {
     return groups;
   }
 
-  /** The memory budget of these coordinators. */
+  /** Returns the memory budget of the group coordinators. */
   public GroupMemory groupMemory() {
     return groupMemory;
   }
@@ -372,7 +386,10 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     }
   }
 
-  /** Asks the controllers to move leaderships away, while followers go on fetching. */
+  /**
+   * Performs the controlled shutdown: requests that the controller move all leaderships to other brokers. Followers
+   * continue to fetch in the meantime.
+   */
   private void handOver() {
     HeartbeatLoop beat = heartbeats;
     if (beat == null || failure.get() != null) {
@@ -418,7 +435,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
           dir.store().close();
         }
       } catch (LogFailedException e) {
-        // No mark then: the next start looks what is there.
+        // The clean-shutdown marker is not written, so the next start recovers the logs.
         LOG.error("event=close_failed directory={}", dir.name(), e);
       }
     }

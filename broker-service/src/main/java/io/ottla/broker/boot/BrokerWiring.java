@@ -38,8 +38,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /**
- * A broker process: the node, the gateways over it, and the client API over these. Needs {@link NodeConfig} in the
- * context.
+ * Spring configuration of a broker process: the {@link BrokerNode}, the gateways on top of it, and the client API on
+ * top of the gateways. Requires a {@link NodeConfig} bean.
  */
 @Configuration(proxyBeanMethods = false)
 @Import({ClientApiWiring.class, BrokerHealthWiring.class, ResilienceWiring.class})
@@ -148,8 +148,8 @@ public class BrokerWiring {
   }
 
   /**
-   * Starts the node after, and stops it before, the web servers: while leaderships move away, clients are still
-   * answered, and logs close when nothing is under way any more.
+   * Starts the broker after the web servers and stops it before them, so that clients still receive responses during
+   * the controlled shutdown. The logs are closed when no more work is in progress.
    */
   static final class BrokerLifecycle implements SmartLifecycle {
     private final BrokerNode node;

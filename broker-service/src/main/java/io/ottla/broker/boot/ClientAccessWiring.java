@@ -32,7 +32,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** Who clients are, and what of the cluster each of them gets to see. */
+/** Spring configuration of client authentication, authorization and quotas. */
 @Configuration(proxyBeanMethods = false)
 class ClientAccessWiring {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAccessWiring.class);
@@ -43,16 +43,19 @@ class ClientAccessWiring {
     return new Access(config.security(), () -> rights(view), meters);
   }
 
-  /** Somebody may have lost a right meanwhile. */
+  /**
+   * Returns the current users and ACLs. Throws if the controllers have not responded recently, because a permission may
+   * have been revoked since.
+   */
   private static SecurityImage rights(BrokerView view) {
     if (!view.heardWithin(MAX_SILENCE_MS)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
-          "This broker has not heard for a while who may do what; try again.");
+          "Cannot authorize the request: this broker's ACLs may be out of date because it has lost contact with the controllers. Retry the request.");
     }
     return view.image().security();
   }
 
-  /** The only way from the controllers to the cluster. */
+  /** The REST controllers access the cluster only through these gateways. */
   @Bean
   ClientGateways clientGateways(Access access, BrokerView view, GatewayFactory gateways) {
     return new ClientGateways(access, view, gateways);
@@ -91,8 +94,7 @@ class ClientAccessWiring {
     List<Listener> open = config.clientListeners().keySet().stream().filter(one -> !one.isLoopback()).toList();
     if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
       LOG.warn(
-          "event=open_to_everybody listeners={} meaning=\"whoever reaches these addresses may read, write and delete"
-              + " everything\" remedy=\"docs/guides/security.md, or listeners on 127.0.0.1\"",
+          "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write and delete all data\" remedy=\"enable security (docs/guides/security.md), or bind the listeners to 127.0.0.1\"",
           open);
     }
   }

@@ -47,9 +47,9 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * The client API of a broker: its controllers over the gateways, its filter and error pages in front of them. Needs
- * {@link NodeConfig}, {@link BrokerView}, {@link RecordGateway}, {@link GroupGateway} and {@link AdminGateway} in the
- * context.
+ * Spring configuration of the broker's REST API: the REST controllers, which call the gateways, and the filters and
+ * error handling in front of them. Requires {@link NodeConfig}, {@link BrokerView}, {@link RecordGateway},
+ * {@link GroupGateway} and {@link AdminGateway} beans.
  */
 @Configuration(proxyBeanMethods = false)
 @PropertySource("classpath:io/ottla/broker/boot/client-api.properties")
@@ -71,7 +71,10 @@ public class ClientApiWiring {
     return new ErrorCounters(meters);
   }
 
-  /** Before the filter that passes some requests by all others. */
+  /**
+   * The CORS filter must run before {@link ApiFilter}, which handles some requests directly and skips all later
+   * filters.
+   */
   @Bean
   FilterRegistrationBean<CrossOriginFilter> crossOriginFilter(NodeConfig config) {
     FilterRegistrationBean<CrossOriginFilter> registration = new FilterRegistrationBean<>(
@@ -81,8 +84,8 @@ public class ClientApiWiring {
   }
 
   /**
-   * First of all other filters, so that metrics and controllers see paths in one form. The web server makes it before
-   * most other beans.
+   * {@link ApiFilter} runs before all remaining filters, so that metrics and REST controllers see normalized paths. Its
+   * dependencies are resolved lazily, because the web server creates the filter before most other beans.
    */
   @Bean
   FilterRegistrationBean<ApiFilter> apiFilter(NodeConfig config, MemoryBudget memory,
@@ -100,7 +103,8 @@ public class ClientApiWiring {
   }
 
   /**
-   * What belongs to a client listener, by the port of a request. The web server may have another port for the main one.
+   * Returns a function that maps a request's local port to the value for that client listener. An unknown port maps to
+   * the main listener, because the web server may have bound that listener to a different port.
    */
   static <T> IntFunction<T> byPort(NodeConfig config, BiFunction<Listener, Dialect, T> of) {
     Map<Integer, T> byPort = new HashMap<>();

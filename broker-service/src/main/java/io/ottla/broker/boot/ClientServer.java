@@ -52,7 +52,9 @@ final class ClientServer
   private final List<TomcatListener> ports = new CopyOnWriteArrayList<>();
   private volatile boolean running;
 
-  /** @param listeners starts with the listener whose address Spring Boot's server has */
+  /**
+   * @param listeners the client listeners; the first is the one to which Spring Boot's server is bound
+   */
   ClientServer(List<Listener> listeners, ClientSecurity security, SslBundles bundles, ClientCapacity capacity,
       MemoryBudget memory) {
     this.listeners = listeners;
@@ -106,8 +108,9 @@ final class ClientServer
   }
 
   /**
-   * Refuses new connections, from which a client knows that nothing was sent. Connected clients get a moment to obey
-   * the {@code Connection: close} of their last response, because a later request would get no response.
+   * Stops accepting connections, so that a client whose connection is refused knows that its request was not sent.
+   * Connected clients get a short time to act on the {@code Connection: close} header of their last response, because a
+   * later request would get no response.
    */
   @Override
   public void stop() {

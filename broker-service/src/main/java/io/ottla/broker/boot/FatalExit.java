@@ -3,16 +3,17 @@ package io.ottla.broker.boot;
 import java.util.function.Consumer;
 
 /**
- * Ends the process when its storage or an invariant failed: what is durable is unknown, and only a restart with
- * recovery can tell. No orderly shutdown, which would touch the failed storage again.
+ * Halts the process after a storage failure or a violated invariant. It is then unknown which data is durable, and only
+ * a restart with log recovery can determine that. The orderly shutdown is skipped because it would access the failed
+ * storage again.
  */
 final class FatalExit implements Consumer<Throwable> {
-  /** Exit status after a failure that a restart may cure. */
+  /** The exit status after a failure that a restart may fix. */
   static final int STATUS = 2;
 
   @Override
   public void accept(Throwable cause) {
-    System.err.println("ottla: broker stops: " + cause.getMessage());
+    System.err.println("ottla: broker exiting after a fatal error: " + cause.getMessage());
     Runtime.getRuntime().halt(STATUS);
   }
 }

@@ -36,21 +36,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the log directories at a start, recovers their logs, and says what each proves about them.
- *
+ * Opens the log directories at start-up, recovers their logs, and reports for each directory whether it may have lost
+ * data.
  * <ul>
- * <li>A directory that another process uses, that belongs to another broker or cluster, or that is a copy of another
- * one stops the start.
- * <li>One that cannot be read is left out, as long as another can: the broker registers without it, and the controllers
- * take it from there.
- * <li>One that failed under an earlier process holds old logs: they stay closed until their replicas are begun anew.
- * <li>Of a replica found in two directories the copy in a directory that never failed counts; between two such the
- * longer log does, and the start proves nothing about its logs any more.
+ * <li>Start-up fails if a directory is used by another process, belongs to another broker or cluster, or is a copy of
+ * another directory.
+ * <li>An unreadable directory is skipped as long as another directory is usable. The broker registers without it, and
+ * the controller handles the affected replicas.
+ * <li>A directory that failed in an earlier run holds stale logs. These logs stay closed until their replicas are
+ * re-created.
+ * <li>If a replica is found in two directories, the copy in a directory that never failed is used. If neither directory
+ * has failed, the longer log is used, and the restart counts as one that may have lost data.
  * </ul>
  */
 final class LogDirectories {
   private static final Logger LOG = LoggerFactory.getLogger(LogDirectories.class);
-  /** The logs have a directory of their own, so that nothing else in the data directory is ever taken for a log. */
+  /** The logs are kept in a subdirectory, so that nothing else in the data directory can be mistaken for a log. */
   private static final String LOGS = "partitions";
   private static final int MIN_OPEN_FILES = 16;
 
@@ -61,7 +62,7 @@ final class LogDirectories {
   private final Durability durability;
   private final NodeFaults faults;
   private final List<Started> started = new ArrayList<>();
-  /** Directories in which a replica lay that lies in another one too. */
+  /** The directories whose copy of a replica was discarded because another directory also holds that replica. */
   private final Set<UUID> twins = new HashSet<>();
   private @Nullable Exception lastFailure;
 
@@ -70,7 +71,7 @@ final class LogDirectories {
   private record Started(LogDir dir, LogStore.StartReport report, boolean distrusted, String machine) {}
 
   /**
-   * @param faults what a test may have the disks do wrong
+   * @param faults the disk faults that tests can inject
    */
   LogDirectories(String clusterId, int brokerId, RandomSource random, LogConfig config, Durability durability,
       NodeFaults faults) {
@@ -82,7 +83,7 @@ final class LogDirectories {
     this.config = config;
   }
 
-  /** The cluster that directories of a broker belong to, or null if none of them is formatted. */
+  /** Returns the id of the cluster that the directories belong to, or null if none of them is formatted. */
   static @Nullable String clusterIdOf(List<Path> logDirs) throws IOException {
     for (Path dir : logDirs) {
       String known = NioLogDirectory.clusterIdOf(dir.resolve(LOGS));
@@ -94,10 +95,10 @@ final class LogDirectories {
   }
 
   /**
-   * Opens them all; to be called once.
+   * Opens and recovers all directories. Must be called only once.
    *
-   * @throws ForeignDirectoryException if one of them is not to be used here
-   * @throws IOException if none of them can be read
+   * @throws ForeignDirectoryException if this broker must not use one of the directories
+   * @throws IOException if no directory can be read
    */
   void open(List<Path> logDirs) throws IOException {
     List<Opened> opened = new ArrayList<>();
@@ -120,8 +121,8 @@ final class LogDirectories {
   }
 
   /**
-   * The log directories share three eighths of the descriptors. Half are for clients, and the rest for other nodes and
-   * the JVM.
+   * Returns the limit of open files for each log directory. The directories share three eighths of the file
+   * descriptors. Clients get half, and other nodes and the JVM get the rest.
    */
   static int maxOpenFiles(long descriptorLimit, int directories) {
     return Math.clamp(descriptorLimit / 8 * 3 / directories, MIN_OPEN_FILES, Integer.MAX_VALUE);
@@ -140,18 +141,21 @@ final class LogDirectories {
     }
   }
 
-  /** A disk that is not to blame is not left out: its replicas would count as lost. */
+  /**
+   * Records that a directory is skipped. Throws instead if the cause is a lack of resources and not a disk failure,
+   * because the replicas of a skipped directory count as lost.
+   */
   private void leftOut(Path dir, Exception e) throws IOException {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException io && DiskTrouble.of(io, dir) != DiskTrouble.BROKEN) {
         throw new IOException(
-            "log directory " + dir + " cannot be opened for want of room, file descriptors or memory: "
-                + cause.getMessage() + "; see to that (df, ulimit -n) and start again",
+            "log directory " + dir + " cannot be opened for lack of disk space, file descriptors or memory: "
+                + cause.getMessage() + "; check these resources (df, ulimit -n) and restart the broker",
             e);
       }
     }
     lastFailure = e;
-    LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} reason=\"cannot be used at start\"", dir, e);
+    LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} reason=\"the directory could not be opened at start-up\"", dir, e);
   }
 
   private static void refuseCopies(List<Opened> opened) throws ForeignDirectoryException {
@@ -199,7 +203,11 @@ final class LogDirectories {
     }
   }
 
-  /** Asked only where records are trusted to the page cache. A disk that may forget on command vouches for none. */
+  /**
+   * Returns the identity of the current boot and mount, or an empty string if unknown. The identity is needed only if
+   * this run or the previous one relies on the page cache for durability. It is empty with fault injection, which can
+   * discard unflushed data.
+   */
   private String machine(Path dir, DirectoryState.@Nullable Registration previous) {
     boolean trusted = durability != Durability.SYNC || (previous != null && previous.durability() != Durability.SYNC);
     return faults.isEnabled() || !trusted ? "" : MachineIdentity.of(dir.resolve(LOGS));
@@ -210,7 +218,10 @@ final class LogDirectories {
     one.directory().close();
   }
 
-  /** Between two logs of one replica that are both sound, nothing says which is the newer one. */
+  /**
+   * Resolves replicas that have a valid log in two directories. Nothing shows which log is newer, so the longer log is
+   * kept.
+   */
   private void settleTwins() {
     Map<TopicIdPartition, Started> kept = new HashMap<>();
     for (Started one : started) {
@@ -223,19 +234,19 @@ final class LogDirectories {
           LOG.error("event=alarm kind=REPLICA_TWICE partition={} kept={} given_up={}", log.id(),
               kept.get(log.id()).dir().name(), loser.dir().name());
           LogStore store = loser.dir().store();
-          store.giveUp(store.log(log.id()).orElseThrow(), "the same replica lies in another directory");
+          store.giveUp(store.log(log.id()).orElseThrow(), "another log directory holds the same replica");
           twins.add(loser.dir().id());
         }
       }
     }
   }
 
-  /** The directories in use. */
+  /** Returns the directories that were opened successfully. */
   List<LogDir> dirs() {
     return started.stream().map(Started::dir).toList();
   }
 
-  /** What each proves. */
+  /** Returns the recovery result of each directory, for the broker's registration. */
   List<StartedDirectory> evidence() {
     return started.stream().map(this::evidence).toList();
   }

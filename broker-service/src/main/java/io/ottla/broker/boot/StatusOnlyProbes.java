@@ -15,8 +15,8 @@ import org.springframework.boot.actuate.health.Status;
 import org.springframework.http.MediaType;
 
 /**
- * Serves the probes on the client port without details. Probes need no credentials, and the details describe the
- * quorum.
+ * Serves the health probes on the client port without details, because the probes require no credentials and the
+ * details describe the quorum.
  */
 final class StatusOnlyProbes extends HttpFilter {
   private static final Map<String, String> GROUPS = Map.of("/livez", "liveness", "/readyz", "readiness");

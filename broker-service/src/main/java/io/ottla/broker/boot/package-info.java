@@ -1,4 +1,4 @@
-/** Puts a broker together: every bean is made here, explicitly, and only here. */
+/** Spring configuration of a broker. All beans are declared explicitly in this package. */
 @NullMarked
 package io.ottla.broker.boot;
 

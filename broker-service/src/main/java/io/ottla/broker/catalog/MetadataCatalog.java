@@ -6,7 +6,10 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.ottla.common.metadata.MetadataImage;
 
-/** The published image. Written by the follower's thread; read and waited on by any. */
+/**
+ * The broker's metadata cache, which holds the latest published image. Only the {@link MetadataFollower} thread
+ * publishes images. Any thread may read the image or wait for a newer one.
+ */
 public final class MetadataCatalog {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition advanced = lock.newCondition();
@@ -14,17 +17,19 @@ public final class MetadataCatalog {
   private volatile long commitIndex;
   private volatile boolean closed;
 
-  /** The newest image all listeners have seen. */
+  /** Returns the latest image that all listeners have processed. */
   public MetadataImage image() {
     return image;
   }
 
-  /** Committed end of the metadata as last heard of. */
+  /** Returns the highest metadata commit index known to this broker. */
   public long commitIndex() {
     return commitIndex;
   }
 
-  /** Waits until the image holds an entry; false when the time ran out or the broker stops. */
+  /**
+   * Waits until the image includes the entry at the given index. Returns false on timeout or if the broker is stopping.
+   */
   public boolean await(long index, Duration timeout) throws InterruptedException {
     if (image.index() >= index) {
       return true;
@@ -52,7 +57,7 @@ public final class MetadataCatalog {
     }
   }
 
-  /** A controller says that the metadata are committed up to here. */
+  /** Records a commit index that a controller has reported. */
   public void committedIs(long index) {
     lock.lock();
     try {
@@ -62,7 +67,7 @@ public final class MetadataCatalog {
     }
   }
 
-  /** Ends all waits. */
+  /** Wakes all waiting threads. */
   void close() {
     lock.lock();
     try {

@@ -17,24 +17,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Follows the committed metadata by long poll from any controller, from the first entry on, or from a snapshot where
- * the entries are gone. Applies each entry, and what a snapshot skips, as a whole: the replicas act on it first, then
- * the image used for routing shows it. Never goes backwards. One named platform thread.
+ * Replicates the committed metadata log by long-polling any controller on a dedicated platform thread. It starts at the
+ * first entry, or loads a snapshot if the entries it needs have been deleted.
+ *
+ * <p>Each entry or snapshot is applied atomically: the replicas process the change first, and then the image used for
+ * routing is published. The applied index never decreases.
  */
 public final class MetadataFollower implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataFollower.class);
   private static final int MAX_BYTES = 4 * 1024 * 1024;
   private static final int MAX_WAIT_MS = 500;
-  /** When more is known to be committed than is here, a controller that keeps up has it, or is about to. */
+  /**
+   * The long-poll timeout while this broker is behind the known commit index. An up-to-date controller already has the
+   * missing entries or is about to receive them.
+   */
   private static final int MISSING_WAIT_MS = 50;
   /**
-   * After the first failure the next controller is asked at once; only when that fails too it may be a matter of time.
+   * The initial retry back-off. After the first failure, the next controller is tried immediately; the back-off starts
+   * with the second failure.
    */
   private static final long SECOND_RETRY_MS = 20;
   private static final long MAX_RETRY_MS = 1_000;
   /**
-   * One controller may have a snapshot that makes no sense; when so many in a row do not, it is this broker that does
-   * not understand.
+   * The number of consecutive unreadable snapshots after which the broker fails. A single controller may have a corrupt
+   * snapshot, but this many failures mean that this broker cannot read the format.
    */
   private static final int MAX_UNUSABLE_SNAPSHOTS = 10;
 
@@ -49,8 +55,9 @@ public final class MetadataFollower implements AutoCloseable {
   private int unusableSnapshots;
 
   /**
-   * @param clusterId the cluster this broker belongs to; empty while it is unknown
-   * @param fatal told when an entry cannot be applied: going on would diverge from the others
+   * @param clusterId supplies this broker's cluster id, or an empty string while it is unknown
+   * @param fatal called if an entry cannot be applied, because continuing would make this broker diverge from the other
+   *     nodes
    */
   public MetadataFollower(MetadataSource source, MetadataCatalog catalog, MetadataListener listener,
       Supplier<String> clusterId, Consumer<Throwable> fatal) {
@@ -61,7 +68,6 @@ public final class MetadataFollower implements AutoCloseable {
     this.fatal = fatal;
   }
 
-  /** Begins to follow. */
   public void start() {
     thread.start();
   }
@@ -90,7 +96,10 @@ public final class MetadataFollower implements AutoCloseable {
     stop.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  /** One call, or two where a snapshot is needed; false when they brought nothing usable. */
+  /**
+   * Fetches and applies one page of entries, or a snapshot if one is needed. Returns false if the controller returned
+   * nothing usable.
+   */
   boolean round() throws InterruptedException {
     long applied = catalog.image().index();
     long committed = catalog.commitIndex();
@@ -110,7 +119,8 @@ public final class MetadataFollower implements AutoCloseable {
         catalog.committedIs(page.commitIndex());
         boolean behind = page.commitIndex() < committed;
         if (behind || !page.hearsLeader()) {
-          // Cut off, slow, or only just started: what it had was good, the next one may have more.
+          // The controller is partitioned, slow or has just started. Its entries were valid, but the next controller
+          // may have more.
           source.next();
         }
         return !behind || !page.entries().isEmpty();
@@ -134,12 +144,12 @@ public final class MetadataFollower implements AutoCloseable {
       return foreign;
     }
     if (page.commitIndex() < applied) {
-      return "commit index " + page.commitIndex() + " is behind " + applied + ", which was applied here";
+      return "commit index " + page.commitIndex() + " is behind this broker's applied index " + applied;
     }
     long expected = applied + 1;
     for (MetadataPage.Entry entry : page.entries()) {
       if (entry.index() != expected || entry.index() > page.commitIndex()) {
-        return "entry " + entry.index() + " where " + expected + " should be, committed " + page.commitIndex();
+        return "received entry " + entry.index() + ", expected " + expected + " with commit index " + page.commitIndex();
       }
       expected++;
     }
@@ -148,7 +158,7 @@ public final class MetadataFollower implements AutoCloseable {
 
   private @Nullable String foreign(String theirs) {
     String own = clusterId.get();
-    return own.isEmpty() || own.equals(theirs) ? null : "cluster " + theirs + " is not " + own;
+    return own.isEmpty() || own.equals(theirs) ? null : "the controller belongs to cluster " + theirs + ", but this broker to " + own;
   }
 
   private void apply(MetadataPage.Entry entry) {
@@ -158,7 +168,10 @@ public final class MetadataFollower implements AutoCloseable {
     catalog.publish(delta.image());
   }
 
-  /** Takes the newest snapshot of the controller at hand over; a reason when it is of no use. */
+  /**
+   * Loads the current controller's latest snapshot. Returns null on success, or the reason why the snapshot is
+   * unusable.
+   */
   private @Nullable String loadSnapshot() throws IOException, InterruptedException {
     MetadataImage before = catalog.image();
     MetadataDelta delta;
@@ -168,7 +181,7 @@ public final class MetadataFollower implements AutoCloseable {
         return foreign;
       }
       if (snapshot.index() <= before.index()) {
-        return "a snapshot of " + snapshot.index() + " is not ahead of " + before.index() + ", which was applied here";
+        return "snapshot index " + snapshot.index() + " is not ahead of this broker's applied index " + before.index();
       }
       delta = MetadataDelta.between(before,
           ImageSnapshot.read(snapshot.state(), snapshot.index(), snapshot.term()));
@@ -192,13 +205,13 @@ public final class MetadataFollower implements AutoCloseable {
     return "a snapshot cannot be used: " + e.getMessage();
   }
 
-  /** Stops following and ends all waits for entries. */
+  /** Stops fetching and wakes all threads that wait for entries. */
   @Override
   public void close() {
     stop.countDown();
     catalog.close();
     try {
-      // Never interrupted: it may be creating or removing logs.
+      // The thread is never interrupted, because it may be creating or deleting logs.
       thread.join(5_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -3,11 +3,12 @@ package io.ottla.broker.catalog;
 import io.ottla.common.metadata.MetadataDelta;
 
 /**
- * Acts on each applied entry before the image with it is published. Called by the follower's thread, in order, once per
- * entry; for all entries that a snapshot skips, once with their joint effect.
+ * Processes each metadata change before the resulting image is published. The {@link MetadataFollower} thread calls the
+ * listener in log order, once per entry. For a snapshot, it calls the listener once with the combined effect of all
+ * skipped entries.
  */
 @FunctionalInterface
 public interface MetadataListener {
-  /** What happened, as a whole; epochs and indexes may have risen by more than one. */
+  /** Processes one atomic change. Epochs and indexes may have increased by more than one. */
   void onDelta(MetadataDelta delta);
 }

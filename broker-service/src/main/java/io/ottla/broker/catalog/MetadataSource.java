@@ -4,59 +4,62 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 
-/** Committed metadata from some controller. Used by the follower's thread only. */
+/** Fetches committed metadata from one controller at a time. Used only by the {@link MetadataFollower} thread. */
 public interface MetadataSource {
   /**
-   * Asks the controller at hand for entries; blocks up to the wait and a grace.
+   * Fetches entries from the current controller. Blocks for at most {@code maxWaitMs} plus a grace period.
    *
-   * @throws IOException when it did not answer as it should; the next call asks another one
+   * @throws IOException if the controller did not send a valid response; the caller then switches to another controller
    */
   MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException, InterruptedException;
 
   /**
-   * Asks the controller at hand for its newest snapshot; the caller reads and closes it.
+   * Fetches the current controller's latest snapshot. The caller must read and close it.
    *
-   * @throws IOException when it did not answer as it should, or has none
+   * @throws IOException if the controller did not send a valid response or has no snapshot
    */
   MetadataSnapshot snapshot() throws IOException, InterruptedException;
 
-  /** Switches to another controller: the current one is behind, of another cluster, or does not answer as it should. */
+  /**
+   * Switches to another controller. Called if the current one lags, belongs to another cluster or sends no valid
+   * response.
+   */
   void next();
 
   /**
-   * What a controller says about the committed metadata from an index on.
+   * A controller's response to a metadata fetch.
    *
-   * @param clusterId the controller's cluster
-   * @param term the term it knows
-   * @param commitIndex the last entry it has committed and applied
-   * @param logStartIndex the first entry it can give; below it there is only a snapshot
-   * @param hearsLeader whether it knows the leader; one that does not may be cut off, and learn nothing for as long as
-   *     that lasts
-   * @param entries without gaps from the index asked for, or none
+   * @param clusterId the controller's cluster id
+   * @param term the controller's current term
+   * @param commitIndex the index of the last entry that the controller has committed and applied
+   * @param logStartIndex the index of the first entry that the controller can return; earlier state is available only
+   *     as a snapshot
+   * @param hearsLeader whether the controller knows the quorum leader; if not, it may be partitioned and receive no new
+   *     entries until the partition heals
+   * @param entries consecutive entries starting at the requested index; may be empty
    */
   public record MetadataPage(String clusterId, long term, long commitIndex, long logStartIndex, boolean hearsLeader,
       List<Entry> entries) {
-    /** Copies the list. */
     public MetadataPage {
       entries = List.copyOf(entries);
     }
 
     /**
-     * One committed entry, to be applied as a whole.
+     * A committed entry, which must be applied atomically.
      *
-     * @param records the records as a JSON array in UTF-8; never changed by the receiver
+     * @param records the records as a UTF-8 JSON array; the receiver must not modify the bytes
      */
     public record Entry(long index, long term, byte[] records) {}
   }
 
   /**
-   * A snapshot that a controller offers; not yet read. The caller closes it.
+   * A metadata snapshot that is streamed from a controller. The caller must close it.
    *
-   * @param clusterId the controller's cluster
-   * @param index index of the last entry in it
-   * @param term that entry's term
-   * @param state its state, for {@link io.ottla.common.metadata.json.ImageSnapshot}; reads fail when the controller
-   *     breaks off or takes too long
+   * @param clusterId the controller's cluster id
+   * @param index the index of the last entry included in the snapshot
+   * @param term the term of that entry
+   * @param state the content, to be read with {@link io.ottla.common.metadata.json.ImageSnapshot}; reads fail if the
+   *     controller aborts the transfer or times out
    */
   public record MetadataSnapshot(String clusterId, long index, long term, InputStream state) implements AutoCloseable {
     @Override

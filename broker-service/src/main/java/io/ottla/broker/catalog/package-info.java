@@ -1,6 +1,6 @@
 /**
- * The broker as an observer of the metadata log: follows committed entries from any controller and publishes what they
- * amount to.
+ * The broker's copy of the cluster metadata. The broker observes the metadata log: it fetches committed entries from
+ * any controller and publishes the resulting image.
  */
 @NullMarked
 package io.ottla.broker.catalog;

@@ -1,14 +1,16 @@
 package io.ottla.broker.lifecycle;
 
 /**
- * What goes on in this broker.
+ * A snapshot of this broker's current activity, for metrics.
  *
- * @param waitingReads reads, and polls of consumers, that wait at partitions led here for new records
- * @param waitingWrites batches that wait there for their acks
- * @param rebalances how often a member of a group coordinated here came, went, or got other partitions
- * @param clockAheadMs how far the wall clock is ahead of most brokers'; 0 while they may agree
+ * @param waitingReads the number of reads and consumer polls that wait for new records in partitions that this broker
+ *     leads
+ * @param waitingWrites the number of batches that wait for acknowledgement in those partitions
+ * @param rebalances how often a member of a group that this broker coordinates has joined, left or received a new
+ *     assignment
+ * @param clockAheadMs how far the wall clock is ahead of the majority of brokers; 0 if no difference is measurable
  */
 public record BrokerActivity(int waitingReads, int waitingWrites, long rebalances, long clockAheadMs) {
-  /** Nothing is led yet. */
+  /** The value before the broker has started its replicas. */
   public static final BrokerActivity NONE = new BrokerActivity(0, 0, 0, 0);
 }

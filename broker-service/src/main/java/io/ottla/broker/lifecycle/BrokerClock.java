@@ -8,8 +8,8 @@ import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.time.TimeInterval;
 
 /**
- * This broker's clocks: the monotonic one, by which all protocols go, and the time for records, which is the wall
- * clock's as far as {@link ClockTrust} believes it. Any thread.
+ * Provides the broker's two clocks: the monotonic clock, which all protocols use, and the time for record timestamps
+ * and retention. The latter follows the wall clock to the extent that {@link ClockTrust} trusts it. Thread-safe.
  */
 public class BrokerClock implements MonotonicClock {
   private final MonotonicClock monotonic;
@@ -17,8 +17,8 @@ public class BrokerClock implements MonotonicClock {
   private volatile ClockTrust trust;
 
   /**
-   * @param wall milliseconds since 1970
-   * @param noted the log directories, which know what was believed when they were last in use
+   * @param wall milliseconds since the Unix epoch
+   * @param noted the states of the log directories, which store the trusted time at which they were last in use
    */
   public BrokerClock(MonotonicClock monotonic, LongSupplier wall, Collection<DirectoryState> noted) {
     this.monotonic = monotonic;
@@ -35,35 +35,44 @@ public class BrokerClock implements MonotonicClock {
     return monotonic.millis();
   }
 
-  /** What the wall clock says, true or not. */
+  /** Returns the raw wall-clock time, which may be wrong. */
   long wallMs() {
     return wall.getAsLong();
   }
 
-  /** How far the wall clock is ahead of most brokers', behind them if negative; 0 while they may agree. */
+  /**
+   * Returns how far the wall clock is ahead of the majority of brokers: negative if it is behind, and 0 if no
+   * difference is measurable.
+   */
   public long aheadMs() {
     return trust.aheadMs(wall.getAsLong(), monotonic.millis());
   }
 
-  /** The time to go on from after a restart. */
+  /** Returns the trusted time, which is persisted as the starting point after a restart. */
   public long believedMs() {
     return trust.believedAt(monotonic.millis());
   }
 
-  /** What time it is: what is old by the earliest may be deleted. */
+  /**
+   * Returns an interval that contains the current time. Only data that has expired at the interval's start may be
+   * deleted.
+   */
   public TimeInterval now() {
     return trust.at(wall.getAsLong(), monotonic.millis());
   }
 
   /**
-   * The time that a leader gives records, and compares theirs with: in doubt the latest, or they would be deleted too
-   * early.
+   * Returns the time that a leader assigns to records and validates their timestamps against. If the time is uncertain,
+   * returns the latest possible time, so that the records are not deleted too early.
    */
   public long forRecords() {
     return trust.isKnown() ? latestMs() : firstMs();
   }
 
-  /** The time for records while none is believed, which must remember it. */
+  /**
+   * Returns the time for records while no time is trusted yet, and reports it to {@link ClockTrust}, which must
+   * remember it.
+   */
   private synchronized long firstMs() {
     long ms = latestMs();
     if (!trust.isKnown()) {
@@ -78,7 +87,10 @@ public class BrokerClock implements MonotonicClock {
     return Math.abs(latestMs - wallMs) <= ClockTrust.NEAR_MS ? wallMs : latestMs;
   }
 
-  /** The active controller compared the brokers' clocks after {@code sentMs}. One thread. */
+  /**
+   * Records the active controller's comparison of the brokers' clocks, made after {@code sentMs}. Called by one thread
+   * only.
+   */
   synchronized void compared(TimeInterval clocks, long sentMs) {
     trust = trust.compared(clocks, sentMs, wall.getAsLong(), monotonic.millis());
   }

@@ -9,14 +9,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's standing with the controllers: its registration, whether it is fenced, and its lease. Written by the
- * lifecycle threads, read by any.
+ * The broker's session with the controllers: its registration, its fencing state and its lease. Only the lifecycle
+ * threads write the state; any thread may read it.
  *
- * <p> Every answer checks the lease, instead of a timer ending it: a process that was suspended (SIGSTOP, a long
- * collection, a suspended machine) must not answer from old metadata when it wakes up.
+ * <p>The lease is checked for every response instead of being expired by a timer. A process that resumes after a pause
+ * (SIGSTOP, a long GC pause, a suspended machine) must not respond based on stale metadata.
  */
 public final class BrokerSession {
-  /** Stands for "not registered". */
+  /** The broker epoch before the broker has registered. */
   public static final long NO_EPOCH = -1;
 
   private final int brokerId;
@@ -27,13 +27,16 @@ public final class BrokerSession {
   private volatile String clusterId = "";
   private volatile long brokerEpoch = NO_EPOCH;
   private volatile @Nullable Lease lease;
-  /** When the newest heartbeat was sent that followed the one before within a session, or was answered. */
+  /**
+   * The send time of the latest heartbeat that either was acknowledged or was sent within the session timeout of the
+   * previous such heartbeat. An old value shows that the process was paused.
+   */
   private volatile @Nullable Moment awake;
   private final CountDownLatch stop = new CountDownLatch(1);
 
   /**
-   * A moment by both clocks: the monotonic one stands still while the machine is suspended, the wall clock is set anew
-   * then.
+   * A point in time on both the monotonic clock and the wall clock. Both are needed to detect a suspended machine: the
+   * monotonic clock stops during the suspension, whereas the wall clock is corrected afterwards.
    */
   record Moment(long monotonicMs, long wallMs) {
     boolean isWithin(int ms, Moment earlier) {
@@ -42,16 +45,18 @@ public final class BrokerSession {
   }
 
   /**
-   * What the last acknowledged heartbeat says.
+   * The lease granted by the last acknowledged heartbeat.
    *
-   * @param fromIndex what must be applied before the lease counts: whatever happened while there was none
+   * @param fromIndex the metadata index that must be applied before the lease is valid; it covers all changes made
+   *     while the broker had no lease
    */
   private record Lease(Moment sentAt, boolean fenced, long fromIndex) {}
 
   /**
-   * @param sessionMs how long an acknowledged heartbeat is good for
-   * @param wallClock milliseconds since 1970; when it jumps, the lease ends early, which costs a heartbeat
-   * @param catalog the metadata applied here
+   * @param sessionMs how long the lease from an acknowledged heartbeat is valid
+   * @param wallClock milliseconds since the Unix epoch; a clock jump can expire the lease early, until the next
+   *     heartbeat
+   * @param catalog this broker's metadata cache
    */
   public BrokerSession(int brokerId, int sessionMs, MonotonicClock clock, LongSupplier wallClock,
       MetadataCatalog catalog) {
@@ -62,36 +67,36 @@ public final class BrokerSession {
     this.catalog = catalog;
   }
 
-  /** This broker's node id. */
   public int brokerId() {
     return brokerId;
   }
 
-  /** The cluster's id, empty before it is known. */
+  /** Returns the cluster id, or an empty string while it is unknown. */
   public String clusterId() {
     return clusterId;
   }
 
-  /** The epoch of the registration, or {@link #NO_EPOCH}. */
+  /** Returns the epoch of the registration, or {@link #NO_EPOCH}. */
   public long brokerEpoch() {
     return brokerEpoch;
   }
 
-  /** Whether the controllers said that this broker is fenced, or have not spoken yet. */
+  /** Returns whether the controller has reported this broker as fenced, or has not acknowledged a heartbeat yet. */
   public boolean fenced() {
     Lease now = lease;
     return now == null || now.fenced();
   }
 
-  /** Whether this process is on its way out. */
+  /** Returns whether the broker is shutting down. */
   public boolean stopping() {
     return stop.getCount() == 0;
   }
 
   /**
-   * Whether the last acknowledged heartbeat was sent less than a session ago, and the metadata here are not from
-   * before. Without it another leader may exist, and this broker must not answer alone; what waits for the ISR needs no
-   * lease.
+   * Returns whether the broker holds a valid lease: it is unfenced, its last acknowledged heartbeat was sent within the
+   * session timeout, and it has applied the metadata changes from before the lease began. Without a lease, another
+   * leader may exist, so the broker must not respond based on its local state alone. Requests that wait for the ISR
+   * need no lease.
    */
   public boolean leaseValid() {
     Lease now = lease;
@@ -99,9 +104,9 @@ public final class BrokerSession {
   }
 
   /**
-   * Whether what is known here of the cluster may be from before a time in which this process slept, or was cut off,
-   * and the controllers have not told more. One that is awake, and finds no controller that answers, goes on with what
-   * it knows.
+   * Returns whether the broker's metadata may be stale because the process was paused or partitioned and has not caught
+   * up with the controllers since. A broker that runs without pauses but cannot reach any controller is not outdated,
+   * and continues with the metadata it has.
    */
   public boolean outdated() {
     Lease now = lease;
@@ -109,7 +114,9 @@ public final class BrokerSession {
     return last != null && (!isRecent(last) || (now != null && isBehind(now)));
   }
 
-  /** Whether a controller has answered a heartbeat that was sent within that time. */
+  /**
+   * Returns whether a controller has acknowledged a heartbeat that was sent within the last {@code ms} milliseconds.
+   */
   public boolean heardWithin(int ms) {
     Lease now = lease;
     return now != null && now().isWithin(ms, now.sentAt());
@@ -127,7 +134,7 @@ public final class BrokerSession {
     return new Moment(clock.millis(), wallClock.getAsLong());
   }
 
-  /** Less than a session ago, by whichever clock saw more time pass. */
+  /** Returns whether less than the session timeout has elapsed since the given moment on both clocks. */
   private boolean isRecent(Moment moment) {
     return now().isWithin(sessionMs, moment);
   }
@@ -142,10 +149,11 @@ public final class BrokerSession {
     awake = now();
   }
 
-  /** A heartbeat sent at that time was acknowledged. */
+  /** Renews the lease after the controller has acknowledged the heartbeat sent at {@code sentAt}. */
   void acknowledged(Moment sentAt, HeartbeatResponse answer) {
     Lease before = lease;
-    // A broker that was heard of within the session and is not fenced has not been replaced meanwhile.
+    // A broker that stayed unfenced and renewed its lease within the session timeout cannot have been replaced as
+    // leader.
     long fromIndex = before != null && !before.fenced() && !answer.fenced() && isRecent(before.sentAt())
         ? before.fromIndex()
         : answer.commitIndex();
@@ -154,7 +162,7 @@ public final class BrokerSession {
     catalog.committedIs(answer.commitIndex());
   }
 
-  /** No controller answered a heartbeat sent at that time. */
+  /** Records that no controller responded to the heartbeat sent at {@code sentAt}. */
   void unanswered(Moment sentAt) {
     Moment last = awake;
     if (last != null && sentAt.isWithin(sessionMs, last)) {
@@ -162,12 +170,12 @@ public final class BrokerSession {
     }
   }
 
-  /** Sleeps between attempts, but not through a stop. */
+  /** Sleeps between retries, and returns early if the broker is stopping. */
   public void pause(long millis) throws InterruptedException {
     stop.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  /** This process is on its way out: loops that retry for ever give up. */
+  /** Marks the broker as shutting down, which ends all unbounded retry loops. */
   public void stop() {
     stop.countDown();
   }

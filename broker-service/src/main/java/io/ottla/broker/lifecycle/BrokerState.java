@@ -1,17 +1,17 @@
 package io.ottla.broker.lifecycle;
 
-/** Where a broker process is in its life. Only moves forward, but between FENCED and RUNNING. */
+/** The lifecycle state of a broker. States advance in declaration order, except that RUNNING can return to FENCED. */
 public enum BrokerState {
-  /** Reading its logs; not yet known to the controllers. */
+  /** The broker is recovering its logs and has not contacted the controllers yet. */
   RECOVERING,
-  /** Logs are ready; asking the controllers for a registration and following the metadata up to it. */
+  /** The logs are recovered, and the broker is registering with the active controller. */
   REGISTERING,
-  /** Registered, but may neither lead nor be in an ISR. */
+  /** The broker is registered, but may not lead a partition or belong to an ISR. */
   FENCED,
-  /** A full member. */
+  /** The broker is registered and unfenced. */
   RUNNING,
-  /** Leaving. */
+  /** The broker is shutting down. */
   STOPPING,
-  /** Storage or an invariant failed; the process is about to end. */
+  /** The storage has failed or an invariant was violated, and the process is about to exit. */
   FAILED
 }

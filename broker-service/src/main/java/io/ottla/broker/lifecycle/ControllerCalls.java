@@ -15,15 +15,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to the active controller, whichever node that is. They block; callers run on threads of their own or on virtual
- * ones. Failures are {@link io.ottla.common.error.OttlaException}s: the controller's own refusal,
- * CONTROLLER_NOT_AVAILABLE when certainly nothing was done, or INDETERMINATE when the answer was lost.
+ * A blocking client for the active controller. Callers must run on a dedicated or virtual thread.
+ *
+ * <p>A failure is thrown as an {@link io.ottla.common.error.OttlaException} with the controller's error code, with
+ * CONTROLLER_NOT_AVAILABLE if the request certainly had no effect, or with INDETERMINATE if the response was lost.
  */
 public interface ControllerCalls {
-  /** Registers this process. Idempotent per incarnation. */
+  /** Registers this broker. Idempotent for the same process incarnation. */
   RegisterBrokerResponse register(RegisterBrokerRequest request);
 
-  /** Says that this process lives, and what it wants. */
+  /** Sends a heartbeat, which also carries the broker's requests to stay fenced or to shut down. */
   HeartbeatResponse heartbeat(HeartbeatRequest request);
 
   /** Proposes ISR changes. */
@@ -36,6 +37,8 @@ public interface ControllerCalls {
    */
   <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients);
 
-  /** Gets a block of producer ids, committed when this returns. Asked again, it gets another. */
+  /**
+   * Allocates a block of producer ids and returns once the allocation is committed. Each call allocates a new block.
+   */
   AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request);
 }

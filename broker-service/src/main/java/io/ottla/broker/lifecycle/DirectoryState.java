@@ -24,10 +24,11 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 
 /**
- * What a log directory remembers about the broker's membership: the last registration it belonged to, and the manifest
- * of replicas it holds, so that one that vanished is noticed. Each file is replaced as a whole and durable on return;
- * without room for it the old one stays, and the error is an OttlaException STORAGE_FULL; any other failure is a
- * {@link LogFailedException}.
+ * The broker state that is persisted in a log directory. It includes the broker's last registration and a manifest of
+ * the directory's replicas, which is used to detect a missing log.
+ *
+ * <p>Each file is replaced atomically and is durable when the method returns. If the disk is full, the old file remains
+ * and the method throws an OttlaException with STORAGE_FULL. Any other failure throws a {@link LogFailedException}.
  */
 public final class DirectoryState {
   private static final Logger LOG = LoggerFactory.getLogger(DirectoryState.class);
@@ -35,7 +36,7 @@ public final class DirectoryState {
   private static final String MANIFEST_FILE = "replica-manifest";
   private static final String FAILED_FILE = "failed-directories";
   private static final String TIME_FILE = "last-time";
-  /** A restart may put retention off for as long. */
+  /** How often the current time is persisted. A restart can delay retention by up to this interval. */
   private static final long TIME_NOTED_MS = 30_000;
 
   private final CheckpointDirectory directory;
@@ -46,16 +47,16 @@ public final class DirectoryState {
   private long notedTime;
 
   /**
-   * The last registration.
+   * The broker's last registration.
    *
-   * @param brokerEpoch its epoch
-   * @param durability the mode this broker ran in under it
-   * @param machine boot and mount under which it ran, empty when unknown: as long as they are the same, the page cache
-   *     has lost nothing
+   * @param brokerEpoch the epoch of the registration
+   * @param durability the durability mode that the broker used during the registration
+   * @param machine identifies the OS boot and the mount at that time, or is empty if unknown; if both are unchanged,
+   *     the page cache has lost no data
    */
   public record Registration(long brokerEpoch, Durability durability, String machine) {}
 
-  /** Reads the manifest. */
+  /** Loads the state from the directory. */
   public DirectoryState(CheckpointDirectory directory) {
     this.directory = directory;
     List<String> noted = ChecksummedText.decodeLines(read(FAILED_FILE));
@@ -76,7 +77,7 @@ public final class DirectoryState {
     }
   }
 
-  /** The last registration, or null for a directory that never had one, or cannot say. */
+  /** Returns the last registration, or null if the directory has none or its registration file is corrupt. */
   public @Nullable Registration registration() {
     List<String> lines = ChecksummedText.decodeLines(read(REGISTRATION_FILE));
     if (lines == null || lines.size() < 2) {
@@ -90,14 +91,14 @@ public final class DirectoryState {
     return null;
   }
 
-  /** Remembers a registration; to be called before asking to be unfenced. */
+  /** Persists a registration. Must be called before the broker requests to be unfenced. */
   public void store(Registration registration) {
     write(REGISTRATION_FILE,
         List.of(Long.toString(registration.brokerEpoch()), registration.durability().settingValue(),
             registration.machine()));
   }
 
-  /** Whether every replica of the manifest is among those found, and the manifest itself is readable. */
+  /** Returns whether the manifest is readable and all of its replicas are in {@code found}. */
   public synchronized boolean isComplete(Collection<TopicIdPartition> found) {
     SortedSet<TopicIdPartition> missing = new TreeSet<>(manifest);
     missing.removeAll(found);
@@ -107,30 +108,36 @@ public final class DirectoryState {
     return missing.isEmpty() && manifestReadable;
   }
 
-  /** The replicas the manifest lists. */
+  /** Returns the replicas listed in the manifest. */
   public synchronized Set<TopicIdPartition> replicas() {
     return Set.copyOf(manifest);
   }
 
-  /** Whether the manifest lists this replica. Takes no lock, which a write to a hung disk may hold. */
+  /**
+   * Returns whether the manifest lists the replica. Takes no lock, because a write to a hung disk may be holding the
+   * lock.
+   */
   public boolean lists(TopicIdPartition id) {
     return manifest.contains(id);
   }
 
-  /** Whether nothing was ever recorded here: the directory is new, and vouches for nothing. */
+  /**
+   * Returns whether the directory has never stored a manifest or a registration, and so is no evidence about earlier
+   * data.
+   */
   public synchronized boolean isNew() {
     return !manifestStored && manifestReadable && registration() == null;
   }
 
   /**
-   * Directories of this broker that failed while it ran, and were not given new logs since. What lies in them is old. A
-   * file that cannot be read names none.
+   * Returns the ids of this broker's directories that failed while the broker was running and still hold stale logs. If
+   * the file that stores these ids is corrupt, the set is empty.
    */
   public synchronized Set<UUID> failedDirectories() {
     return Set.copyOf(failed);
   }
 
-  /** Notes that a directory failed; durable on return. */
+  /** Durably records that a directory has failed. */
   public synchronized void noteFailed(UUID directory) {
     SortedSet<UUID> next = new TreeSet<>(failed);
     if (next.add(directory)) {
@@ -138,7 +145,7 @@ public final class DirectoryState {
     }
   }
 
-  /** A directory that had failed holds nothing old any more. */
+  /** Removes the failure record of a directory that no longer holds stale logs. */
   public synchronized void forgetFailed(UUID directory) {
     SortedSet<UUID> next = new TreeSet<>(failed);
     if (next.remove(directory)) {
@@ -146,12 +153,15 @@ public final class DirectoryState {
     }
   }
 
-  /** What time it was when this directory was last in use; 0 if unknown. */
+  /** Returns the persisted time at which this directory was last in use, or 0 if unknown. */
   public synchronized long notedTime() {
     return notedTime;
   }
 
-  /** Notes the time now and then, so that the next start need not take its clock's word for it. */
+  /**
+   * Persists the time at most once per {@link #TIME_NOTED_MS}, so that the next start-up does not have to trust the
+   * wall clock.
+   */
   public synchronized void noteTime(long ms) {
     if (Math.abs(ms - notedTime) >= TIME_NOTED_MS) {
       write(TIME_FILE, () -> directory.writeOptionalCheckpoint(TIME_FILE,
@@ -166,7 +176,7 @@ public final class DirectoryState {
     failed.addAll(next);
   }
 
-  /** Makes the manifest list exactly these replicas. */
+  /** Replaces the content of the manifest with the given replicas. */
   public synchronized void replaceManifest(Collection<TopicIdPartition> replicas) {
     SortedSet<TopicIdPartition> next = new TreeSet<>(replicas);
     if (manifestStored && next.equals(manifest)) {
@@ -199,7 +209,7 @@ public final class DirectoryState {
     try {
       write.run();
     } catch (StorageFullException e) {
-      throw new OttlaException(ErrorCode.STORAGE_FULL, "no room to write " + name + ": " + e.getMessage());
+      throw new OttlaException(ErrorCode.STORAGE_FULL, "not enough disk space to write " + name + ": " + e.getMessage());
     } catch (IOException e) {
       throw new LogFailedException("cannot write " + name, e);
     }

@@ -1,14 +1,14 @@
 package io.ottla.broker.lifecycle;
 
 /**
- * How full a log directory is, and what its recovery found.
+ * The disk usage of a log directory and the result of its journal recovery.
  *
- * @param totalBytes size of the disk, 0 before it was looked at
- * @param freeBytes what of it can be written
- * @param dataBytes size of the replicas' logs
- * @param journalCorruptions corruptions of the journal found at the start
+ * @param totalBytes the size of the disk, or 0 before the first measurement
+ * @param freeBytes the usable free space on the disk
+ * @param dataBytes the total size of the replicas' logs
+ * @param journalCorruptions the number of corruptions found in the journal at start-up
  */
 public record DirectoryUse(long totalBytes, long freeBytes, long dataBytes, int journalCorruptions) {
-  /** Not known yet. */
+  /** The value before the directory has been opened. */
   public static final DirectoryUse UNKNOWN = new DirectoryUse(0, 0, 0, 0);
 }

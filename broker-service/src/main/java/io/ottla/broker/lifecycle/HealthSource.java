@@ -4,34 +4,32 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What health checks and metrics read. Any thread. */
+/** Provides the broker state that health checks and metrics report. Implementations are thread-safe. */
 public interface HealthSource {
-  /** This broker as it is now. */
   BrokerStatus status();
 
-  /** What of the metadata this broker cannot carry out, by topic; the topics go on without it. */
+  /** Returns, by topic name, the metadata that this broker cannot apply. The topics continue to operate without it. */
   default SortedMap<String, String> topicProblems() {
     return new TreeMap<>();
   }
 
-  /** The idempotent producers its replicas know. */
+  /** Returns statistics about the idempotent producers that this broker's replicas track. */
   ProducerCounts producers();
 
-  /** How full a log directory is, by its path. */
+  /** Returns the disk usage of the log directory with the given path. */
   default DirectoryUse use(String logDir) {
     return DirectoryUse.UNKNOWN;
   }
 
-  /** By how many records the last follower of a partition led here is behind. */
+  /** Returns the maximum follower lag, in records, over all partitions that this broker leads. */
   default long followerLag() {
     return 0;
   }
 
-  /** What goes on here. */
   default BrokerActivity activity() {
     return BrokerActivity.NONE;
   }
 
-  /** How long ago the heartbeat loop last went round; empty while there is none yet. */
+  /** Returns the time since the last iteration of the heartbeat loop, or empty if the loop has not started. */
   OptionalLong heartbeatAgeMs();
 }

@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the active controller at a steady pace that this broker lives, how far it has applied the metadata, and whether
- * it wants to leave. One named platform thread.
+ * Sends periodic heartbeats to the active controller from a dedicated platform thread. A heartbeat reports the applied
+ * metadata index and whether the broker wants to shut down.
  */
 public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
-  /** While leaving, every heartbeat may bring the permission. */
+  /** The heartbeat interval during a controlled shutdown. It is short because any response may permit the shutdown. */
   private static final int LEAVING_INTERVAL_MS = 50;
-  /** However many requests ask how far the metadata are, the controllers hear of it no more often than this. */
+  /** The minimum time between heartbeats, regardless of how many requests call {@link #askCommitted}. */
   private static final long MIN_INTERVAL_MS = 10;
-  /** Stands for "no controller has answered". */
+  /** Returned instead of a commit index if no controller has responded. */
   public static final long NO_ANSWER = -1;
 
   private final BrokerSession session;
@@ -46,11 +46,11 @@ public final class HeartbeatLoop implements AutoCloseable {
   private volatile long lastBeatMs;
 
   /**
-   * @param appliedIndex last metadata entry applied, not merely received
-   * @param ready whether the replicas act on metadata with the own registration; until then this broker asks to stay
-   *     fenced
-   * @param storage what the controllers must hear of this broker's logs
-   * @param fatal told when another process took over this broker's identity
+   * @param appliedIndex supplies the index of the last metadata entry that was applied, not merely received
+   * @param ready whether the replicas have applied the metadata up to this broker's registration; until then, the
+   *     broker requests to stay fenced
+   * @param storage supplies the state of this broker's logs that the controller must be informed of
+   * @param fatal called if another process has registered with this broker's id
    */
   public HeartbeatLoop(BrokerSession session, ControllerCalls controllers, BrokerClock clock, int intervalMs,
       LongSupplier appliedIndex, BooleanSupplier ready, Supplier<StorageReport> storage, Consumer<Throwable> fatal) {
@@ -64,22 +64,22 @@ public final class HeartbeatLoop implements AutoCloseable {
     this.fatal = fatal;
   }
 
-  /** Begins, after the registration. */
+  /** Starts sending heartbeats. The broker must have registered first. */
   public void start() {
     lastBeatMs = clock.millis();
     thread.start();
   }
 
-  /** Sends the next heartbeat at once: something it reports has changed. */
+  /** Sends the next heartbeat immediately. Called when the state that heartbeats report has changed. */
   public void sendNow() {
     wakeups.release();
   }
 
   /**
-   * Asks the active controller how far the metadata are committed; the answer includes everything acknowledged before
-   * this call. Calls at the same time share one heartbeat.
+   * Queries the active controller for the metadata commit index. The result covers every change that was acknowledged
+   * before this call. Concurrent calls share one heartbeat.
    *
-   * @return an index, or {@link #NO_ANSWER}
+   * @return the commit index, or {@link #NO_ANSWER}
    */
   public long askCommitted(long maxWaitMs) throws InterruptedException {
     long deadlineMs = clock.millis() + maxWaitMs;
@@ -97,12 +97,15 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** When the loop last went round, for a liveness check. */
+  /** Returns the time of the loop's last iteration, for the liveness check. */
   public long lastBeatMs() {
     return lastBeatMs;
   }
 
-  /** Asks to leave, and waits until the controllers let this broker go, or the time is up. Returns whether they did. */
+  /**
+   * Requests a controlled shutdown and waits for the controller's permission. Returns false if the wait ends without
+   * it.
+   */
   public boolean awaitControlledShutdown(long maxWaitMs) throws InterruptedException {
     long deadlineMs = clock.millis() + maxWaitMs;
     leave();
@@ -154,7 +157,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** The next heartbeat. */
+  /** Builds the next heartbeat request. */
   HeartbeatRequest request() {
     StorageReport report = storage.get();
     return new HeartbeatRequest(session.clusterId(), session.brokerId(), session.brokerEpoch(),
@@ -162,7 +165,7 @@ public final class HeartbeatLoop implements AutoCloseable {
         report.lostReplicas(), report.replicaDirectories(), clock.wallMs());
   }
 
-  /** A heartbeat sent at that time was acknowledged. */
+  /** Handles the response to the heartbeat sent at {@code sentAt}. */
   void answered(BrokerSession.Moment sentAt, HeartbeatResponse answer) {
     noteFencing(answer);
     session.acknowledged(sentAt, answer);
@@ -174,14 +177,14 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** Whether the controllers have let this broker go. */
+  /** Returns whether the controller has permitted this broker to shut down. */
   boolean mayShutDown() {
     synchronized (monitor) {
       return mayShutDown;
     }
   }
 
-  /** Asks to leave from the next heartbeat on. */
+  /** Requests a controlled shutdown in all following heartbeats. */
   void leave() {
     synchronized (monitor) {
       wantShutdown = true;
@@ -189,7 +192,7 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  /** Returns how far the metadata are committed, or {@link #NO_ANSWER}. */
+  /** Sends one heartbeat and returns the metadata commit index, or {@link #NO_ANSWER}. */
   private long beat() {
     BrokerSession.Moment sentAt = session.now();
     try {
@@ -198,7 +201,7 @@ public final class HeartbeatLoop implements AutoCloseable {
       return answer.commitIndex();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.UNKNOWN_BROKER && wantsShutdown()) {
-        // It was decommissioned: the controllers forgot it as soon as it was fenced.
+        // The broker was decommissioned, so the controller unregistered it as soon as it was fenced.
         shutdownPermitted();
         return NO_ANSWER;
       }

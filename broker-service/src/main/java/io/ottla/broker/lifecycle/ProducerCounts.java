@@ -1,13 +1,13 @@
 package io.ottla.broker.lifecycle;
 
 /**
- * Idempotent producers as this broker's replicas know them.
+ * Statistics about the idempotent producers that this broker's replicas track.
  *
- * @param remembered producers, once for each replica that remembers them
- * @param duplicatesAnswered repeated batches that were answered with the offsets of the originals, since the process
- *     started
+ * @param remembered the number of producers, counted once for each replica that tracks them
+ * @param duplicatesAnswered the number of duplicate batches since the process started; each was acknowledged with the
+ *     offsets of its original
  */
 public record ProducerCounts(long remembered, long duplicatesAnswered) {
-  /** Nothing is hosted yet. */
+  /** The value before the broker has started its replicas. */
   public static final ProducerCounts NONE = new ProducerCounts(0, 0);
 }

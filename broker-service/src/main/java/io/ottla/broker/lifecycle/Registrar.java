@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this process a member: tries until a controller takes it, or refuses it for good. Used by the starting thread.
+ * Registers the broker with the active controller, and retries until the controller accepts the registration or rejects
+ * it permanently. Used only by the start-up thread.
  */
 public final class Registrar {
   private static final Logger LOG = LoggerFactory.getLogger(Registrar.class);
@@ -33,7 +34,9 @@ public final class Registrar {
   private final BrokerSession session;
   private final UUID incarnation;
 
-  /** @param incarnation random per process start: a retried registration gets the same epoch */
+  /**
+   * @param incarnation a random id of this process start, with which a retried registration gets the same broker epoch
+   */
   public Registrar(NodeConfig config, ControllerCalls controllers, BrokerSession session, UUID incarnation) {
     this.config = config;
     this.controllers = controllers;
@@ -41,7 +44,9 @@ public final class Registrar {
     this.incarnation = incarnation;
   }
 
-  /** What this start can prove about its logs: as much as the directory that can prove least. */
+  /**
+   * Classifies this restart by whether the logs may have lost data. The result is the worst class of any log directory.
+   */
   public static RestartClass restartClass(Collection<StartedDirectory> directories) {
     RestartClass worst = RestartClass.CLEAN;
     boolean any = false;
@@ -68,8 +73,8 @@ public final class Registrar {
   }
 
   /**
-   * The oldest registration that any directory remembers as its last: a directory that missed one makes the broker's
-   * logs old.
+   * Returns the lowest of the last broker epochs that the directories have stored. If any directory missed a
+   * registration, the broker's logs count as stale.
    */
   private static long previousEpoch(Collection<StartedDirectory> directories) {
     long oldest = Long.MAX_VALUE;
@@ -83,11 +88,12 @@ public final class Registrar {
   }
 
   /**
-   * Registers; returns when a controller accepted and the epoch is durable in every directory.
+   * Registers the broker. Returns once the controller has accepted the registration and the new epoch is durable in
+   * every directory.
    *
    * @param directories the log directories, at least one
-   * @param clusterId their cluster, null when they have none yet
-   * @throws OttlaException when the cluster will never take this broker as it is
+   * @param clusterId the cluster id stored in the directories, or null if they have none yet
+   * @throws OttlaException if the controller rejects the registration permanently
    */
   public void register(List<StartedDirectory> directories, @Nullable String clusterId) throws InterruptedException {
     RestartClass restartClass = restartClass(directories);
@@ -95,7 +101,7 @@ public final class Registrar {
         ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()))));
   }
 
-  /** What to ask for. */
+  /** Builds the registration request. */
   RegisterBrokerRequest request(List<StartedDirectory> directories, @Nullable String clusterId,
       RestartClass restartClass) {
     return request(directories, clusterId, restartClass, MetadataLevel.FEATURES);
@@ -108,14 +114,14 @@ public final class Registrar {
         previousEpoch(directories), restartClass, config.broker().durability().settingValue(), features);
   }
 
-  /** A controller accepted. */
+  /** Handles a successful registration response. */
   void accepted(List<StartedDirectory> directories, @Nullable String clusterId, RestartClass restartClass,
       RegisterBrokerResponse response) {
     if (clusterId != null && !clusterId.equals(response.clusterId())) {
       throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID,
-          "the controllers belong to cluster " + response.clusterId() + ", this directory to " + clusterId);
+          "the controllers belong to cluster " + response.clusterId() + ", but this broker's log directories belong to " + clusterId);
     }
-    // Durable before anything may ask to be unfenced.
+    // The registration must be durable before the broker requests to be unfenced.
     for (StartedDirectory directory : directories) {
       directory.manifest().store(new DirectoryState.Registration(response.brokerEpoch(),
           config.broker().durability(), directory.machine()));
@@ -161,15 +167,15 @@ public final class Registrar {
   }
 
   /**
-   * What one log directory proves about its logs at a start.
+   * The state of one log directory after recovery, from which the restart class is derived.
    *
-   * @param id its directory id
-   * @param manifest what it remembers
-   * @param machine boot and mount it is used under now, empty when unknown
-   * @param cleanShutdownEpoch broker epoch of the clean-shutdown mark, -1 without one
-   * @param sound whether recovery found no corruption and every replica of the manifest is there
-   * @param vouches whether it has a say: not so a new one, and one that failed before and was replaced by the others
-   *     since
+   * @param id the directory id
+   * @param manifest the state persisted in the directory
+   * @param machine identifies the current OS boot and mount, or is empty if unknown
+   * @param cleanShutdownEpoch the broker epoch in the clean-shutdown marker, or -1 if there is no marker
+   * @param sound whether recovery found no corruption and every replica in the manifest is present
+   * @param vouches whether the directory counts towards the restart class; false for a new directory, and for a failed
+   *     directory whose replicas have since been re-created in other directories
    */
   public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
       boolean sound, boolean vouches) {}

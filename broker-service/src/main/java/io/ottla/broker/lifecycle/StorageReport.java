@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a heartbeat tells about this broker's logs.
+ * The state of this broker's logs, as reported in a heartbeat.
  *
- * @param offlineDirectoryIds log directories that failed since the start
- * @param lostReplicas replicas whose log cannot be used, until the metadata shows that the controllers know
- * @param replicaDirectories replicas that are in another directory than the metadata says
+ * @param offlineDirectoryIds the log directories that have failed since start-up
+ * @param lostReplicas the replicas whose log is unusable; each is reported until the metadata shows that the controller
+ *     has handled it
+ * @param replicaDirectories the replicas that are in a different directory than the metadata specifies
  */
 public record StorageReport(List<UUID> offlineDirectoryIds, List<LostReplica> lostReplicas,
     List<ReplicaDirectory> replicaDirectories) {
-  /** Nothing to tell. */
+  /** An empty report. */
   public static final StorageReport NONE = new StorageReport(List.of(), List.of(), List.of());
 
-  /** Copies the lists. */
   public StorageReport {
     offlineDirectoryIds = List.copyOf(offlineDirectoryIds);
     lostReplicas = List.copyOf(lostReplicas);

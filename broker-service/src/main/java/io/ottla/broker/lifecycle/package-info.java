@@ -1,4 +1,7 @@
-/** A broker's membership: directory identity, registration, heartbeats, fencing, lease, and orderly shutdown. */
+/**
+ * The broker's cluster membership: directory identity, registration, heartbeats, fencing, the lease and controlled
+ * shutdown.
+ */
 @NullMarked
 package io.ottla.broker.lifecycle;
 

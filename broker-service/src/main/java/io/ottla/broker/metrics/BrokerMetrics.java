@@ -17,8 +17,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Registers what a broker knows of itself; values are read when they are asked for. Counts of requests come from the
- * web server.
+ * Registers the metrics for the broker's state. The values are computed on each scrape. Request counts come from the
+ * web server instead.
  */
 public final class BrokerMetrics {
   private final MeterRegistry registry;
@@ -26,7 +26,7 @@ public final class BrokerMetrics {
   private final BrokerView view;
   private final PartitionCounter led;
 
-  /** Registers everything at once, so that no series begins later than the process. */
+  /** Registers all meters immediately, so that every time series exists from the start of the process. */
   public BrokerMetrics(MeterRegistry registry, HealthSource source, BrokerView view, List<Path> logDirs) {
     this.registry = registry;
     this.source = source;
@@ -38,13 +38,13 @@ public final class BrokerMetrics {
     replicas("offline", BrokerStatus::replicasOffline);
     led(Condition.UNDER_REPLICATED);
     led(Condition.UNDER_MIN_ISR);
-    gauge("ottla.replica.lag.records.max", "Records that the last follower of a partition led here has yet to get",
+    gauge("ottla.replica.lag.records.max", "Maximum follower lag in records over the partitions that this broker leads",
         HealthSource::followerLag);
-    status("ottla.metadata.lag.entries", "Metadata entries known to be committed but not applied here",
+    status("ottla.metadata.lag.entries", "Committed metadata entries that this broker has not applied yet",
         now -> Math.max(0, now.metadataCommitIndex() - now.appliedMetadataIndex()));
-    status("ottla.metadata.applied.index", "Last metadata entry applied", BrokerStatus::appliedMetadataIndex);
-    status("ottla.log.dir.online", "1 while all log directories can be used", now -> now.allLogDirsOnline() ? 1 : 0);
-    status("ottla.log.dirs.offline", "Log directories that failed since the start",
+    status("ottla.metadata.applied.index", "Index of the last applied metadata entry", BrokerStatus::appliedMetadataIndex);
+    status("ottla.log.dir.online", "1 if all log directories are online", now -> now.allLogDirsOnline() ? 1 : 0);
+    status("ottla.log.dirs.offline", "Log directories that have failed since start-up",
         now -> now.logDirs().values().stream().filter(online -> !online).count());
     for (Path dir : logDirs) {
       bytes(dir, "total", DirectoryUse::totalBytes);
@@ -53,24 +53,24 @@ public final class BrokerMetrics {
       FunctionCounter
           .builder("ottla.journal.corruptions", source, from -> from.use(dir.toString()).journalCorruptions())
           .tag("dir", dir.toString())
-          .description("Corrupt or missing parts of a log directory's journal found at the start; records may be lost")
+          .description("Corrupt or missing parts of a log directory's journal found at start-up; records may be lost")
           .register(registry);
     }
-    status("ottla.broker.fenced", "1 while the controllers hold this broker fenced", now -> now.fenced() ? 1 : 0);
+    status("ottla.broker.fenced", "1 if this broker is fenced", now -> now.fenced() ? 1 : 0);
     parked("fetch", BrokerActivity::waitingReads);
     parked("produce", BrokerActivity::waitingWrites);
     FunctionCounter.builder("ottla.group.rebalances", source, from -> from.activity().rebalances())
-        .description("How often a member of a group came, went, or got other partitions, on its coordinator")
+        .description("Member joins, leaves and assignment changes in the groups that this broker coordinates")
         .register(registry);
-    gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of most brokers'; 0 while they may agree",
+    gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no difference is measurable",
         from -> from.activity().clockAheadMs() / 1_000.0);
-    gauge("ottla.producers", "Idempotent producers remembered by the replicas hosted here",
+    gauge("ottla.producers", "Idempotent producers tracked by this broker's replicas",
         from -> from.producers().remembered());
     FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicatesAnswered())
-        .description("Repeated batches answered with the offsets of the originals").register(registry);
+        .description("Duplicate batches that were acknowledged with the offsets of the originals").register(registry);
     for (BrokerState state : BrokerState.values()) {
       Gauge.builder("ottla.broker.state", source, from -> from.status().state() == state ? 1 : 0)
-          .description("1 for the state this broker is in")
+          .description("1 for this broker's current state")
           .tag("state", state.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
@@ -78,25 +78,28 @@ public final class BrokerMetrics {
 
   private void replicas(String state, ToDoubleFunction<BrokerStatus> value) {
     Gauge.builder("ottla.replicas", source, from -> value.applyAsDouble(from.status())).tag("state", state)
-        .description("Replicas hosted here").register(registry);
+        .description("Replicas on this broker, by state").register(registry);
   }
 
-  /** As this broker, the leader, sees it in the metadata. */
+  /**
+   * Registers a gauge for the partitions that this broker leads and that are in the given condition according to its
+   * metadata.
+   */
   private void led(Condition condition) {
     Gauge.builder("ottla.replicas", this, from -> from.led.count(from.view.image(), condition))
-        .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas hosted here").register(registry);
+        .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas on this broker, by state").register(registry);
   }
 
   private void parked(String operation, ToDoubleFunction<BrokerActivity> value) {
     Gauge.builder("ottla.parked", source, from -> value.applyAsDouble(from.activity())).tag("operation", operation)
-        .description("Reads and polls that wait at the leader for records, and batches that wait for replicas")
+        .description("Delayed operations in the purgatory: reads and polls waiting for records, and batches waiting for acks")
         .register(registry);
   }
 
   private void bytes(Path dir, String kind, ToDoubleFunction<DirectoryUse> value) {
     Gauge.builder("ottla.log.dir.bytes", source, from -> value.applyAsDouble(from.use(dir.toString())))
         .tag("dir", dir.toString()).tag("kind", kind)
-        .description("Size of a log directory's disk, what of it is free, and what the logs take").register(registry);
+        .description("Total and free space of a log directory's disk, and the size of its logs").register(registry);
   }
 
   private void status(String name, String description, ToDoubleFunction<BrokerStatus> value) {

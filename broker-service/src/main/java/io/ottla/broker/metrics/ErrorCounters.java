@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
-/** Counts what clients are told that went wrong, by {@code error_code}: requests as a whole, and single records. */
+/** Counts the errors returned to clients by {@code error_code}, both for whole requests and for individual records. */
 public final class ErrorCounters implements IntConsumer {
   private final MeterRegistry registry;
   private final Map<Integer, Counter> counters = new ConcurrentHashMap<>();
 
-  /** Registers the codes that there are at zero. */
+  /** Registers a counter for every known error code, starting at zero. */
   public ErrorCounters(MeterRegistry registry) {
     this.registry = registry;
     for (ErrorCode code : ErrorCode.values()) {
@@ -28,6 +28,6 @@ public final class ErrorCounters implements IntConsumer {
 
   private Counter counter(int errorCode) {
     return Counter.builder("ottla.errors").tag("code", Integer.toString(errorCode))
-        .description("Requests, and single records of others, that were refused or failed").register(registry);
+        .description("Errors returned to clients, for whole requests and for individual records").register(registry);
   }
 }

@@ -17,7 +17,6 @@ public final class GroupMemoryMetrics {
     this.unloadedPartitions = unloadedPartitions;
   }
 
-  /** Registers the gauges. */
   public void bindTo(MeterRegistry registry) {
     for (GroupMemory.Kind kind : GroupMemory.Kind.values()) {
       Gauge.builder("ottla.group.memory.used.bytes", () -> memory.used(kind))

@@ -29,11 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many members the groups have that this broker coordinates, and how far they are behind. Other brokers know where
- * partitions end, so it is looked up now and then on a thread of its own; a scrape gets what was found last.
+ * Publishes the member count and the consumer lag of the groups that this broker coordinates. Computing the lag
+ * requires end offsets from other brokers, so a background thread refreshes the values periodically and a scrape
+ * returns the latest result.
  */
 public final class GroupMetrics implements AutoCloseable {
-  /** So many series there are of each; what is beyond them, by name, is summed up in one more. */
+  /**
+   * The maximum number of time series per metric. Further series, in name order, are summed into one additional series.
+   */
   static final int MAX_SERIES = 200;
   private static final String OTHER = "_other";
   private static final Logger LOG = LoggerFactory.getLogger(GroupMetrics.class);
@@ -47,20 +50,22 @@ public final class GroupMetrics implements AutoCloseable {
   private final MultiGauge members;
   private final Thread thread = Thread.ofVirtual().name("ottla-group-metrics").unstarted(this::run);
 
-  /** @param groups the coordinators of this broker, null while it starts */
+  /**
+   * @param groups supplies this broker's group coordinators, or null while the broker is starting
+   */
   public GroupMetrics(MeterRegistry registry, BrokerView view, Supplier<@Nullable GroupCalls> groups,
       RecordGateway records) {
     this.view = view;
     this.groups = groups;
     this.records = records;
     this.lags = MultiGauge.builder("ottla.group.lag.records")
-        .description("Records that a group has yet to commit, on its coordinator").register(registry);
+        .description("Consumer lag of a group in records, reported by its coordinator").register(registry);
     this.members = MultiGauge.builder("ottla.group.members")
-        .description("Members of a group that are there, on its coordinator").register(registry);
+        .description("Active members of a group, reported by its coordinator").register(registry);
     publish(List.of(), List.of());
   }
 
-  /** Begins to look. */
+  /** Starts the periodic refresh. */
   public void start() {
     thread.start();
   }
@@ -76,7 +81,10 @@ public final class GroupMetrics implements AutoCloseable {
     }
   }
 
-  /** One failure does not end the figures, by which people are woken. */
+  /**
+   * Refreshes the values and logs a failure. A failure must not stop the thread, because alerts depend on these
+   * metrics.
+   */
   private void lookAgain() {
     try {
       look();
@@ -85,7 +93,7 @@ public final class GroupMetrics implements AutoCloseable {
     }
   }
 
-  /** Looks once. What cannot be found out now has no value until the next time. */
+  /** Refreshes the values once. A value that cannot be determined is omitted until the next refresh. */
   void look() {
     GroupCalls coordinators = groups.get();
     List<Figure> present = new ArrayList<>();
@@ -118,7 +126,9 @@ public final class GroupMetrics implements AutoCloseable {
 
   private record Figure(Tags tags, long value) {}
 
-  /** The last one is there even if there is nothing to sum up, so that the metric always is. */
+  /**
+   * Builds the rows of one metric. The overflow row is always included, so that the metric exists even without groups.
+   */
   private static List<Row<Number>> rows(List<Figure> figures, Tags others) {
     List<Row<Number>> rows = new ArrayList<>();
     figures.stream().limit(MAX_SERIES).forEach(one -> rows.add(Row.of(one.tags, one.value)));
@@ -126,7 +136,7 @@ public final class GroupMetrics implements AutoCloseable {
     return rows;
   }
 
-  /** The names of the groups that this broker coordinates, in their order. */
+  /** Returns the sorted names of the groups that this broker coordinates. */
   private List<String> coordinated(GroupCalls coordinators) {
     List<PartitionState> partitions = view.image().offsetsTopic().map(TopicImage::partitions).orElse(List.of());
     List<Integer> led = IntStream.range(0, partitions.size())

@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Counts what happens to the partitions of a broker. */
+/** Records the events of a broker's partitions as Micrometer metrics. */
 public final class PartitionMetrics implements PartitionObserver {
-  /** So many topics have series of their own; those that are used later share one. */
+  /** The maximum number of topics with their own time series. Topics that become active later share one series. */
   static final int MAX_TOPICS = 200;
   private static final String OTHER_TOPICS = "_other";
   private static final Duration[] BUCKETS = Stream.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000)
@@ -38,13 +38,13 @@ public final class PartitionMetrics implements PartitionObserver {
 
   private record Traffic(Counter records, Counter bytesIn, Counter bytesOut) {}
 
-  /** Registers all but the topics' counters at zero. */
+  /** Registers all meters at zero, except for the per-topic counters. */
   public PartitionMetrics(MeterRegistry registry, List<Path> logDirs) {
     this.registry = registry;
     logDirs.forEach(dir -> forces.put(dir.toString(), force(dir.toString())));
     for (ReplicaAlarms.Kind kind : ReplicaAlarms.Kind.values()) {
       alarms.put(kind, Counter.builder("ottla.replica.alarms").tag("kind", kind.name().toLowerCase(Locale.ROOT))
-          .description("What must not happen to replicas: records may be lost").register(registry));
+          .description("Replication anomalies that may indicate lost records").register(registry));
     }
     this.shrunk = isrChanges("shrink");
     this.expanded = isrChanges("expand");
@@ -56,33 +56,32 @@ public final class PartitionMetrics implements PartitionObserver {
   }
 
   private Timer force(String logDir) {
-    return Timer.builder("ottla.log.force").tag("dir", logDir).description("Time to force records to disk")
+    return Timer.builder("ottla.log.force").tag("dir", logDir).description("Time to flush records to disk (fsync)")
         .serviceLevelObjectives(BUCKETS).register(registry);
   }
 
   private Timer phase(String operation, String phase) {
     return Timer.builder("ottla.request").tag("operation", operation).tag("phase", phase)
         .description(
-            "Time of a batch: queue, until it leaves for the leader; local, in the leader's log; remote, until "
-                + "it is forced and the followers have it")
+            "Latency of a batch by phase: queue (until it is sent to the leader), local (access to the leader's log), remote (until it is flushed and replicated)")
         .serviceLevelObjectives(BUCKETS).register(registry);
   }
 
   private Counter isrChanges(String kind) {
     return Counter.builder("ottla.isr.changes").tag("kind", kind)
-        .description("How often a partition led here got fewer or more in-sync replicas").register(registry);
+        .description("ISR shrinks and expansions of the partitions that this broker leads").register(registry);
   }
 
   private Traffic traffic(String topic) {
     return new Traffic(
         Counter.builder("ottla.topic.records").tag("topic", topic).tag("direction", "in")
-            .description("Records from clients, counted by the leader").register(registry),
+            .description("Records produced by clients, counted by the leader").register(registry),
         bytes(topic, "in"), bytes(topic, "out"));
   }
 
   private Counter bytes(String topic, String direction) {
     return Counter.builder("ottla.topic.bytes").tag("topic", topic).tag("direction", direction)
-        .description("Bytes of records from and to clients, counted by the leader").register(registry);
+        .description("Bytes of records produced and consumed by clients, counted by the leader").register(registry);
   }
 
   private Traffic of(String topic) {
@@ -105,7 +104,9 @@ public final class PartitionMetrics implements PartitionObserver {
     traffic.bytesIn.increment(bytes);
   }
 
-  /** A batch leaves for its leader, so long after the first request that is in it was ready. */
+  /**
+   * Records how long a batch was queued: from when its first request was ready until the batch was sent to the leader.
+   */
   public void queued(long nanos) {
     queued.record(nanos, TimeUnit.NANOSECONDS);
   }
@@ -134,7 +135,10 @@ public final class PartitionMetrics implements PartitionObserver {
     Objects.requireNonNull(alarms.get(kind)).increment();
   }
 
-  /** Its place is free for another; a topic that goes on here begins again at zero. */
+  /**
+   * Removes the topic's counters, which frees a slot for another topic. If the topic still has traffic on this broker,
+   * its counters restart at zero.
+   */
   @Override
   public void closed(String topic) {
     Traffic gone = topics.remove(topic);

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Times the calls that write and read records, under the name and the tags that Spring Boot gives all others. */
+/** Times produce and read requests, with the metric name and tags that Spring Boot uses for all other requests. */
 public final class RequestTimers {
-  /** A call by its path. */
+  /** A timed endpoint, identified by its method and path. */
   public enum Call {
     PRODUCE("POST", "/topics/{topic}"),
     PRODUCE_TO_PARTITION("POST", "/topics/{topic}/partitions/{partition}"),
@@ -35,12 +35,12 @@ public final class RequestTimers {
   private final ConcurrentHashMap<Series, Timer> timers = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Call, LongTaskTimer> active = new ConcurrentHashMap<>();
 
-  /** Registers a series with its first request. */
+  /** Each time series is registered lazily, on its first request. */
   public RequestTimers(MeterRegistry registry) {
     this.registry = registry;
   }
 
-  /** A request begins. */
+  /** Starts timing a request. */
   public Sample start(Call call) {
     return new Sample(call);
   }
@@ -56,7 +56,7 @@ public final class RequestTimers {
         .tag("error", "none").register(registry);
   }
 
-  /** Its status and path are not known yet. */
+  /** Creates the timer for in-flight requests, whose status and path are not known yet. */
   private LongTaskTimer active(Call call) {
     return LongTaskTimer.builder("http.server.requests.active").tags(tags(call.method, 200, UNKNOWN))
         .register(registry);
@@ -68,7 +68,7 @@ public final class RequestTimers {
         "exception", "none");
   }
 
-  /** One request under way. */
+  /** The timing of one in-flight request. */
   public final class Sample {
     private final Call call;
     private final LongTaskTimer.Sample task;
@@ -79,7 +79,7 @@ public final class RequestTimers {
       this.task = active.computeIfAbsent(call, RequestTimers.this::active).start();
     }
 
-    /** The request was answered. */
+    /** Stops timing and records the request with its response status. */
     public void stop(int status) {
       task.stop();
       timers.computeIfAbsent(new Series(call.method, call.path, status), RequestTimers.this::timer).record(

@@ -1,4 +1,4 @@
-/** A broker in numbers. */
+/** The broker's Micrometer metrics. */
 @NullMarked
 package io.ottla.broker.metrics;
 

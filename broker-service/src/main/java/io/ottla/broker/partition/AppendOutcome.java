@@ -5,38 +5,39 @@ import io.ottla.common.record.RefusedRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of an append. */
+/** The result of appending a batch to a partition. */
 public sealed interface AppendOutcome {
   /**
-   * Acknowledged as asked.
+   * The batch was acknowledged at the requested acks level.
    *
-   * @param baseOffset offset of the batch's first record
-   * @param leaderEpoch epoch in which it was appended
-   * @param logStartOffset first readable offset
-   * @param time what the leader gave to the records, or to those without a timestamp; null if nothing, or if that is
-   *     not known any more
+   * @param baseOffset the offset of the batch's first record
+   * @param leaderEpoch the leader epoch in which the batch was appended
+   * @param logStartOffset the first readable offset
+   * @param time the timestamp that the leader assigned to all records or to those without one; null if the leader
+   *     assigned none or the value is no longer known
    */
   record Ok(long baseOffset, int leaderEpoch, long logStartOffset, @Nullable GivenTime time)
       implements
         AppendOutcome {
-    /** The records have their own timestamps. */
+    /** Creates the result for a batch whose records all have producer-supplied timestamps. */
     public Ok(long baseOffset, int leaderEpoch, long logStartOffset) {
       this(baseOffset, leaderEpoch, logStartOffset, null);
     }
   }
 
   /**
-   * Refused, or unknown: {@link ErrorCode#outcome()} says which. NOT_LEADER only when nothing was appended.
+   * The batch was rejected, or its outcome is unknown; {@link ErrorCode#outcome()} distinguishes the two. NOT_LEADER is
+   * used only if nothing was appended.
    *
-   * @param records those for which the batch was refused, while the others would be taken; empty if it is not about
-   *     single records
+   * @param records the invalid records that caused the rejection, if the other records would be accepted; empty if the
+   *     error applies to the whole batch
    */
   record Failed(ErrorCode code, String message, List<RefusedRecord> records) implements AppendOutcome {
     public Failed {
       records = List.copyOf(records);
     }
 
-    /** It is not about single records. */
+    /** Creates a failure that applies to the whole batch. */
     public Failed(ErrorCode code, String message) {
       this(code, message, List.of());
     }

@@ -14,14 +14,16 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.memory.HeldMemory;
 
 /**
- * What consumers may see of a leader's log at one moment: the records below the high watermark. Any thread.
+ * A point-in-time view of the part of a leader's log that consumers may read: the records below the high watermark.
+ * Thread-safe.
  *
- * @param proven whether the high watermark is the true one: a new leader may know an older one
+ * @param proven whether the high watermark is known to be current; a newly elected leader may still have an outdated
+ *     value
  */
 record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long highWatermark, long logEnd,
     int leaderEpoch, boolean proven) {
 
-  /** The offset that a reader means;. */
+  /** Resolves an offset specification to the offset at which the read starts. */
   long startOffset(OffsetSpec from) {
     long offset = switch (from) {
       case OffsetSpec.At at -> at.offset();
@@ -40,27 +42,30 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
     return offset;
   }
 
-  /** The high watermark, from a leader that has proven it and may still be the leader. */
+  /** Returns the high watermark. Throws if the value may be outdated or if the broker has no valid lease. */
   long end() {
     if (!proven) {
-      throw new OttlaException(ErrorCode.OFFSET_NOT_AVAILABLE, "the new leader has not yet proven its high watermark");
+      throw new OttlaException(ErrorCode.OFFSET_NOT_AVAILABLE, "the new leader's high watermark has not caught up yet");
     }
     requireLease();
     return highWatermark;
   }
 
-  /** Without a lease another broker may lead by now, and its log go on behind what this one takes for the end. */
+  /**
+   * Throws NOT_LEADER if the lease has expired, because another broker may have become leader and appended beyond this
+   * log's end.
+   */
   private void requireLease() {
     if (!session.leaseValid()) {
-      throw new OttlaException(ErrorCode.NOT_LEADER, "this broker has not heard from the controllers for a session");
+      throw new OttlaException(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
     }
   }
 
   /**
-   * What there is from an offset on, as much as there is memory for; null if that is less than wanted. Memory is taken
-   * only for what is answered.
+   * Reads from the given offset, limited by the available memory. Returns null if fewer than {@code minBytes} are
+   * available. Memory is reserved only for the data that is returned.
    *
-   * @param minBytes 0 for whatever there is
+   * @param minBytes the minimum size of the result, or 0 to return any amount
    */
   ReadOutcome.@Nullable Ok read(long offset, int maxBytes, int minBytes, HeldMemory memory) {
     if (offset >= highWatermark) {

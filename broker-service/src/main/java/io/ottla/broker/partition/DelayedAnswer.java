@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a request that waits, which the purgatory has admitted. Given once. */
+/**
+ * The base class of operations that wait in the {@link Purgatory}, like Kafka's {@code DelayedOperation}. The purgatory
+ * must already have admitted the operation, which completes at most once.
+ */
 class DelayedAnswer<T> {
   private final CompletableFuture<T> answer = new CompletableFuture<>();
   private final AtomicBoolean answered = new AtomicBoolean();
@@ -25,7 +28,7 @@ class DelayedAnswer<T> {
     return answered.get();
   }
 
-  /** Does something once the time is up, unless the answer comes before. */
+  /** Schedules {@code expire} to run after the delay, unless the operation completes first. */
   final void expireAfter(long delayMs, Runnable expire) {
     Future<?> timer = purgatory.after(delayMs, expire);
     deadline = timer;
@@ -35,10 +38,10 @@ class DelayedAnswer<T> {
   }
 
   /**
-   * Answers, the first time it is called; its room is free before the caller knows. Not under a partition's lock:
-   * dependents run here.
+   * Completes the operation; later calls have no effect. The purgatory slot is released before the result becomes
+   * visible. Must not be called under a partition's lock, because the future's callbacks run on the calling thread.
    */
-  final void answer(T outcome) {
+  final void complete(T outcome) {
     if (answered.compareAndSet(false, true)) {
       purgatory.release();
       Future<?> timer = deadline;

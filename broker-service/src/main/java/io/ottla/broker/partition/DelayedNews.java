@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A reader of several partitions that waits until one of them has more. */
+/** A delayed operation that waits until any of several partitions has new committed records. */
 public final class DelayedNews extends DelayedAnswer<Boolean> {
   private DelayedNews(Purgatory purgatory) {
     super(purgatory);
@@ -15,10 +15,10 @@ public final class DelayedNews extends DelayedAnswer<Boolean> {
   }
 
   /**
-   * Waits without a thread until a partition has committed more, or is led elsewhere.
+   * Waits asynchronously until one of the partitions has new committed records or this broker no longer leads it.
    *
-   * @param ends the high watermarks that the reader knows
-   * @return null when too many wait already
+   * @param ends the high watermark that the consumer last saw for each partition
+   * @return a future that completes when the wait ends, or null if the purgatory is full
    */
   public static @Nullable CompletableFuture<Boolean> await(Map<Partition, Long> ends, long maxWaitMs,
       Purgatory purgatory) {
@@ -38,8 +38,8 @@ public final class DelayedNews extends DelayedAnswer<Boolean> {
     return news.answer();
   }
 
-  /** It is time to look again. Not under a partition's lock. */
+  /** Ends the wait, so that the consumer reads again. Must not be called under a partition's lock. */
   void tell() {
-    answer(true);
+    complete(true);
   }
 }

@@ -1,6 +1,6 @@
 package io.ottla.broker.partition;
 
-/** An append that is in the log and waits for its acks. */
+/** A delayed operation for a batch that has been appended to the log and waits for acknowledgement. */
 final class DelayedProduce extends DelayedAnswer<AppendOutcome> {
   private final AppendOutcome.Ok success;
   private final long endOffset;

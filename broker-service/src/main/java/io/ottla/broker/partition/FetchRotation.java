@@ -34,7 +34,7 @@ public final class FetchRotation {
     isr = members;
   }
 
-  /** The partition's rank in a response to this follower. */
+  /** Returns the partition's rank in a response to the given follower. */
   public Rank rank(int follower) {
     return new Rank(!isr.contains(follower), lastServed.getOrDefault(follower, 0L));
   }

@@ -9,16 +9,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One partition's share of the answer to a follower.
+ * The part of a fetch response for one partition.
  *
- * @param error null when the fetch succeeded
- * @param diverged where the follower must truncate
- * @param records batches to send, null for none
+ * @param error the error, or null if the fetch succeeded
+ * @param diverged the epoch and offset to which the follower must truncate, or null if the logs do not diverge
+ * @param records the batches to send, or null if there are none
  */
 public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode error, int leaderEpoch,
     long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records) {
 
-  /** A refusal of what a follower asked for. */
+  /** Returns an error result for the requested partition. */
   public static FetchedPartition failed(FetchRequest.Partition asked, ErrorCode code) {
     return new FetchedPartition(asked.topicId(), asked.partition(), code, asked.currentLeaderEpoch(), -1, -1, null,
         null);
@@ -36,7 +36,7 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
     return records == null ? 0 : records.remaining();
   }
 
-  /** What the header of the answer says. */
+  /** Returns this partition's entry in the response header. */
   public FetchResponse.Partition wire() {
     FetchResponse.Diverging diverging = diverged == null
         ? null

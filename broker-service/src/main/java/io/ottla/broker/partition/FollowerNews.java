@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The partitions of which there is something to say to one follower. Its answer is due when one has records or another
- * role, or, after a short while that lets records travel along, a high watermark the follower does not know. Any
- * thread.
+ * Collects the partitions that have an update for one follower, and decides when the follower's delayed fetch
+ * completes. New records and role changes complete the fetch immediately. A new high watermark completes it after a
+ * short delay, so that new records can share the response. Thread-safe.
  */
 public final class FollowerNews {
   private static final long SOON_NANOS = 50_000_000L;
@@ -24,7 +24,7 @@ public final class FollowerNews {
   private final EventLoop loop;
   private List<DelayedFetch> fetches = new ArrayList<>();
   private long dueNanos = NEVER;
-  /** When the timer looks next. Nearly all waits end before their time, so it is not set and cancelled for each. */
+  /** When the timer fires next. Almost all waits end early, so the timer is not set and cancelled for each wait. */
   private long alarmNanos = NEVER;
   private @Nullable CompletableFuture<Boolean> waiting;
   private volatile long heardMs;
@@ -34,7 +34,10 @@ public final class FollowerNews {
     this.loop = loop;
   }
 
-  /** The follower has asked again, so it still waits for all that it was not told yet. */
+  /**
+   * Records the time of the follower's latest request, at which the follower was still waiting for all of its delayed
+   * partitions.
+   */
   public void heard(long nowMs) {
     heardMs = nowMs;
   }
@@ -51,7 +54,7 @@ public final class FollowerNews {
     tellBy(now ? NOW : System.nanoTime() + SOON_NANOS);
   }
 
-  /** Ends the wait, and lets none begin before the next {@link #take}. */
+  /** Ends the current wait. Later waits also end immediately, until the next call of {@link #take}. */
   public synchronized void wake() {
     tellBy(NOW);
   }
@@ -65,7 +68,10 @@ public final class FollowerNews {
     }
   }
 
-  /** Not at once: the caller holds a partition's lock, and batches that are appended together go in one answer. */
+  /**
+   * Completes the wait asynchronously, because the caller holds a partition's lock and because batches that are
+   * appended together should share one response.
+   */
   private void endWait() {
     CompletableFuture<Boolean> ended = waiting;
     waiting = null;
@@ -97,8 +103,8 @@ public final class FollowerNews {
   }
 
   /**
-   * Completes when there is a reason to answer, or the time is up, on a thread that may read files. A wait that came
-   * before is over.
+   * Returns a future that completes when a response is due or the deadline has passed. The future completes on a thread
+   * that may read files. Any earlier wait is ended.
    */
   public synchronized CompletableFuture<Boolean> dueBy(long deadlineNanos) {
     endWait();
@@ -112,7 +118,7 @@ public final class FollowerNews {
     return due;
   }
 
-  /** What there was so far. */
+  /** Removes and returns the fetches that have an update. */
   public synchronized List<DelayedFetch> take() {
     List<DelayedFetch> taken = fetches;
     fetches = new ArrayList<>();

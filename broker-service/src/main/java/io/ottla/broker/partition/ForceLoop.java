@@ -30,7 +30,10 @@ public final class ForceLoop implements AutoCloseable {
   private final Thread thread;
   private boolean stopping;
 
-  /** Instances are equal, so an iteration flushes the directory once. */
+  /**
+   * The event-loop task that flushes a directory. Tasks for the same directory are equal, so each iteration flushes the
+   * directory only once.
+   */
   private record InlineFlush(ForceLoop directory, EventLoop loop) implements Runnable {
     @Override
     public void run() {
@@ -46,7 +49,7 @@ public final class ForceLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Requests a flush of all earlier appends to the replica. Any thread. */
+  /** Requests a flush of all earlier appends to the replica. Thread-safe. */
   public void request(LocalReplica replica, EventLoop loop) {
     boolean inLoop;
     synchronized (this) {
@@ -58,12 +61,12 @@ public final class ForceLoop implements AutoCloseable {
     }
   }
 
-  /** Whether recent flushes were fast enough for the event loop. Any thread. */
+  /** Returns whether recent flushes were fast enough to run in the event loop. Thread-safe. */
   public boolean isQuick() {
     return averageNanos.get() < QUICK_NANOS;
   }
 
-  /** Records the duration of a flush. Any thread. */
+  /** Records the duration of a flush. Thread-safe. */
   void forced(long nanos) {
     averageNanos.updateAndGet(average -> average + (nanos - average) / WINDOW);
   }
@@ -77,7 +80,10 @@ public final class ForceLoop implements AutoCloseable {
     }
   }
 
-  /** After a stall of the event loop, its replicas are left to this class's thread. */
+  /**
+   * Returns the replicas that the event loop should flush. After the event loop has stalled, or during shutdown, hands
+   * them to the flush thread instead.
+   */
   private synchronized Set<LocalReplica> takeInline(boolean inLoop) {
     Set<LocalReplica> next = inline;
     inline = new LinkedHashSet<>();
@@ -123,7 +129,10 @@ public final class ForceLoop implements AutoCloseable {
     awaitInlineFlush();
   }
 
-  /** No flush may be in progress when the logs are closed, unless the disk hangs. */
+  /**
+   * Waits for a flush in the event loop to finish, so that none is in progress when the logs are closed. Times out if
+   * the disk hangs.
+   */
   private void awaitInlineFlush() {
     try {
       if (inlineFlush.tryLock(CLOSE_SECONDS, TimeUnit.SECONDS)) {

@@ -10,18 +10,19 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that a leader gave to records of a batch.
+ * The timestamp that a leader assigned to the records of a batch.
  *
- * @param ms milliseconds since 1970
- * @param toAll whether all have it, as {@code LogAppendTime} asks, or only those that came without one
+ * @param ms milliseconds since the Unix epoch
+ * @param toAll true if all records received the timestamp ({@code LogAppendTime}), false if only the records without a
+ *     timestamp did
  */
 public record GivenTime(long ms, boolean toAll) {
   /**
-   * What an append did.
+   * Returns the timestamp that an append assigned, or null if it assigned none.
    *
-   * @param sent as the producer sent it
-   * @param appended the same batch as it is in the log now
-   * @param filledMs what records without a time were given, if they were
+   * @param sent the batch as the producer sent it
+   * @param appended the same batch as it is stored in the log
+   * @param filledMs the timestamp that the append used for any records without one
    */
   public static @Nullable GivenTime ofAppend(ByteBuffer sent, ByteBuffer appended, long filledMs) {
     if (BatchFormat.hasAppendTime(appended, appended.position())) {
@@ -31,9 +32,9 @@ public record GivenTime(long ms, boolean toAll) {
   }
 
   /**
-   * What an earlier attempt did, maybe at another leader, which left the batch in the log.
+   * Returns the timestamp that was assigned to the stored original of a duplicate batch, possibly by another leader.
    *
-   * @return null if no record was given a time, or if those that were are gone
+   * @return null if no timestamp was assigned, or if the records that received it have been removed
    */
   public static @Nullable GivenTime ofOriginal(ByteBuffer sent, ByteBuffer stored) {
     if (BatchFormat.hasAppendTime(stored, stored.position())) {

@@ -10,16 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Makes the appends to several replicas durable with one flush for each log directory, and completes the requests that
- * waited for it. Any thread that may block.
+ * Implements group commit: makes the appends to several replicas durable with one flush per log directory, and
+ * completes the requests that waited for the flush. May be called from any thread that is allowed to block.
  */
 public final class GroupCommit {
   private GroupCommit() {
   }
 
   /**
-   * Called by the flush loop, the event loop and the fetchers. If acknowledgements do not wait for flushes, flushes are
-   * too rare to be shared.
+   * Flushes the given replicas. Called by the flush loop, the event loop and the fetchers. If acknowledgements do not
+   * wait for flushes, each replica is flushed separately, because flushes are then too rare to be shared.
    */
   public static void force(Collection<LocalReplica> replicas) {
     Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();

@@ -6,41 +6,48 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * One leadership of a partition at this broker, for a component that keeps its state there. It ends with the leader
- * epoch, and no other begins under its name: what is appended or committed here belongs to this epoch. Any thread.
+ * A handle to this broker's leadership of a partition in one leader epoch, for a component that stores its state in
+ * that partition. The handle becomes permanently invalid when the epoch ends, so everything appended or committed
+ * through it belongs to that epoch. Thread-safe.
  */
 public interface Leadership {
   int epoch();
 
-  /** The log end when this was asked for: all that was acknowledged before lies below. */
+  /**
+   * Returns the log end offset at the time this handle was created. All records acknowledged earlier are below this
+   * offset.
+   */
   long start();
 
   /**
-   * Shows the records below {@link #start}, also those that are not committed yet. Reads files.
+   * Passes all records below {@link #start} to the reader, including uncommitted records. Performs file I/O.
    *
-   * @throws io.ottla.common.error.OttlaException when the log cannot be read to that end
+   * @throws io.ottla.common.error.OttlaException if the log cannot be read up to that offset
    */
   void replay(Consumer<Record> reader);
 
   /**
-   * Appends a batch, and waits for nothing.
+   * Appends a batch without waiting for it to be flushed or replicated.
    *
-   * @return the offset after its last record
-   * @throws io.ottla.common.error.OttlaException when it is refused, with NOT_LEADER once the leadership is over; or
-   *     when its fate is unknown
+   * @return the offset after the batch's last record
+   * @throws io.ottla.common.error.OttlaException if the batch is rejected (with NOT_LEADER once the leadership has
+   *     ended), or if the outcome is unknown
    */
   long append(ByteBuffer batch);
 
-  /** First offset not committed. */
+  /** Returns the first offset that is not committed. */
   long highWatermark();
 
   /**
-   * Completes, never exceptionally, with true once all below an offset is committed in this epoch; with false when that
-   * is uncertain: the leadership ended first, too few replicas are in sync, or it takes too long. Dependents must be
-   * short.
+   * Returns a future that completes with true once all records below the offset are committed in this epoch. It
+   * completes with false if the outcome is unknown: the leadership ended first, too few replicas are in sync, or the
+   * wait timed out. It never completes exceptionally, and its callbacks must be short.
    */
   CompletableFuture<Boolean> committed(long offset);
 
-  /** Whether no other broker can lead the partition by now. What was committed just now needs no such proof. */
+  /**
+   * Returns whether the broker's lease guarantees that no other broker leads the partition. The check is unnecessary
+   * immediately after a successful commit.
+   */
   boolean isCertain();
 }

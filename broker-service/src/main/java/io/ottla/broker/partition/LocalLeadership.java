@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** A leadership of a replica of this broker. */
+/** The {@link Leadership} implementation for a replica on this broker. */
 final class LocalLeadership implements Leadership {
   private static final int ALL = -1;
   private static final int PAGE_BYTES = 1 << 20;
-  /** Longer than the ISR takes to shrink to the replicas that answer. */
+  /** The commit timeout. It is longer than the ISR takes to drop unresponsive replicas. */
   private static final long COMMIT_MS = 30_000;
 
   private final Partition partition;
@@ -93,7 +93,7 @@ final class LocalLeadership implements Leadership {
   }
 
   private OttlaException over() {
-    return new OttlaException(ErrorCode.NOT_LEADER, "leadership " + epoch + " of " + replica.id() + " is over");
+    return new OttlaException(ErrorCode.NOT_LEADER, "leader epoch " + epoch + " of " + replica.id() + " has ended");
   }
 
   @Override

@@ -24,11 +24,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This broker's replica of one partition: its log and its role under one lock, changed by metadata, leader, followers
- * and flushes.
+ * This broker's replica of one partition. One lock guards its log and its role, which are changed by metadata updates,
+ * appends, fetches and flushes.
  *
- * <p>A replica whose log or log directory failed serves nothing from that instant on, whatever the metadata says: no
- * ack, no read and no fetch leaves it. A broken invariant ends the process.
+ * <p>As soon as its log or log directory fails, the replica stops acknowledging appends and serving reads and fetches,
+ * regardless of the metadata. A violated invariant stops the process.
  */
 public final class LocalReplica {
   private static final Logger LOG = LoggerFactory.getLogger(LocalReplica.class);
@@ -47,23 +47,27 @@ public final class LocalReplica {
   private volatile boolean offline;
   private volatile boolean wasInSync;
   private volatile boolean hasLeader;
-  /** Written under the lock, before it is asked whether this replica serves. */
+  /**
+   * The highest leader epoch seen. Written under the lock before {@link #serves} is checked, so that {@link #goOffline}
+   * never returns too low an epoch.
+   */
   private volatile int newestLeaderEpoch = NO_EPOCH;
   private volatile int deferredLeaderEpoch = NO_EPOCH;
-  /** Whether the last fetch response was rejected because the disk is full. Under the lock. */
+  /** Whether the last fetch response was rejected because the disk is full. Guarded by the lock. */
   private boolean diskFull;
-  /** Whether metadata could not be applied, so that the role may be wrong. Under the lock. */
+  /** Whether the last metadata update failed, so that the role may be wrong. Guarded by the lock. */
   private boolean roleUnknown;
   /** Written under the lock. */
   private volatile boolean leads;
-  /** How far the last follower was behind at the last look; 0 where this replica does not lead. */
+  /** The lag of the slowest follower at the last ISR check, or 0 if this replica is not the leader. */
   private volatile long followerLag;
   /**
-   * Whether the last look found nothing that time could change, and nothing has happened since. Written under the lock.
+   * Whether ISR checks can be skipped: the last check found all followers fully caught up, and nothing has changed
+   * since. Written under the lock.
    */
   private volatile boolean atRest;
 
-  /** It has no role until {@link #apply} gives it one. */
+  /** Creates a replica that has no role until {@link #apply} is called. */
   public LocalReplica(TopicIdPartition id, String topic, LogDir dir, PartitionLog log, PartitionReplica core,
       PartitionContext context) {
     this.id = id;
@@ -80,8 +84,8 @@ public final class LocalReplica {
   // ---- metadata
 
   /**
-   * Applies committed metadata; requests that waited on a leadership that is over are answered. An offline replica has
-   * no role, nor has one at which this fails, until it succeeds.
+   * Applies committed metadata. If this replica's leadership ends, its delayed requests are completed. An offline
+   * replica ignores the metadata. If this method throws, the replica has no role until a later call succeeds.
    */
   public Transition apply(PartitionView view) {
     Transition transition;
@@ -124,7 +128,7 @@ public final class LocalReplica {
     }
     boolean newRole = transition != Transition.IGNORED && transition != Transition.UPDATED;
     if (led && newRole) {
-      waiters.abandon("the leadership ended before the acks");
+      waiters.abandon("the leadership ended before the records were acknowledged");
     }
     if (newRole) {
       LOG.info(
@@ -137,7 +141,9 @@ public final class LocalReplica {
 
   // ---- following a leader
 
-  /** Where to fetch from that leader next; null when this replica does not follow it. */
+  /**
+   * Returns the position for the next fetch from the given leader, or null if this replica does not follow that leader.
+   */
   public FollowerReplica.@Nullable Position positionFor(int leaderId) {
     return lock.call(() -> {
       FollowerReplica follower = follower();
@@ -264,7 +270,8 @@ public final class LocalReplica {
   }
 
   /**
-   * Work on the log that no request waits for: there may be no room for it, the log may fail, or be closed meanwhile.
+   * Runs background maintenance on the log. Handles the cases in which the disk is full, the log fails, or the log is
+   * closed concurrently.
    */
   public void maintain(String work, Runnable action) {
     try {
@@ -275,32 +282,32 @@ public final class LocalReplica {
     } catch (LogFailedException e) {
       failed(e);
     } catch (IllegalStateException e) {
-      // The log was closed meanwhile: the topic is gone, or the broker stops.
+      // The log was closed concurrently because the topic was deleted or the broker is stopping.
       requireGone(e);
     }
   }
 
   /**
-   * Changes the log under the lock, unless this replica no longer serves.
+   * Changes the log under the lock, unless this replica is closed or offline.
    *
-   * @param change is given the high watermark
-   * @return what the change returned; false if there was none
+   * @param change receives the high watermark and returns whether it changed the log
+   * @return the result of {@code change}, or false if it was not run
    */
   public boolean changeLog(LongPredicate change) {
     return lock.call(() -> {
       boolean changed = serves() && change.test(core.highWatermark());
       if (changed) {
-        settle(); // followers hear where the log begins now
+        settle(); // notify the followers of the new log start offset
       }
       return changed;
     });
   }
 
-  // ---- the end
+  // ---- failure and shutdown
 
   /**
-   * The log failed: the replica or its whole directory goes offline, at once and for good. May be called with the lock
-   * held.
+   * Handles a log failure by taking the replica or its whole directory offline, immediately and permanently. May be
+   * called with the lock held.
    */
   void failed(LogFailedException e) {
     if (e.scope() == LogFailedException.Scope.REPLICA) {
@@ -309,7 +316,10 @@ public final class LocalReplica {
     context.logFailures().accept(this, e);
   }
 
-  /** The log was closed under a thread that was using it, or failed meanwhile; anything else is a bug. */
+  /**
+   * Rethrows the exception if this replica is still in service. The exception is expected only if the log was closed or
+   * failed while a thread was using it; otherwise it indicates a bug.
+   */
   void requireGone(RuntimeException e) {
     if (serves()) {
       throw e;
@@ -317,25 +327,25 @@ public final class LocalReplica {
   }
 
   /**
-   * The log or its directory failed: nothing is served from here on. Never blocks.
+   * Takes the replica offline after its log or log directory has failed. Never blocks.
    *
-   * @return the newest leader epoch under which this replica can have told others about its log
+   * @return the highest leader epoch in which this replica may have reported its log to other brokers
    */
   public int goOffline() {
     offline = true;
     return newestLeaderEpoch;
   }
 
-  /** Answers the requests that wait on a replica that went offline, as by the end of a leadership. */
+  /** Completes the delayed requests of a replica that has gone offline, as if its leadership had ended. */
   public void abandonWaits() {
-    lock.run(() -> waiters.abandon("the storage failed before the acks; the records may commit later"));
+    lock.run(() -> waiters.abandon("the storage failed before the records were acknowledged; they may commit later"));
   }
 
-  /** The topic is gone, or the broker stops: nothing is served any more. */
+  /** Stops serving requests. Called when the replica is deleted or the broker stops. */
   public void close() {
     lock.run(() -> {
       closed = true;
-      waiters.abandon("the partition was closed before the acks");
+      waiters.abandon("the partition was closed before the records were acknowledged");
     });
     context.observer().closed(topic);
   }
@@ -379,40 +389,40 @@ public final class LocalReplica {
     return dir;
   }
 
-  /** The replication state machine. The caller holds the lock, or is a single-threaded simulation. */
+  /** Returns the replication state machine. The caller must hold the lock, except in a single-threaded simulation. */
   public PartitionReplica core() {
     return core;
   }
 
-  /** Whether this replica was in its ISR at some time since the process started. */
+  /** Returns whether this replica has been in the ISR at any time since the process started. */
   public boolean wasInSync() {
     return wasInSync;
   }
 
-  /** Whether there is a leader that this replica still has to catch up with since the process started. */
+  /** Returns whether the partition has a leader and this replica has not been in the ISR since the process started. */
   public boolean isCatchingUp() {
     return !wasInSync && hasLeader;
   }
 
-  /** First offset not known to be committed. */
+  /** Returns the first offset that is not known to be committed. */
   public long highWatermark() {
     return lock.call(core::highWatermark);
   }
 
-  /** Whether this replica leads and serves. Takes no lock. */
+  /** Returns whether this replica is the leader and is in service. Takes no lock. */
   public boolean leads() {
     return leads && serves();
   }
 
   /**
-   * By how many records the last of this leader's followers is behind, as of half a second ago; 0 where this replica
-   * does not lead.
+   * Returns the lag of the slowest follower in records, or 0 if this replica is not the leader. The value is up to half
+   * a second old.
    */
   public long followerLag() {
     return followerLag;
   }
 
-  /** Whether anything may leave this replica: it is neither closed nor offline, nor is its log directory. */
+  /** Returns whether this replica is in service: it is neither closed nor offline, and its log directory is online. */
   public boolean serves() {
     return !closed && !offline && dir.isOnline();
   }
@@ -424,7 +434,9 @@ public final class LocalReplica {
     return serves() && !roleUnknown ? core.leader() : null;
   }
 
-  /** The leader role, unless deferred metadata has a newer leader epoch. */
+  /**
+   * Returns the leader role, or null if this replica is not the leader or deferred metadata has a newer leader epoch.
+   */
   @Nullable
   LeaderReplica currentLeader() {
     LeaderReplica leader = leader();
@@ -442,7 +454,7 @@ public final class LocalReplica {
   LeaderReplica requireLeader() {
     if (context.session().outdated()) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
-          "broker " + context.session().brokerId() + " has not heard yet who leads " + id + " now");
+          "broker " + context.session().brokerId() + " has outdated metadata and does not know the current leader of " + id);
     }
     LeaderReplica leader = currentLeader();
     if (leader == null) {
@@ -452,7 +464,7 @@ public final class LocalReplica {
     return leader;
   }
 
-  /** The error for a follower that fetches in a leader epoch in which this replica does not lead. */
+  /** Returns the error code for a follower that fetches in a leader epoch in which this replica is not the leader. */
   ErrorCode notLeading(int askedEpoch) {
     ReplicaRole role = core.role();
     return role == null || role.leaderEpoch() < askedEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER;
@@ -462,7 +474,7 @@ public final class LocalReplica {
     return waiters;
   }
 
-  /** A change may have ended the wait of some requests. */
+  /** Completes the delayed requests that are satisfied after a change to the log, the high watermark or the role. */
   void settle() {
     atRest = false;
     dir.offsetsMoved();
@@ -479,16 +491,16 @@ public final class LocalReplica {
   }
 
   /**
-   * Records that metadata could not be applied during a stall. Clients are not served under an older leader epoch.
-   * Takes no lock.
+   * Records that a metadata update was deferred because the disk is stalled, so that clients are no longer served in an
+   * older leader epoch. Takes no lock.
    */
   public void metadataDeferred(int leaderEpoch) {
     deferredLeaderEpoch = leaderEpoch;
   }
 
   /**
-   * Like {@link ReplicaLock#call}, but a log that fails takes this replica offline, and a broken invariant ends the
-   * process: then this is returned.
+   * Runs an action under the lock, like {@link ReplicaLock#call}. A log failure takes this replica offline, and a
+   * violated invariant stops the process. In both cases the method returns {@code otherwise}.
    */
   <T extends @Nullable Object> T guarded(T otherwise, Supplier<T> action) {
     return lock.call(() -> {

@@ -11,9 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One log directory, open and recovered, with what belongs to it alone: logs, manifest, force loop. Once it has failed
- * it stays offline until the next start: an operation that failed once proves nothing when it is repeated. Safe for
- * concurrent use.
+ * An open and recovered log directory with its logs, its manifest and its flush loop. A failed directory stays offline
+ * until the broker restarts, because a successful retry would not prove that the data is intact. Thread-safe.
  */
 public final class LogDir {
   private final String name;
@@ -31,15 +30,15 @@ public final class LogDir {
   private volatile long freeBytes;
 
   /**
-   * @param name its path, for people
-   * @param manifest what it says about its replicas and the broker's registrations
-   * @param found replicas that lay in it at start, damaged ones included
+   * @param name the directory's path, for display
+   * @param manifest the persisted list of replicas and the broker's last registration
+   * @param found the replicas found in the directory at start-up, including corrupt ones
    */
   public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found) {
     this(name, id, store, manifest, found, new DirectoryIo(name));
   }
 
-  /** A directory whose store and manifest run their file operations through {@code io}. */
+  /** Creates a directory whose store and manifest run their file operations through {@code io}. */
   public LogDir(String name, UUID id, LogStore store, DirectoryState manifest, List<TopicIdPartition> found,
       DirectoryIo io) {
     this.io = io;
@@ -79,7 +78,10 @@ public final class LogDir {
     return io;
   }
 
-  /** Whether a file operation here has been running for so long that new work should go elsewhere or be deferred. */
+  /**
+   * Returns whether a file operation has been running for so long that new work should be deferred or go to another
+   * directory.
+   */
   public boolean isHung() {
     return io.isStalled(DirectoryIo.LONG_STALL_MS);
   }
@@ -88,14 +90,14 @@ public final class LogDir {
     return online;
   }
 
-  /** Takes it out of service; returns whether it was in service. */
+  /** Takes the directory offline and returns whether it was online before. */
   public synchronized boolean goOffline() {
     boolean before = online;
     online = false;
     return before;
   }
 
-  /** Whether there was no room the last time something was to be written. */
+  /** Returns whether the last write failed for lack of disk space. */
   public boolean isFull() {
     return full;
   }
@@ -104,46 +106,46 @@ public final class LogDir {
     full = now;
   }
 
-  /** A high watermark or durable offset here may not be what the checkpoints say. */
+  /** Marks the checkpoints as outdated because a high watermark or a durable offset may have changed. */
   public void offsetsMoved() {
     if (!offsetsMoved.get()) {
       offsetsMoved.set(true);
     }
   }
 
-  /** Whether that was said since the last call. */
+  /** Returns whether {@link #offsetsMoved()} was called since the last call of this method. */
   public boolean takeOffsetsMoved() {
     return offsetsMoved.getAndSet(false);
   }
 
-  /** Notes how large the disk is, and how much of it is free. */
+  /** Measures the total and free space of the disk. */
   public void noteSpace() {
     File disk = new File(name);
     totalBytes = disk.getTotalSpace();
     freeBytes = disk.getUsableSpace();
   }
 
-  /** How large the disk was at the last look, 0 before. */
+  /** Returns the size of the disk at the last measurement, or 0 before the first. */
   public long totalBytes() {
     return totalBytes;
   }
 
-  /** How much of the disk could be written at the last look. */
+  /** Returns the usable free space at the last measurement. */
   public long freeBytes() {
     return freeBytes;
   }
 
-  /** Number of replicas whose logs are here. */
+  /** Returns the number of replicas in this directory. */
   public int replicas() {
     return replicas.get();
   }
 
-  /** A replica's log was opened here. */
+  /** Increments the replica count after a log was opened in this directory. */
   public void gained() {
     replicas.incrementAndGet();
   }
 
-  /** A replica's log is here no longer. */
+  /** Decrements the replica count after a log was removed from this directory. */
   public void lost() {
     replicas.decrementAndGet();
     offsetsMoved();

@@ -2,7 +2,7 @@ package io.ottla.broker.partition;
 
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 
-/** Where in a partition to begin to read. */
+/** Specifies the offset at which a read of a partition starts. */
 public sealed interface OffsetSpec {
   record At(long offset) implements OffsetSpec {
     @Override
@@ -11,16 +11,17 @@ public sealed interface OffsetSpec {
     }
   }
 
-  /** At the first readable offset. */
+  /** Starts at the log start offset. */
   record Earliest() implements OffsetSpec {}
 
-  /** So many offsets before the high watermark, but not before the first readable one. */
+  /** Starts {@code count} offsets before the high watermark, but not before the log start offset. */
   record BeforeEnd(long count) implements OffsetSpec {}
 
   /**
-   * At the first record that is not earlier; at the high watermark if there is none.
+   * Starts at the first record whose timestamp is at least the given one, or at the high watermark if there is no such
+   * record.
    *
-   * @param timestamp milliseconds since 1970, from 0 to {@link ForwardReadRequest#MAX_TIMESTAMP}
+   * @param timestamp milliseconds since the Unix epoch, from 0 to {@link ForwardReadRequest#MAX_TIMESTAMP}
    */
   record AtTime(long timestamp) implements OffsetSpec {}
 
@@ -28,12 +29,12 @@ public sealed interface OffsetSpec {
     return new Earliest();
   }
 
-  /** The high watermark. */
+  /** Returns a specification that starts at the high watermark. */
   static OffsetSpec latest() {
     return new BeforeEnd(0);
   }
 
-  /** The number that stands for this in messages between brokers. */
+  /** Encodes this specification as a single number for inter-broker messages. */
   default long wire() {
     return switch (this) {
       case At at -> at.offset();
@@ -43,7 +44,7 @@ public sealed interface OffsetSpec {
     };
   }
 
-  /** What a number in a message between brokers stands for. */
+  /** Decodes a number produced by {@link #wire}. */
   static OffsetSpec ofWire(long number) {
     if (number >= 0) {
       return new At(number);

@@ -27,13 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What clients and followers ask of one partition: appends, reads, deletions and fetches. What cannot be answered yet
- * waits at the replica, until a change there ends the wait.
+ * Handles the client and follower requests for one partition: appends, reads, record deletions and fetches. A request
+ * that cannot be completed yet waits as a delayed operation until a change to the replica satisfies it.
  */
 public final class Partition {
   private static final Logger LOG = LoggerFactory.getLogger(Partition.class);
   /**
-   * Shorter than a follower's request timeout, so that its next request skips a directory that blocked the last one.
+   * How long a read must be blocked before fetches skip the log directory. It is shorter than a follower's request
+   * timeout, so that the follower's next request skips a directory that blocked the previous one.
    */
   private static final long STALLED_READ_MS = 1_000;
 
@@ -59,21 +60,21 @@ public final class Partition {
   // ---- produce
 
   /**
-   * Appends a batch if this replica leads; the answer comes once the acks are there. See
-   * {@link PartitionService#append}.
+   * Appends a batch if this replica is the leader. The future completes once the batch is acknowledged at the requested
+   * acks level. See {@link PartitionService#append}.
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs) {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
-      return refused(ErrorCode.INVALID_REQUEST, "an idempotent producer must ask for acks=all");
+      return refused(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
     if (acks != -1 && !context.session().leaseValid()) {
-      return refused(ErrorCode.NOT_LEADER, "this broker has not heard from the controllers for a session");
+      return refused(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
     }
     long begunNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     ByteBuffer batch = log.config().inStoredForm(sent, nowMs);
     if (!context.purgatory().admit()) {
-      return refused(ErrorCode.BUSY, "too many appends wait on this broker");
+      return refused(ErrorCode.BUSY, "too many appends are waiting on this broker");
     }
     DelayedProduce produce = null;
     try {
@@ -128,7 +129,9 @@ public final class Partition {
     });
   }
 
-  /** Carries out an append in its turn; when the log or the replica fails under it, its fate is unknown. */
+  /**
+   * Runs an append under the replica's lock. Throws INDETERMINATE if the log or the replica fails during the append.
+   */
   <T> T appending(Supplier<T> append) {
     return replica.lock().call(() -> {
       try {
@@ -137,15 +140,18 @@ public final class Partition {
       } catch (LogFailedException e) {
         replica.failed(e);
         throw new OttlaException(ErrorCode.INDETERMINATE,
-            "the storage failed under the append; the records may commit later");
+            "the storage failed during the append; the records may commit later");
       } catch (ReplicaInvariantException e) {
         context.fatal().accept(e);
-        throw new OttlaException(ErrorCode.INDETERMINATE, "the replica failed under the append");
+        throw new OttlaException(ErrorCode.INDETERMINATE, "the replica failed during the append");
       }
     });
   }
 
-  /** The time that records were given when they first arrived, here or elsewhere; null also if they are gone. */
+  /**
+   * Returns the timestamp that this or an earlier leader assigned to the original of a duplicate batch. Returns null if
+   * none was assigned or the records have been removed.
+   */
   private @Nullable GivenTime timeOfOriginal(ByteBuffer sent, long baseOffset) {
     try {
       ByteBuffer stored = log.verified(log.read(baseOffset, 1, Long.MAX_VALUE));
@@ -156,8 +162,8 @@ public final class Partition {
   }
 
   void expire(DelayedProduce produce) {
-    produce.answer(
-        new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "the acks took too long; the records may commit later"));
+    produce.complete(
+        new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "timed out waiting for acknowledgements; the records may commit later"));
     replica.lock().runOrDefer(() -> replica.waiters().remove(produce));
   }
 
@@ -165,7 +171,7 @@ public final class Partition {
     return CompletableFuture.completedFuture(new AppendOutcome.Failed(code, message));
   }
 
-  /** The leadership that this replica has now; null if it does not lead. */
+  /** Returns a handle to this replica's current leadership, or null if the replica is not the leader. */
   public @Nullable Leadership leadership() {
     return replica.lock().call(() -> {
       LeaderReplica leader = replica.currentLeader();
@@ -176,8 +182,8 @@ public final class Partition {
   // ---- consumers
 
   /**
-   * Reads below the high watermark if this replica leads, at once or when there is enough. See
-   * {@link PartitionService#read}.
+   * Reads records below the high watermark if this replica is the leader. The future completes immediately or once
+   * enough data is available. See {@link PartitionService#read}.
    */
   public CompletableFuture<ReadOutcome> read(OffsetSpec from, int maxBytes, int minBytes, long maxWaitMs,
       HeldMemory memory) {
@@ -191,7 +197,7 @@ public final class Partition {
         return CompletableFuture.completedFuture(found);
       }
       if (!context.purgatory().admit()) {
-        throw new OttlaException(ErrorCode.BUSY, "too many reads wait on this broker");
+        throw new OttlaException(ErrorCode.BUSY, "too many reads are waiting on this broker");
       }
       Retry retry = (now, expired) -> find(now, offset, maxBytes, expired ? 0 : Math.max(1, minBytes), memory);
       DelayedRead read = new DelayedRead(context.purgatory(), waiting -> resume(waiting, retry, false));
@@ -231,7 +237,10 @@ public final class Partition {
     });
   }
 
-  /** Lets a read wait, unless there is news already. */
+  /**
+   * Registers a delayed read and returns true, unless the high watermark has already advanced or the leadership has
+   * ended.
+   */
   private boolean park(DelayedRead read, long knownHighWatermark) {
     return replica.lock().call(() -> {
       boolean waits = replica.leader() != null && replica.highWatermark() <= knownHighWatermark;
@@ -243,10 +252,10 @@ public final class Partition {
   }
 
   /**
-   * Tells a reader when there is more than up to {@code end}, or this replica does not lead; at once if that is so
-   * already.
+   * Registers a wait that ends when the high watermark exceeds {@code end} or this replica is no longer the leader. If
+   * either is already the case, the wait ends immediately.
    *
-   * @return whether the reader now waits here and must be removed later
+   * @return whether the wait was registered, in which case the caller must remove it later
    */
   boolean await(DelayedNews news, long end) {
     boolean waits = replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
@@ -262,12 +271,12 @@ public final class Partition {
     return waits;
   }
 
-  /** A reader of several partitions waits here no longer. */
+  /** Unregisters a wait that was registered with {@link #await}. */
   void remove(DelayedNews news) {
     replica.lock().runOrDefer(() -> replica.waiters().remove(news));
   }
 
-  /** Looks again for a waiting read. Runs on a thread that may read files. */
+  /** Retries a delayed read. Must run on a thread that may read files. */
   private void resume(DelayedRead read, Retry retry, boolean expired) {
     try {
       while (!read.isAnswered()) {
@@ -275,23 +284,25 @@ public final class Partition {
         ReadOutcome.Ok found = retry.read(committed, expired);
         if (found != null) {
           replica.lock().runOrDefer(() -> replica.waiters().remove(read));
-          read.answer(found);
+          read.complete(found);
         } else if (park(read, committed.highWatermark())) {
           return;
         }
       }
     } catch (OttlaException | LogFailedException | IllegalStateException e) {
-      read.answer(readFailure(e));
+      read.complete(readFailure(e));
     }
   }
 
-  /** Reading has no effect, so it may be tried again wherever the leadership goes. */
+  /**
+   * Converts an exception to a read result. A read has no side effects, so it can safely be retried at the next leader.
+   */
   private ReadOutcome.Failed readFailure(RuntimeException e) {
     return switch (e) {
       case OttlaException refusal -> new ReadOutcome.Failed(refusal.code(), refusal.getMessage());
       case LogFailedException failure -> {
         replica.failed(failure);
-        yield new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the log failed; another replica is to lead");
+        yield new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leader's log failed; another replica must take over");
       }
       default -> {
         replica.requireGone(e);
@@ -304,8 +315,9 @@ public final class Partition {
    * Deletes the records below an offset.
    *
    * @param wanted the first offset to keep, or {@link ForwardReadRequest#LATEST} for the high watermark
-   * @return the first readable offset from now on; followers come after
-   * @throws OttlaException if this replica does not lead, the offset is not in the log, or the storage is full or fails
+   * @return the leader's new log start offset; the followers adopt it asynchronously
+   * @throws OttlaException if this replica is not the leader, the offset is out of range, or the storage is full or
+   *     fails
    */
   public long deleteRecords(long wanted) {
     return forClient(() -> {
@@ -313,7 +325,7 @@ public final class Partition {
       long offset = wanted == ForwardReadRequest.LATEST ? end : wanted;
       if (offset < 0 || offset > end) {
         throw new OttlaException(ErrorCode.OFFSET_OUT_OF_RANGE,
-            "offset " + offset + " is not within 0 and the high watermark " + end);
+            "offset " + offset + " is not between 0 and the high watermark " + end);
       }
       try {
         long start = log.raiseLogStart(offset, end);
@@ -330,7 +342,10 @@ public final class Partition {
 
   // ---- followers of this leader
 
-  /** Notes what a follower says of itself, and tells what it must hear at once; null when its fetch waits here. */
+  /**
+   * Records a follower's position. Returns the result for this partition if one is available immediately, or null if
+   * the fetch was registered as delayed.
+   */
   public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition asked, DelayedFetch fetch) {
     return replica.lock().<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
         () -> fetchLocked(request, asked, fetch), () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
@@ -351,7 +366,7 @@ public final class Partition {
         case FetchDecision.Refused(ErrorCode code, String message) -> {
           LOG.debug("event=fetch_refused partition={} follower={} code={} reason=\"{}\"", id, request.brokerId(), code,
               message);
-          // A follower that asks for what is gone must hear where the log begins, or it would ask for it for ever.
+          // Include the log start offset in the error. Otherwise the follower would request the deleted offset forever.
           yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null) : FetchedPartition.failed(asked, code);
         }
         case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, null, end);
@@ -374,12 +389,12 @@ public final class Partition {
     return null;
   }
 
-  /** A follower's fetch waits here no longer. */
+  /** Unregisters a follower's delayed fetch. */
   public void remove(DelayedFetch fetch) {
     replica.lock().runOrDefer(() -> replica.waiters().remove(fetch));
   }
 
-  /** What there is for a follower now, without records: those are read outside the lock. */
+  /** Returns the current fetch result for a follower without the records, which are read later outside the lock. */
   public FetchedPartition collect(FetchRequest.Partition asked) {
     return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       LeaderReplica leader = replica.leader();
@@ -389,20 +404,20 @@ public final class Partition {
     }, () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
   }
 
-  /** Where this partition stands among those that a follower fetches. */
+  /** Returns this partition's position in the round-robin order of fetch responses. */
   public FetchRotation rotation() {
     return rotation;
   }
 
-  /** Whether {@link #withRecords} would read the log. */
+  /** Returns whether {@link #withRecords} would read the log. */
   public boolean hasRecords(FetchedPartition part, long fromOffset) {
     return part.error() == null && part.diverged() == null && log.logEndOffset() > fromOffset;
   }
 
   /**
-   * Adds the records from an offset on.
+   * Returns the fetch result with the records that start at {@code fromOffset}.
    *
-   * @param mostBytes if there are more to send than that, none are read, and null is returned
+   * @param mostBytes if the records to send exceed this size, the method reads nothing and returns null
    */
   public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int mostBytes) {
     if (!hasRecords(part, fromOffset)) {
@@ -418,7 +433,7 @@ public final class Partition {
       }
       return slice.isEmpty() ? part : part.with(log.verified(slice));
     } catch (SliceGoneException | OttlaException e) {
-      // Truncated meanwhile: the leadership is over.
+      // The log was truncated concurrently, which means that the leadership has ended.
       return part.failed(ErrorCode.NOT_LEADER);
     } catch (LogFailedException e) {
       replica.failed(e);

@@ -11,16 +11,16 @@ import io.ottla.broker.replica.IsrProposal;
 import io.ottla.broker.replica.port.BrokerStates;
 
 /**
- * What every partition uses of its broker. None of it blocks, so that it may be called under a partition's lock.
+ * The broker services that all partitions share. None of them blocks, so they may be called under a partition's lock.
  *
- * @param forceBeforeAck whether acks wait until records are forced
- * @param forces where to ask for a force of a partition's log
- * @param isr takes ISR proposals to the controllers
- * @param logFailures told of logs that failed
- * @param fatal told of invariants that are broken, after which this process must end
- * @param duplicates counts repeated batches of idempotent producers, which were answered with the offsets of the
- *     originals
- * @param observer counts what happens
+ * @param forceBeforeAck whether acknowledgements wait until the records are flushed
+ * @param forces requests a flush of a replica's log
+ * @param isr sends an ISR proposal to the controller
+ * @param logFailures called when a log has failed
+ * @param fatal called when an invariant is violated; the process must then exit
+ * @param duplicates counts the duplicate batches of idempotent producers, which are acknowledged with the offsets of
+ *     the originals
+ * @param observer receives partition events for metrics
  */
 public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean forceBeforeAck,
     Purgatory purgatory, Consumer<LocalReplica> forces, BiConsumer<LocalReplica, IsrProposal> isr,

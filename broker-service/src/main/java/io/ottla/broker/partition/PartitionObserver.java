@@ -3,40 +3,41 @@ package io.ottla.broker.partition;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 
 /**
- * Receives what metrics count. Called on the threads that do the work, also under a partition's lock; must be quick and
- * must not throw.
+ * Receives partition events for metrics. The methods run on the threads that do the work, possibly under a partition's
+ * lock, so they must be fast and must not throw.
  */
 public interface PartitionObserver {
-  /** Counts nothing. */
+  /** An observer that ignores all events. */
   PartitionObserver NONE = new PartitionObserver() {};
 
-  /** Records were forced. */
+  /** Called after a flush, with its duration. */
   default void forced(String logDir, long nanos) {
   }
 
-  /** A client's records were appended here, by the leader. */
+  /** Called after the leader has appended a client's records. */
   default void appended(String topic, long records, int bytes) {
   }
 
   /**
-   * A client's batch took so long to get into the log here, and then to get its acks, or word that they do not come.
+   * Called when a client's batch completes, with the time taken by the local append and the time from then until the
+   * batch was acknowledged or failed.
    */
   default void acknowledged(long appendNanos, long acksNanos) {
   }
 
-  /** Records leave for a client from here, the leader, which took so long to read them. */
+  /** Called after the leader has read records for a client, with the duration of the read. */
   default void read(String topic, int bytes, long nanos) {
   }
 
-  /** A partition led here has another number of in-sync replicas. */
+  /** Called when the ISR size of a partition that this broker leads has changed. */
   default void isrChanged(int before, int after) {
   }
 
-  /** Something that must not happen. */
+  /** Called when a replica detects an anomaly that cannot occur in correct operation. */
   default void alarm(ReplicaAlarms.Kind kind) {
   }
 
-  /** A partition of the topic is here no longer. */
+  /** Called when a replica of the topic is closed on this broker. */
   default void closed(String topic) {
   }
 }

@@ -9,42 +9,46 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The partitions this broker leads, for callers that know the partition's id: the client gateway and calls forwarded by
- * other brokers. Any thread; nothing here blocks longer than a write into the page cache. Futures are completed, never
- * exceptionally, by the broker's own threads: dependents must be short, or run elsewhere.
+ * The operations on the partitions that a broker leads, addressed by partition id. They serve the client gateway and
+ * requests forwarded by other brokers.
+ *
+ * <p>Implementations are thread-safe. The asynchronous methods block no longer than a write to the page cache. Their
+ * futures never complete exceptionally. The broker's own threads complete them, so callbacks must be short or run on
+ * another executor.
  */
 public interface PartitionService {
-  /** How soon to look again where nothing tells of news. */
+  /** The polling interval for cases in which no notification of new records is available. */
   long LOOK_AGAIN_MS = 50;
 
   /**
-   * Appends one batch and waits for its acks.
+   * Appends one batch. The future completes once the batch is acknowledged or has failed.
    *
-   * @param batch one whole record batch as a producer makes it; handed over: offsets and leader epoch are stamped into
-   *     it
+   * @param batch one complete record batch as built by a producer; this method takes ownership and writes the offsets
+   *     and the leader epoch into the buffer
    * @param acks 0, 1 or -1 (all)
-   * @param timeoutMs how long the acks may take before the outcome is REQUEST_TIMED_OUT
+   * @param timeoutMs how long to wait for the acknowledgement before failing with REQUEST_TIMED_OUT
    */
   CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks, long timeoutMs);
 
   /**
    * Reads committed batches.
    *
-   * @param from where to begin
-   * @param maxBytes bound on the bytes of batches; one whole batch is returned even if it is larger
-   * @param minBytes answer as soon as this much is committed
-   * @param maxWaitMs how long to wait for it; 0 does not wait
-   * @param memory what the batches are taken from; with little room there are fewer, with none the outcome is BUSY
+   * @param from the position at which to start
+   * @param maxBytes the size limit for the batches; one whole batch is returned even if it is larger
+   * @param minBytes the read completes as soon as this many bytes are committed
+   * @param maxWaitMs how long to wait for {@code minBytes}, or 0 not to wait
+   * @param memory the reservation to which the batches are charged; low memory reduces the result, and no memory fails
+   *     it with BUSY
    */
   CompletableFuture<ReadOutcome> read(TopicIdPartition partition, OffsetSpec from, int maxBytes, int minBytes,
       long maxWaitMs, HeldMemory memory);
 
   /**
-   * Reads committed batches of several partitions of a topic, without waiting for any.
+   * Reads committed batches from several partitions of a topic, without waiting for new records.
    *
-   * @param positions in the order in which they are served
-   * @param maxBytes bound for all of them, shared equally; one whole batch is returned even if it is larger
-   * @return outcomes in the order of the positions; fewer when the last ones were not read for want of room
+   * @param positions the partitions and offsets, in the order in which they are read
+   * @param maxBytes the total size limit, shared equally; one whole batch is returned even if it is larger
+   * @return the results in the order of the positions; trailing positions are omitted once the size limit is reached
    */
   default CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
       HeldMemory memory) {
@@ -56,22 +60,22 @@ public interface PartitionService {
   }
 
   /**
-   * Deletes the records of a partition below an offset. Blocks until the leader has answered. Done twice it is done
-   * once.
+   * Deletes the records of a partition below an offset. Blocks until the leader has responded. The operation is
+   * idempotent.
    *
-   * @param offset the first offset to keep, or {@link
-   *     io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#LATEST} for the high watermark
-   * @return the first readable offset from now on
-   * @throws io.ottla.common.error.OttlaException OFFSET_OUT_OF_RANGE when the offset is beyond the high watermark;
-   *     NOT_LEADER, ...
+   * @param offset the first offset to keep, or
+   *     {@link io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest#LATEST} for the high watermark
+   * @return the new log start offset
+   * @throws io.ottla.common.error.OttlaException with OFFSET_OUT_OF_RANGE if the offset is beyond the high watermark,
+   *     or with another code such as NOT_LEADER
    */
   long deleteRecords(TopicIdPartition partition, long offset);
 
   /**
-   * Waits until {@link #readMany} from the same positions may find something: records, or another leader. The default
-   * looks again soon.
+   * Returns a future that completes when {@link #readMany} from the same positions may return new records or report a
+   * leader change. The default implementation completes after a short polling interval.
    *
-   * @param maxWaitMs completes at the latest then
+   * @param maxWaitMs the maximum time until the future completes
    */
   default CompletableFuture<Boolean> awaitNews(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
     return new CompletableFuture<Boolean>().completeOnTimeout(true, Math.min(maxWaitMs, LOOK_AGAIN_MS),

@@ -8,14 +8,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Deadlines and number of the requests that wait on any partition; their memory is counted where they came in. A
- * request is admitted before anything is appended for it, and released exactly once, when it is answered. Any thread.
+ * Limits the number of delayed operations across all partitions and expires them on a timer thread. Unlike in Kafka,
+ * each partition holds its own delayed operations. Their memory is accounted for where the request was received.
+ *
+ * <p>A request is admitted before any of its records are appended, and is released exactly once, when it completes.
+ * Thread-safe.
  */
 public class Purgatory implements AutoCloseable {
   private static final int MAX_WAITS = 50_000;
   /**
-   * The timer's thread wakes for every wait that is to end before all others; there is one so long that is never
-   * cancelled.
+   * The delay of a placeholder task that is never cancelled. The timer thread wakes whenever a new task becomes the
+   * earliest one, and the placeholder prevents that for longer timeouts.
    */
   private static final long QUIET_MS = 500;
 
@@ -24,14 +27,13 @@ public class Purgatory implements AutoCloseable {
   private final AtomicInteger reads = new AtomicInteger();
   private final AtomicBoolean isQuiet = new AtomicBoolean();
 
-  /** Has a timer thread of its own. */
   public Purgatory() {
     timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, "ottla-purgatory"));
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
   }
 
-  /** Takes room for one wait; false when there is none. */
+  /** Acquires a slot for one delayed operation. Returns false if the purgatory is full. */
   boolean admit() {
     boolean room = waits.incrementAndGet() <= MAX_WAITS;
     if (!room) {
@@ -40,18 +42,18 @@ public class Purgatory implements AutoCloseable {
     return room;
   }
 
-  /** Gives the room back. */
+  /** Releases a slot acquired with {@link #admit}. */
   void release() {
     waits.decrementAndGet();
   }
 
-  /** Counts a wait among the reads until its answer. */
+  /** Counts a delayed operation as a waiting read until its future completes. */
   void countRead(CompletableFuture<?> answer) {
     reads.incrementAndGet();
     answer.whenComplete((_, _) -> reads.decrementAndGet());
   }
 
-  /** Runs something short once the time is up, unless it is cancelled before. */
+  /** Schedules a short task to run after the delay. The returned future can cancel it. */
   public Future<?> after(long delayMs, Runnable expire) {
     if (delayMs > QUIET_MS && !isQuiet.getAndSet(true)) {
       timer.schedule(() -> isQuiet.set(false), QUIET_MS, TimeUnit.MILLISECONDS);

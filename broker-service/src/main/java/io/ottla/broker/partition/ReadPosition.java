@@ -1,4 +1,4 @@
 package io.ottla.broker.partition;
 
-/** Where to read in one partition of a topic. */
+/** A partition number and the position at which to start reading that partition. */
 public record ReadPosition(int partition, OffsetSpec from) {}

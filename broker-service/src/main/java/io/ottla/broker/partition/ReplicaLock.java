@@ -67,7 +67,7 @@ public final class ReplicaLock {
     }, () -> false);
   }
 
-  /** Like {@link #tryRun}, but after a stall the action runs later on a thread of its own. */
+  /** Like {@link #tryRun}, but if the log directory is stalled, the action runs later on a separate thread. */
   public void runOrDefer(Runnable action) {
     if (!tryRun(action)) {
       NodeThreads.startVirtual("ottla-stalled", () -> run(action));

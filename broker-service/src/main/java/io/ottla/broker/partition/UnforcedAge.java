@@ -3,8 +3,9 @@ package io.ottla.broker.partition;
 import io.ottla.broker.log.PartitionLog;
 
 /**
- * How long appends of a log have waited for a force that no ack waits for ({@code flush.ms}): at least as long as they
- * really have, by no more than the time between two looks. One thread.
+ * Tracks the age of a log's oldest unflushed append, to enforce {@code flush.ms} when acknowledgements do not wait for
+ * flushes. The age is never underestimated, and is overestimated by at most the time between two checks. Not
+ * thread-safe.
  */
 final class UnforcedAge {
   private final PartitionLog log;
@@ -16,10 +17,10 @@ final class UnforcedAge {
     this.log = log;
   }
 
-  /** Whether something has waited for as long as the topic allows. */
+  /** Returns whether an append has remained unflushed for at least the topic's {@code flush.ms}. */
   boolean isOver(long nowMs) {
     if (log.durableOffset() >= seenEndOffset) {
-      // All that was there at the last look is forced, so what is not came after it.
+      // All records seen so far are flushed, so any unflushed record was appended after the previous check.
       seenEndOffset = log.logEndOffset();
       sinceMs = lastLookMs;
     }

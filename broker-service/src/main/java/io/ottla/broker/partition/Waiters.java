@@ -12,13 +12,16 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * The requests that wait on one partition: produces for their acks, followers and consumers for news. Used under the
- * partition's lock; answers are collected here and given once the lock is released.
+ * The delayed operations of one partition: appends that wait for acknowledgement, and follower fetches and consumer
+ * reads that wait for new records. Guarded by the partition's lock. Completions are collected here and run after the
+ * lock is released.
  */
 final class Waiters {
   private final PartitionReplica replica;
   private final Queue<DelayedProduce> leaderAcks = new ArrayDeque<>();
-  /** By the offset they wait for: a repeated batch lies before those that came after the original. */
+  /**
+   * Ordered by end offset and not by arrival, because a duplicate batch waits for the earlier offset of its original.
+   */
   private final Queue<DelayedProduce> allAcks = new PriorityQueue<>(
       Comparator.comparingLong(DelayedProduce::endOffset));
   private final List<DelayedFetch> fetches = new ArrayList<>();
@@ -54,7 +57,9 @@ final class Waiters {
     fetches.remove(fetch);
   }
 
-  /** The log is about to grow: the lag of followers that wait here counts from when they last asked. */
+  /**
+   * Records that the waiting followers were caught up as of their last request. Must be called before the log grows.
+   */
   void beforeAppend() {
     for (DelayedFetch fetch : fetches) {
       fetch.noteWait(replica.leader());
@@ -77,7 +82,7 @@ final class Waiters {
     news.remove(waiting);
   }
 
-  /** Ends every wait that is over after a change of the log, the high watermark or the role. */
+  /** Completes the operations that are satisfied after a change to the log, the high watermark or the role. */
   void settle(long newLogStartOffset, long newLogEndOffset) {
     settle(leaderAcks);
     settle(allAcks);
@@ -117,12 +122,15 @@ final class Waiters {
       case BELOW_MIN_ISR -> new AppendOutcome.Failed(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           "in-sync replicas fell below min.insync.replicas after the append; the records may commit later");
       case LEADERSHIP_LOST ->
-          new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the acks");
+          new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the records were acknowledged");
       case WAITING -> throw new IllegalStateException("still waiting");
     };
   }
 
-  /** Ends all waits: what was appended has an unknown fate, readers and followers look elsewhere. */
+  /**
+   * Completes all delayed operations. Appends fail with an unknown outcome, and consumers and followers must find the
+   * new leader.
+   */
   void abandon(String message) {
     AppendOutcome.Failed unknown = new AppendOutcome.Failed(ErrorCode.INDETERMINATE, message);
     leaderAcks.forEach(produce -> answer(produce, unknown));
@@ -131,7 +139,7 @@ final class Waiters {
     allAcks.clear();
     fetches.forEach(DelayedFetch::wake);
     ReadOutcome.Failed moved = new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leadership ended");
-    reads.forEach(read -> answer(() -> read.answer(moved)));
+    reads.forEach(read -> answer(() -> read.complete(moved)));
     reads.clear();
     tellNews();
   }
@@ -145,7 +153,7 @@ final class Waiters {
   }
 
   private void answer(DelayedProduce produce, AppendOutcome outcome) {
-    answer(() -> produce.answer(outcome));
+    answer(() -> produce.complete(outcome));
   }
 
   private void answer(Runnable action) {
@@ -155,7 +163,7 @@ final class Waiters {
     answers.add(action);
   }
 
-  /** The answers collected since the last call, to be given without the lock. */
+  /** Removes and returns the collected completions. The caller must run them without holding the lock. */
   List<Runnable> takeAnswers() {
     List<Runnable> taken = answers;
     answers = List.of();

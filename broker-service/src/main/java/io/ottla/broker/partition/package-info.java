@@ -1,5 +1,6 @@
 /**
- * One replica of a partition: its log, its role, what is appended, read and fetched, and the requests that wait on it.
+ * The local replica of a partition: its log and role, the handling of appends, reads and fetches, and its delayed
+ * operations.
  */
 @NullMarked
 package io.ottla.broker.partition;

@@ -1,13 +1,13 @@
 package io.ottla.broker.replica;
 
-/** Where an append stands on its way to its acknowledgement. */
+/** The acknowledgement state of an appended batch. */
 public enum AckState {
-  /** Not yet, and nothing speaks against it. */
+  /** The batch is not acknowledged yet, but still can be. */
   WAITING,
-  /** Acknowledged as asked. */
+  /** The batch is acknowledged at the requested acks level. */
   DONE,
-  /** The committed ISR fell below the minimum after the append: outcome unknown. */
+  /** The committed ISR fell below the minimum size after the append. The outcome is unknown. */
   BELOW_MIN_ISR,
-  /** The leadership it was appended in is over: outcome unknown. */
+  /** The leader epoch in which the batch was appended has ended. The outcome is unknown. */
   LEADERSHIP_LOST
 }

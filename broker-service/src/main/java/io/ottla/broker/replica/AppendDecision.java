@@ -2,23 +2,23 @@ package io.ottla.broker.replica;
 
 import io.ottla.common.error.ErrorCode;
 
-/** What a leader did with a producer's batch. */
+/** The result of a leader's attempt to append a producer's batch. */
 public sealed interface AppendDecision {
   /**
-   * In the log, not necessarily acknowledged.
+   * The batch was appended to the log, but may not be acknowledged yet.
    *
-   * @param endOffset offset after its last record
+   * @param endOffset the offset after the batch's last record
    */
   record Appended(long baseOffset, long endOffset, int leaderEpoch) implements AppendDecision {}
 
   /**
-   * Nothing was appended, because the log has this batch of an idempotent producer already. It is acknowledged under
-   * the same condition as the original: once it is committed.
+   * Nothing was appended, because the log already contains this batch from an idempotent producer. Like the original,
+   * the duplicate is acknowledged once the original is committed.
    *
-   * @param leaderEpoch the present leadership, in which the acknowledgement is waited for
+   * @param leaderEpoch the current leader epoch, in which the request waits for the acknowledgement
    */
   record Duplicate(long baseOffset, long endOffset, int leaderEpoch) implements AppendDecision {}
 
-  /** Nothing was appended. */
+  /** The batch was rejected, and nothing was appended. */
   record Refused(ErrorCode code, String message) implements AppendDecision {}
 }

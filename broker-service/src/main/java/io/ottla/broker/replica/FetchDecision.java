@@ -3,14 +3,14 @@ package io.ottla.broker.replica;
 import io.ottla.broker.log.EpochEnd;
 import io.ottla.common.error.ErrorCode;
 
-/** A leader's answer to a follower's fetch. */
+/** A leader's decision on how to respond to a follower's fetch. */
 public sealed interface FetchDecision {
-  /** Send what is there from this offset on, possibly nothing. */
+  /** The leader sends the available records, if any, starting at this offset. */
   record Serve(long fromOffset) implements FetchDecision {}
 
-  /** The follower's log departs from this one: it must truncate. */
+  /** The follower's log diverges from the leader's, so the follower must truncate. */
   record Diverged(EpochEnd end) implements FetchDecision {}
 
-  /** Nothing for this follower now. */
+  /** The leader rejects the fetch with an error. */
   record Refused(ErrorCode code, String message) implements FetchDecision {}
 }

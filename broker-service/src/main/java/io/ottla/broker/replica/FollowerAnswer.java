@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 import io.ottla.broker.log.EpochEnd;
 
 /**
- * A leader's answer as the follower got it.
+ * The leader's fetch response for one partition, together with the position that the follower had requested.
  *
- * @param leaderEpoch the epoch the fetch was sent in
- * @param fetchOffset the offset asked for
- * @param lastFetchedEpoch the epoch of the last record when it was asked for; with the offset it names one state of the
- *     log
- * @param highWatermark the leader's
- * @param logStartOffset the leader's
- * @param diverged set when the follower must truncate; then there are no records
- * @param trimmed whether the leader no longer has the offset asked for
- * @param batches record batches, possibly none
+ * @param leaderEpoch the leader epoch in which the fetch was sent
+ * @param fetchOffset the requested offset
+ * @param lastFetchedEpoch the epoch of the follower's last record when the fetch was sent; together with the offset, it
+ *     identifies the state of the follower's log
+ * @param highWatermark the leader's high watermark
+ * @param logStartOffset the leader's log start offset
+ * @param diverged non-null if the follower must truncate, in which case there are no records
+ * @param trimmed whether the requested offset is below the leader's log start offset
+ * @param batches the record batches; may be empty
  */
 public record FollowerAnswer(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
     long logStartOffset,

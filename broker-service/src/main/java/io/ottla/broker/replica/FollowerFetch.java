@@ -3,14 +3,15 @@ package io.ottla.broker.replica;
 import java.util.UUID;
 
 /**
- * What a follower says about itself when it asks for records.
+ * The state that a follower reports for one partition in a fetch request.
  *
- * @param requestSeq grows with each request of that broker process; older ones change nothing
- * @param incarnation id of the log the offsets speak of
- * @param leaderEpoch the leadership it follows
- * @param fetchOffset its log end offset
- * @param lastFetchedEpoch epoch of its last record, -1 for a fresh log
- * @param durableOffset end of what it has forced
+ * @param requestSeq increases with each request from the follower's process; the leader ignores the progress in older
+ *     requests
+ * @param incarnation the id of the log incarnation to which the offsets refer
+ * @param leaderEpoch the leader epoch that the follower knows
+ * @param fetchOffset the follower's log end offset
+ * @param lastFetchedEpoch the epoch of the follower's last record, or -1 for a new log
+ * @param durableOffset the end offset of the records that the follower has flushed
  */
 public record FollowerFetch(int brokerId, long brokerEpoch, long requestSeq, UUID incarnation, int leaderEpoch,
     long fetchOffset, int lastFetchedEpoch, long durableOffset) {}

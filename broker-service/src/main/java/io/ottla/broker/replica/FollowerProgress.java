@@ -3,8 +3,9 @@ package io.ottla.broker.replica;
 import java.util.UUID;
 
 /**
- * How far one follower got, as its fetches in one leader epoch say. Belongs to one (broker epoch, log incarnation): a
- * log rebuilt by the same process must not inherit what the old one had.
+ * The leader's record of one follower's replication progress in one leader epoch. An instance is tied to one broker
+ * epoch and one log incarnation, so that a log re-created by the same process does not inherit the progress of the old
+ * log.
  */
 final class FollowerProgress {
   private final long brokerEpoch;
@@ -31,7 +32,10 @@ final class FollowerProgress {
         || (brokerEpoch == fetch.brokerEpoch() && fetch.requestSeq() <= requestSeq);
   }
 
-  /** Takes over newer values. Returns false when an offset went back, which a log does not do. */
+  /**
+   * Updates the progress from a newer fetch. Returns false if an offset has decreased, which is impossible for an
+   * intact log.
+   */
   boolean update(FollowerFetch fetch, long leaderEndOffset, long nowMs) {
     boolean wentBack = fetch.fetchOffset() < fetchOffset || fetch.durableOffset() < durableOffset;
     requestSeq = fetch.requestSeq();
@@ -47,7 +51,7 @@ final class FollowerProgress {
     return !wentBack;
   }
 
-  /** The time until then does not count as lag. */
+  /** Treats the follower as caught up until {@code nowMs}, so that earlier time does not count as lag. */
   void forgiveUntil(long nowMs) {
     caughtUpAtMs = Math.max(caughtUpAtMs, nowMs);
   }

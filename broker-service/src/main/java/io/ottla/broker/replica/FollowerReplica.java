@@ -10,8 +10,9 @@ import io.ottla.common.error.OttlaException;
 import java.util.UUID;
 
 /**
- * A replica that copies its leader's log in one leader epoch. It truncates by epoch only, never to its high watermark,
- * and before it believes anything else an answer says.
+ * The follower role, which replicates the leader's log in one leader epoch. As in KIP-101, the follower truncates by
+ * leader epoch and never to its high watermark. If a response reports a divergence, the follower truncates and ignores
+ * the response's high watermark.
  */
 public non-sealed class FollowerReplica implements ReplicaRole {
   private final ReplicaLog log;
@@ -29,9 +30,9 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   }
 
   /**
-   * Where this follower stands, to be sent with its next fetch.
+   * The follower's position, which it sends in its next fetch request.
    *
-   * @param lastFetchedEpoch epoch of its last record
+   * @param lastFetchedEpoch the epoch of the follower's last record
    */
   public record Position(UUID incarnation, int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long durableOffset,
       long highWatermark, long logStartOffset) {}
@@ -46,7 +47,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return view;
   }
 
-  /** The broker to fetch from. */
+  /** Returns the id of the broker to fetch from. */
   public int leader() {
     return view.leader();
   }
@@ -55,7 +56,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     view = newer;
   }
 
-  /** Where to fetch next. */
+  /** Returns the position for the next fetch. */
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
@@ -63,10 +64,11 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   }
 
   /**
-   * Takes over what the leader sent, and where its log starts.
+   * Applies a fetch response: appends the records or truncates the log, and follows the leader's high watermark and log
+   * start offset.
    *
-   * @throws OttlaException CORRUPT_BATCH when the records are not what a leader may send; STORAGE_FULL when the disk is
-   *     full, in which case the caller fetches again later
+   * @throws OttlaException with CORRUPT_BATCH if the records are invalid, or with STORAGE_FULL if the disk is full, in
+   *     which case the caller fetches again later
    */
   public FollowerStep onAnswer(FollowerAnswer answer) {
     if (!isForThisState(answer)) {
@@ -103,12 +105,15 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   private void followOffsets(FollowerAnswer answer) {
     highWatermark.advanceTo(Math.min(answer.highWatermark(), log.logEndOffset()));
-    // The leader's start may be ahead of what this replica knows to be committed; it gets there with the next answers.
+    // The leader's log start offset may exceed this replica's high watermark. Later responses then raise the log start
+    // further.
     log.raiseLogStart(Math.min(answer.logStartOffset(), highWatermark.value()), highWatermark.value());
   }
 
   /**
-   * A late or repeated answer speaks of another log: truncating by it could remove what the leader already counts on.
+   * Returns whether the response matches the current leader epoch and log end. A late or duplicate response refers to
+   * an earlier state of the log, and truncating by it could remove records that the leader already counts as
+   * replicated.
    */
   boolean isForThisState(FollowerAnswer answer) {
     return answer.leaderEpoch() == leaderEpoch() && answer.fetchOffset() == log.logEndOffset()
@@ -116,9 +121,9 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   }
 
   /**
-   * Whether the two logs part before the leader's begins, for all it knows: it has no epochs from there any more and
-   * names its start instead. What lies below it here may be what the leader's log had there or not. No client reads it,
-   * but producers would be answered by it.
+   * Returns whether the logs may diverge before the leader's log start offset. The leader no longer has epoch
+   * information for that range and reports its log start offset instead, so this follower's earlier records cannot be
+   * verified. Consumers never read those records, but duplicate detection for producers would use them.
    */
   private boolean endsBefore(long leaderLogStart, EpochEnd leaderEnd) {
     return leaderLogStart > 0 && leaderEnd.endOffset() <= leaderLogStart && log.logStartOffset() <= leaderLogStart;
@@ -126,7 +131,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
 
   private FollowerStep beginAnewAt(long leaderLogStart) {
     if (leaderLogStart < highWatermark.value()) {
-      alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "beginning anew at " + leaderLogStart
+      alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "resetting the log to " + leaderLogStart
           + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
     }
     log.resetTo(leaderLogStart);
@@ -147,23 +152,23 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     highWatermark.limitTo(log.logEndOffset());
     if (log.logEndOffset() == before && log.lastEpoch() == epochBefore) {
       alarms.raise(Kind.DIVERGENCE_WITHOUT_PROGRESS,
-          "leader's " + leaderEnd + " left log end " + before + " and epoch " + epochBefore + " as they were");
+          "truncating to the leader's " + leaderEnd + " left log end " + before + " and epoch " + epochBefore + " unchanged");
       return FollowerStep.BACK_OFF;
     }
     return FollowerStep.TRUNCATED;
   }
 
-  /** The last offset both logs can agree on, as far as this answer tells. */
+  /** Returns the offset up to which both logs can match, according to the leader's diverging epoch. */
   long truncationPoint(EpochEnd leaderEnd) {
     return Math.min(leaderEnd.endOffset(), log.endOffsetForEpoch(leaderEnd.epoch()).endOffset());
   }
 
-  /** For planted bugs in tests: what truncating to the high watermark would need to know. */
+  /** Exposes the high watermark to mutation tests, which inject the bug of truncating to it. */
   final long highWatermarkValue() {
     return highWatermark.value();
   }
 
-  /** For planted bugs in tests: a leader's word is taken for more than it is. */
+  /** Lets mutation tests inject the bug of adopting the leader's high watermark without validation. */
   final void believe(long leaderHighWatermark) {
     highWatermark.advanceTo(Math.min(leaderHighWatermark, log.logEndOffset()));
   }

@@ -1,15 +1,15 @@
 package io.ottla.broker.replica;
 
-/** What an answer did to a follower. */
+/** The effect of a fetch response on a follower. */
 public enum FollowerStep {
-  /** It belongs to a leadership or a position that is over; nothing changed. */
+  /** The response refers to an earlier leader epoch or log position and was ignored. */
   STALE,
-  /** Records were appended; they count for the leader once forced. */
+  /** Records were appended. The leader counts them as replicated once they are flushed. */
   APPENDED,
-  /** Records were removed, or there was nothing to remove; ask again at once. */
+  /** The log was truncated or reset, possibly without removing records. The follower fetches again immediately. */
   TRUNCATED,
-  /** Nothing new but, perhaps, the high watermark. */
+  /** The response had no records, but the high watermark may have advanced. */
   UNCHANGED,
-  /** Something is wrong on the other side; ask again later. */
+  /** The response reported an error or could not be applied. The follower retries after a back-off. */
   BACK_OFF
 }

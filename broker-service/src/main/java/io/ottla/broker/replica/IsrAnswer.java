@@ -2,18 +2,18 @@ package io.ottla.broker.replica;
 
 import io.ottla.common.error.ErrorCode;
 
-/** What became of a proposal, as far as the leader heard. */
+/** The result of an ISR proposal, as far as the leader knows. */
 public sealed interface IsrAnswer {
   /**
-   * Taken; it comes into force with the metadata.
+   * The controller accepted the proposal. It takes effect on the leader when the metadata change arrives.
    *
-   * @param partitionEpoch resulting epoch
+   * @param partitionEpoch the resulting partition epoch
    */
   record Accepted(int partitionEpoch) implements IsrAnswer {}
 
-  /** Refused by the controller, or never handed to an active controller. */
+  /** The controller rejected the proposal, or the proposal never reached an active controller. */
   record Refused(ErrorCode code) implements IsrAnswer {}
 
-  /** No answer: it may or may not be in force. */
+  /** No response arrived, so the proposal may or may not have been applied. */
   record Unknown() implements IsrAnswer {}
 }

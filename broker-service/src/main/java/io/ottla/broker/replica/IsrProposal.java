@@ -3,14 +3,14 @@ package io.ottla.broker.replica;
 import java.util.List;
 
 /**
- * What a leader asks the controllers to make of an ISR.
+ * An ISR change that a leader proposes to the controller, as in Kafka's AlterPartition request.
  *
- * @param partitionEpoch the state it is based on
- * @param newIsr proposed members, the leader first
- * @param recovered false while the leader still recovers from an unclean election
+ * @param partitionEpoch the partition epoch on which the proposal is based
+ * @param newIsr the proposed members, with the leader first
+ * @param recovered false while the leader is still recovering from an unclean election
  */
 public record IsrProposal(int leaderEpoch, int partitionEpoch, List<Member> newIsr, boolean recovered) {
-  /** A member with the broker epoch its fetches carried. */
+  /** A proposed ISR member, with the broker epoch from its fetch requests. */
   public record Member(int brokerId, long brokerEpoch) {}
 
   List<Integer> memberIds() {

@@ -6,17 +6,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * The ISR as its leader must see it. Committed members come from the metadata alone; while a proposal is out, the
- * controllers may already have accepted it, so the leader reckons with the largest set that could be in force.
+ * The leader's view of the ISR. The committed ISR comes only from the metadata. While a proposal is pending, the
+ * controller may already have accepted it, so the leader uses the maximal ISR: the largest set that could be in effect.
  */
 sealed interface IsrState {
-  /** ISR of the newest applied metadata. */
+  /** Returns the ISR from the latest applied metadata. */
   List<Integer> committed();
 
-  /** The largest set that may be in force: what the high watermark waits for. */
+  /** Returns the maximal ISR, whose members must all have a record before the high watermark passes it. */
   SortedSet<Integer> maximal();
 
-  /** Nothing is proposed. */
+  /** The state in which no proposal is pending. */
   record Committed(List<Integer> committed, SortedSet<Integer> maximal) implements IsrState {
     Committed(List<Integer> committed) {
       this(committed, Collections.unmodifiableSortedSet(new TreeSet<>(committed)));
@@ -24,14 +24,14 @@ sealed interface IsrState {
   }
 
   /**
-   * A proposal that metadata has not yet confirmed or overtaken.
+   * The state in which a proposal has not yet been confirmed or superseded by the metadata.
    *
-   * @param committed ISR of the newest applied metadata
-   * @param counted all replicas that any attempt of this proposal may have put into the ISR
-   * @param proposal what was sent last
-   * @param sending whether its answer is still awaited
-   * @param accepted whether the controllers took it, so that only the metadata is missing
-   * @param uncertain whether some attempt's outcome is unknown
+   * @param committed the ISR from the latest applied metadata
+   * @param counted all replicas that any attempt of this proposal may have added to the ISR
+   * @param proposal the proposal that was sent last
+   * @param sending whether the leader is still waiting for the response
+   * @param accepted whether the controller has accepted the proposal, so that only the metadata change is outstanding
+   * @param uncertain whether the outcome of any attempt is unknown
    */
   record Pending(List<Integer> committed, List<Integer> counted, IsrProposal proposal, boolean sending,
       boolean accepted, boolean uncertain) implements IsrState {

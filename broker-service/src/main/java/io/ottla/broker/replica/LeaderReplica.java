@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one replica that takes writes in a leader epoch. Decides what followers get, how far the high watermark goes, and
- * which ISR to propose; the ISR in force comes from the metadata alone.
+ * The leader role, which accepts the partition's writes in one leader epoch. It validates follower fetches, advances
+ * the high watermark and proposes ISR changes. The committed ISR comes only from the metadata.
  */
 public non-sealed class LeaderReplica implements ReplicaRole {
   private final ReplicaContext context;
@@ -54,23 +54,29 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return view;
   }
 
-  /** Log end offset when this leadership began. */
+  /** Returns the log end offset at the start of this leader epoch. */
   public long leaderEpochStart() {
     return leaderEpochStart;
   }
 
-  /** The high watermark, once it is proven in this epoch; before, the true one may be higher. */
+  /**
+   * Returns the high watermark, or empty until it has reached the start of this leader epoch. Before that, the previous
+   * leader may have exposed a higher value.
+   */
   public OptionalLong latestOffset() {
     long value = context.highWatermark().value();
     return value >= leaderEpochStart ? OptionalLong.of(value) : OptionalLong.empty();
   }
 
-  /** Members of the ISR that any outstanding proposal may have made. */
+  /** Returns the committed ISR plus any replicas that a pending proposal may have added. */
   public SortedSet<Integer> maximalIsr() {
     return isr.maximal();
   }
 
-  /** Newer metadata of the same leadership: it alone changes the committed ISR, and it settles any proposal. */
+  /**
+   * Applies newer metadata of the same leader epoch. A higher partition epoch replaces the committed ISR and ends any
+   * pending proposal; nothing else changes the committed ISR.
+   */
   void update(PartitionView newer) {
     boolean moved = newer.partitionEpoch() > view.partitionEpoch();
     view = newer;
@@ -81,11 +87,11 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Appends a producer's batch, unless it repeats one that is there.
+   * Appends a producer's batch, unless it is a duplicate of a batch in the log.
    *
    * @param acks 0, 1 or -1 (all)
-   * @param nowMs the time for records
-   * @throws io.ottla.common.error.OttlaException when the batch itself is refused
+   * @param nowMs the current time for record timestamps
+   * @throws io.ottla.common.error.OttlaException if the batch is invalid
    */
   public AppendDecision append(ByteBuffer batch, int acks, long nowMs) {
     ProducerBatch known = duplicateOf(batch);
@@ -101,13 +107,16 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return new AppendDecision.Appended(appended.baseOffset(), appended.nextOffset(), leaderEpoch());
   }
 
-  /** Where the log has a batch already; a seam for a planted bug. */
+  /** Returns the original of a duplicate batch, or null. Mutation tests override this method. */
   @Nullable
   ProducerBatch duplicateOf(ByteBuffer batch) {
     return context.log().duplicateOf(batch);
   }
 
-  /** Where an append of this epoch stands. The caller has checked that the epoch is still this one. */
+  /**
+   * Returns the acknowledgement state of an append. The caller must have checked that the append belongs to this leader
+   * epoch.
+   */
   AckState ackState(long endOffset, int acks) {
     if (acks == 0 || (acks == 1 ? ownOffset() : context.highWatermark().value()) >= endOffset) {
       return AckState.DONE;
@@ -115,12 +124,12 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return acks == -1 && belowMinIsr() ? AckState.BELOW_MIN_ISR : AckState.WAITING;
   }
 
-  /** To be called when a force has moved the durable offset. */
+  /** Advances the high watermark after a flush has moved the durable offset. */
   public void onForced() {
     advanceHighWatermark();
   }
 
-  /** A follower asks for records; what it says about itself may move the high watermark. */
+  /** Validates a follower's fetch and records the follower's progress, which may advance the high watermark. */
   public FetchDecision onFetch(FollowerFetch fetch, BrokerStates brokers, long nowMs) {
     Refused refusal = refusal(fetch, brokers);
     if (refusal != null) {
@@ -139,9 +148,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether the follower has something that this log has not. A follower without any epoch has no record, so it has
-   * nothing: retention may have emptied its log further on than this one begins, and going back there would bring
-   * removed records back.
+   * Returns whether the follower's log diverges from the leader's. A follower without an epoch has no records, so it
+   * does not diverge unless its offset is beyond the leader's log end. Retention may have emptied its log at an offset
+   * above the leader's log start, and moving it back would restore deleted records.
    */
   boolean diverges(FollowerFetch fetch, EpochEnd end) {
     boolean hasNothing = fetch.lastFetchedEpoch() < 0 && fetch.fetchOffset() <= context.log().logEndOffset();
@@ -150,8 +159,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether retention has removed all that this log knew of an epoch: then a log that ends in it cannot be compared
-   * with this one.
+   * Returns whether retention has deleted all of the leader's information about an epoch. A follower's log that ends in
+   * such an epoch cannot be compared with the leader's.
    */
   private boolean isForgotten(int epoch, EpochEnd end) {
     ReplicaLog log = context.log();
@@ -166,16 +175,16 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     }
     if (fetch.leaderEpoch() < leaderEpoch()) {
       return new Refused(ErrorCode.FENCED_LEADER_EPOCH,
-          "epoch " + fetch.leaderEpoch() + " is over, " + leaderEpoch() + " is on");
+          "leader epoch " + fetch.leaderEpoch() + " is older than the current epoch " + leaderEpoch());
     }
     if (fetch.leaderEpoch() > leaderEpoch()) {
       return new Refused(ErrorCode.UNKNOWN_LEADER_EPOCH,
-          "epoch " + fetch.leaderEpoch() + " is not known here, " + leaderEpoch() + " is");
+          "leader epoch " + fetch.leaderEpoch() + " is newer than this broker's epoch " + leaderEpoch());
     }
     if (fetch.brokerEpoch() < brokers.brokerEpoch(fetch.brokerId())) {
       return new Refused(ErrorCode.STALE_BROKER_EPOCH,
           "broker " + fetch.brokerId() + " has registered again with epoch "
-              + brokers.brokerEpoch(fetch.brokerId()) + " since " + fetch.brokerEpoch());
+              + brokers.brokerEpoch(fetch.brokerId()) + ", but the fetch has epoch " + fetch.brokerEpoch());
     }
     return null;
   }
@@ -186,8 +195,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return;
     }
     if (progress == null || !progress.isOf(fetch)) {
-      // A rebuilt log is behind from its first fetch on; a first fetch in this epoch has the lag time from the
-      // election.
+      // A re-created log counts as lagging from its first fetch. For a follower's first fetch in this epoch, the lag
+      // time is measured from the election.
       progress = new FollowerProgress(fetch,
           progress == null ? electedAtMs : nowMs - context.settings().lagMaxMs() - 1);
       progress.forgiveUntil(forgivenUntilMs);
@@ -200,8 +209,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * A follower's fetch was still waiting here at that time. If it has the whole log it was caught up then, however long
-   * ago it said so.
+   * Records that a follower's fetch was still waiting at {@code atMs}. If the follower has the whole log, it counts as
+   * caught up at that time, regardless of when it last reported its offset.
    */
   public void onFetchWaited(int follower, long atMs) {
     FollowerProgress progress = followers.get(follower);
@@ -210,7 +219,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     }
   }
 
-  /** Whether all replicas are in sync and have the whole log: time alone brings no ISR change then. */
+  /**
+   * Returns whether all replicas are in the ISR and have the whole log. In that state, the passage of time alone cannot
+   * change the ISR.
+   */
   public boolean isAtRest() {
     List<Integer> replicas = view.state().replicas();
     return isr instanceof IsrState.Committed && !view.recovering() && isr.committed().size() == replicas.size()
@@ -218,13 +230,19 @@ public non-sealed class LeaderReplica implements ReplicaRole {
         && followerLag() == 0;
   }
 
-  /** This broker itself stood still: what followers could not say meanwhile must not count against them. */
+  /**
+   * Restarts the followers' lag time after this broker was paused, because the followers could not fetch during the
+   * pause.
+   */
   public void onOwnStall(long nowMs) {
     forgivenUntilMs = nowMs;
     followers.values().forEach(progress -> progress.forgiveUntil(nowMs));
   }
 
-  /** The ISR change to propose now, if any; the caller sends it and reports the answer. */
+  /**
+   * Returns the ISR change to propose now, if any. The caller must send it and pass the result to
+   * {@link #onProposalAnswer}.
+   */
   public Optional<IsrProposal> propose(BrokerStates brokers, long nowMs) {
     return switch (isr) {
       case IsrState.Committed committed -> proposeNew(committed, brokers, nowMs);
@@ -266,7 +284,10 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return new IsrProposal(leaderEpoch(), view.partitionEpoch(), List.copyOf(newIsr), true);
   }
 
-  /** The registration under which a member was seen here: a later one has to prove itself first. */
+  /**
+   * Returns the broker epoch to propose for a member: the epoch of its fetches, if it has fetched. A broker that has
+   * registered again since must first catch up under its new epoch.
+   */
   long memberEpoch(int member, @Nullable FollowerProgress progress, BrokerStates brokers) {
     return progress == null ? brokers.brokerEpoch(member) : progress.brokerEpoch();
   }
@@ -280,8 +301,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether a follower has caught up enough to join the ISR. The wait for a proven high watermark is the second
-   * comparison: below min ISR it could otherwise never end.
+   * Returns whether a follower may join the ISR. It must have reached both the high watermark and the start of this
+   * leader epoch. The second condition replaces waiting for the high watermark to reach the epoch's start, which would
+   * never happen while the ISR is below its minimum size.
    */
   boolean mayJoin(int replica, BrokerStates brokers) {
     FollowerProgress progress = followers.get(replica);
@@ -291,8 +313,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * By how many records the last of the followers is behind. One that has not been heard of yet has no record of this
-   * leadership.
+   * Returns the lag of the slowest follower in records. A follower that has not fetched yet is assumed to be at the
+   * start of this leader epoch.
    */
   public long followerLag() {
     long end = context.log().logEndOffset();
@@ -306,7 +328,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return end - slowest;
   }
 
-  /** What the controllers said to a proposal; an answer to any but the outstanding one changes nothing. */
+  /** Applies the result of a proposal. Ignores the result unless it belongs to the in-flight proposal. */
   public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
     if (!(isr instanceof IsrState.Pending pending) || !isAwaited(pending, proposal)) {
       return;
@@ -322,22 +344,25 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether an answer to this proposal is the one that is waited for: a late one speaks of another state of the
-   * partition.
+   * Returns whether the given proposal is the one in flight. A late response to another proposal refers to a different
+   * state of the partition.
    */
   boolean isAwaited(IsrState.Pending pending, IsrProposal answered) {
     return pending.sending() && pending.proposal().equals(answered);
   }
 
   /**
-   * The controllers have made it the ISR; this leader makes it its own when the metadata says so, with everything else
-   * it says.
+   * Returns the state after the controller has accepted the proposal. The proposal stays pending: the leader adopts the
+   * new ISR only from the metadata, together with the rest of the partition's state.
    */
   IsrState afterAcceptance(IsrState.Pending pending) {
     return pending.wasAccepted();
   }
 
-  /** The proposal was what is in force already, and no metadata will follow. */
+  /**
+   * Returns the state after the controller has found the proposal equal to the current ISR, so that no metadata change
+   * will follow.
+   */
   private static IsrState afterNoChange(IsrState.Pending pending) {
     return pending.uncertain() ? pending.wentUnknown() : new IsrState.Committed(pending.committed());
   }
@@ -352,8 +377,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Another attempt, or a copy of this one, may still be under way, and its member be eligible when it arrives.
-   * Confirming the committed ISR raises the partition epoch, which voids it.
+   * Replaces a rejected proposal with one that contains only committed ISR members. Another attempt or a duplicate of
+   * the rejected request may still be in flight, and its new member may be eligible when it arrives. Confirming the
+   * committed ISR increments the partition epoch, which invalidates any such request.
    */
   private static IsrState confirming(IsrState.Pending pending) {
     IsrProposal asked = pending.proposal();
@@ -364,9 +390,9 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /**
-   * Whether no controller has applied what was refused so, nor ever will. One that is not active, is busy, or finds
-   * fault with the request has only not done it now: should the network have carried the proposal twice, the other copy
-   * may have been taken, or may still be.
+   * Returns whether the error proves that no controller has applied the proposal or ever will. A controller that is
+   * inactive, is busy or rejects the request proves this only for the copy that it received. If the network duplicated
+   * the request, the other copy may have been accepted, or may be accepted later.
    */
   boolean provesNotApplied(ErrorCode code) {
     return code == ErrorCode.CONTROLLER_NOT_AVAILABLE;
@@ -397,17 +423,20 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     }
   }
 
-  /** The replicas that must hold a record before it is committed. */
+  /** Returns the replicas that must have a record before it is committed. */
   Collection<Integer> countedForHighWatermark() {
     return isr.maximal();
   }
 
-  /** Whether the high watermark moves below min ISR: never; a seam for a planted bug. */
+  /**
+   * Returns false, because the high watermark must not advance below the minimum ISR size. Mutation tests override this
+   * method.
+   */
   boolean ignoresMinIsr() {
     return false;
   }
 
-  /** How much of a follower's log counts. */
+  /** Returns the offset up to which a follower's log counts as replicated. */
   long replicationOffset(FollowerProgress progress) {
     return context.settings().forceBeforeAck() ? progress.durableOffset() : progress.fetchOffset();
   }
@@ -420,7 +449,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return followers.get(follower);
   }
 
-  /** How much of its own log a leader counts. */
+  /** Returns the offset up to which the leader's own log counts towards the high watermark. */
   long ownOffset() {
     return context.settings().forceBeforeAck() ? context.log().durableOffset() : context.log().logEndOffset();
   }

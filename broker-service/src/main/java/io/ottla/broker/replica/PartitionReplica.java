@@ -7,21 +7,21 @@ import io.ottla.broker.replica.port.ReplicaAlarms;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This broker's replica of one partition; the owner of its role. Not thread-safe: used under the partition's lock.
- *
- * <pre>
- *  metadata says                         role
- *  ------------------------------------  ------------------------------------------------------------
- *  leaderEpoch below the known one       unchanged
- *  same leaderEpoch, partitionEpoch      unchanged but for ISR, replicas, min ISR
- *    not below the known one
- *  higher leaderEpoch, leader = self     LeaderReplica, also if it led before: a new leadership
- *  higher leaderEpoch, leader = other    FollowerReplica; nothing is truncated yet
- *  higher leaderEpoch, leader = none     IdleReplica
- * </pre>
+ * The replication state machine of this broker's replica of one partition. It switches between roles as the metadata
+ * changes. Not thread-safe: callers must hold the partition's lock.
+ * <ul>
+ * <li>Metadata with a lower leader epoch, or with the same leader epoch and a lower partition epoch, is ignored.
+ * <li>Other metadata with the same leader epoch keeps the role and updates the ISR, the replicas and the minimum ISR
+ * size.
+ * <li>A higher leader epoch with this broker as leader creates a new {@link LeaderReplica}, even if this broker was
+ * already the leader.
+ * <li>A higher leader epoch with another leader creates a {@link FollowerReplica}. The log is not truncated yet.
+ * <li>A higher leader epoch without a leader, or without this broker among the replicas, creates an
+ * {@link IdleReplica}.
+ * </ul>
  */
 public final class PartitionReplica {
-  /** Makes roles; tests plant bugs here. */
+  /** A factory for the roles. Mutation tests replace it to inject bugs. */
   interface Roles {
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs);
 
@@ -45,7 +45,7 @@ public final class PartitionReplica {
   private @Nullable ReplicaRole role;
 
   /**
-   * @param highWatermark what a checkpoint remembers; limited to the log's end
+   * @param highWatermark the checkpointed high watermark, which is capped at the log end offset
    */
   public PartitionReplica(int brokerId, ReplicaLog log, long highWatermark, ReplicationSettings settings,
       ReplicaAlarms alarms) {
@@ -60,17 +60,17 @@ public final class PartitionReplica {
     this.roles = roles;
   }
 
-  /** The role, null before the first metadata. */
+  /** Returns the current role, or null before any metadata has been applied. */
   public @Nullable ReplicaRole role() {
     return role;
   }
 
-  /** The leader role, or null when this replica does not lead. */
+  /** Returns the leader role, or null if this replica is not the leader. */
   public @Nullable LeaderReplica leader() {
     return role instanceof LeaderReplica leader ? leader : null;
   }
 
-  /** The follower role, or null when this replica does not follow. */
+  /** Returns the follower role, or null if this replica is not a follower. */
   public @Nullable FollowerReplica follower() {
     return role instanceof FollowerReplica follower ? follower : null;
   }
@@ -79,12 +79,15 @@ public final class PartitionReplica {
     return context.log();
   }
 
-  /** First offset not known to be committed. */
+  /** Returns the first offset that is not known to be committed. */
   public long highWatermark() {
     return context.highWatermark().value();
   }
 
-  /** Applies committed metadata. Anything that waited on the old role must be settled by the caller. */
+  /**
+   * Applies committed metadata. If the role changes, the caller must complete the operations that waited on the old
+   * role.
+   */
   public Transition apply(PartitionView view, long nowMs) {
     ReplicaRole current = role;
     if (current == null || view.leaderEpoch() > current.leaderEpoch()) {
@@ -103,7 +106,7 @@ public final class PartitionReplica {
 
   private Transition begin(PartitionView view, long nowMs) {
     if (view.leader() == context.brokerId()) {
-      // Recorded before anything is served: followers of this epoch are told where it starts.
+      // Record the epoch before serving any request, because followers need its start offset.
       context.log().startEpoch(view.leaderEpoch());
       role = roles.leader(context, view, nowMs);
       return Transition.BECAME_LEADER;
@@ -116,7 +119,7 @@ public final class PartitionReplica {
     return Transition.BECAME_FOLLOWER;
   }
 
-  /** Where an append stands. */
+  /** Returns the acknowledgement state of an append that was made in the given leader epoch. */
   public AckState ackState(int leaderEpoch, long endOffset, int acks) {
     LeaderReplica leader = leader();
     if (leader == null || leader.leaderEpoch() != leaderEpoch) {

@@ -6,10 +6,10 @@ import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.PartitionState;
 
 /**
- * A partition as the committed metadata has it.
+ * The state of a partition according to the committed metadata.
  *
- * @param state replicas, ISR, leader and epochs
- * @param minIsr effective least number of in-sync replicas
+ * @param state the replicas, the ISR, the leader and the epochs
+ * @param minIsr the effective minimum number of in-sync replicas
  */
 public record PartitionView(PartitionState state, int minIsr) {
   int leader() {

@@ -3,10 +3,10 @@ package io.ottla.broker.replica;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 
-/** What a replica keeps while its role changes. */
+/** The state and dependencies of a replica that persist across role changes. */
 record ReplicaContext(int brokerId, ReplicaLog log, HighWatermark highWatermark, ReplicationSettings settings,
     ReplicaAlarms alarms) {
-  /** First offset not known to be committed. Moves forward only, but for a truncation that cuts into it. */
+  /** The first offset that is not known to be committed. It only increases, unless the log is truncated below it. */
   static final class HighWatermark {
     private long value;
 
@@ -18,7 +18,7 @@ record ReplicaContext(int brokerId, ReplicaLog log, HighWatermark highWatermark,
       return value;
     }
 
-    /** Moves forward; a smaller candidate changes nothing. */
+    /** Advances the high watermark if the candidate is higher, and returns whether it changed. */
     boolean advanceTo(long candidate) {
       if (candidate <= value) {
         return false;
@@ -27,7 +27,7 @@ record ReplicaContext(int brokerId, ReplicaLog log, HighWatermark highWatermark,
       return true;
     }
 
-    /** Takes it back to the end of a log that lost records: after a crash, or an unclean election. */
+    /** Caps the high watermark at the end of a log that has lost records in a crash or an unclean election. */
     void limitTo(long logEndOffset) {
       value = Math.min(value, logEndOffset);
     }

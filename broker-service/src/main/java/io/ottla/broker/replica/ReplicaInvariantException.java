@@ -1,6 +1,9 @@
 package io.ottla.broker.replica;
 
-/** Something that can only be a bug. The partition must stop: going on could lose what was acknowledged. */
+/**
+ * Thrown when a replication invariant is violated, which indicates a bug. The partition must stop, because continuing
+ * could lose acknowledged records.
+ */
 public final class ReplicaInvariantException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,15 +1,16 @@
 package io.ottla.broker.replica;
 
 /**
- * What a replica is in one leader epoch. Each role holds only what that role may know; a new epoch makes a new role.
+ * The role of a replica in one leader epoch: leader, follower or idle. Each role holds only the state that is valid for
+ * it, and each new epoch creates a new instance.
  */
 public sealed interface ReplicaRole permits LeaderReplica, FollowerReplica, ReplicaRole.IdleReplica {
   int leaderEpoch();
 
-  /** The metadata it goes by. */
+  /** Returns the partition metadata that this role currently uses. */
   PartitionView view();
 
-  /** A replica of a partition that no broker leads: it neither fetches nor serves. */
+  /** The role of a replica whose partition has no leader. The replica neither fetches nor serves requests. */
   record IdleReplica(PartitionView view) implements ReplicaRole {
     @Override
     public int leaderEpoch() {

@@ -1,7 +1,9 @@
 package io.ottla.broker.replica;
 
 /**
- * @param forceBeforeAck whether only forced records count as replicated ({@code sync} mode)
- * @param lagMaxMs a follower not caught up for this long leaves the ISR
+ * The broker settings that control replication.
+ *
+ * @param forceBeforeAck whether only flushed records count as replicated ({@code sync} mode)
+ * @param lagMaxMs a follower that has not caught up for this long is removed from the ISR
  */
 public record ReplicationSettings(boolean forceBeforeAck, long lagMaxMs) {}

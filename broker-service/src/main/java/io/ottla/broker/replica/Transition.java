@@ -1,15 +1,15 @@
 package io.ottla.broker.replica;
 
-/** What a metadata change did to a replica. */
+/** The effect of a metadata change on a replica's role. */
 public enum Transition {
-  /** Older than what is known. */
+  /** The metadata was ignored, for example because it is older than the replica's current state. */
   IGNORED,
-  /** Same leadership; ISR, replicas or minimum may differ. */
+  /** The leader epoch is unchanged, but the ISR, the replicas or the minimum ISR size may have changed. */
   UPDATED,
-  /** A leadership of this broker began. */
+  /** A new leader epoch started with this broker as leader. */
   BECAME_LEADER,
-  /** Another broker's leadership began. */
+  /** A new leader epoch started with another broker as leader. */
   BECAME_FOLLOWER,
-  /** No broker leads, or this broker holds the partition no more. */
+  /** The partition has no leader, or this broker is no longer one of its replicas. */
   BECAME_IDLE
 }

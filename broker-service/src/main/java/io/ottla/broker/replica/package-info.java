@@ -1,7 +1,7 @@
 /**
- * Replication of one partition as a pure core: leader and follower, their progress, the high watermark and the ISR.
- * Time comes in as an argument, the log and the cluster's state through {@link io.ottla.broker.replica.port}, and it
- * starts no threads: the one that hosts a partition calls it under that partition's lock.
+ * The replication protocol of one partition as a pure state machine: the leader and follower roles, follower progress,
+ * the high watermark and the ISR. The time is passed as an argument, and the cluster state is accessed through
+ * {@link io.ottla.broker.replica.port}. This package starts no threads; callers must hold the partition's lock.
  */
 @NullMarked
 package io.ottla.broker.replica;

@@ -1,6 +1,6 @@
 package io.ottla.broker.runtime;
 
-/** A fetcher's pauses: a first one, doubling to 1 s. One thread at a time. */
+/** Exponential back-off for a fetcher: the delay doubles from an initial value up to 1 s. Not thread-safe. */
 final class Backoff {
 
   static final long FIRST_MS = 100;

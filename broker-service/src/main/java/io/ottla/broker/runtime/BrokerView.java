@@ -4,46 +4,46 @@ import java.time.Duration;
 
 import io.ottla.common.metadata.MetadataImage;
 
-/** What this broker knows of itself and the cluster. Any thread. */
+/** A read-only view of this broker's registration and of the cluster metadata. Implementations are thread-safe. */
 public interface BrokerView {
   int brokerId();
 
-  /** The epoch of this process's registration, -1 before there is one. */
+  /** Returns the epoch of this broker's registration, or -1 before the broker has registered. */
   long brokerEpoch();
 
-  /** The cluster's id; empty before the first registration. */
+  /** Returns the cluster id, or an empty string before the first registration. */
   String clusterId();
 
-  /** The newest image that the replicas have applied already. */
+  /** Returns the latest metadata image that the replicas have applied. */
   MetadataImage image();
 
   /**
-   * Whether {@link #image()} may be from before this process slept, or was cut off, and the controllers have not been
-   * asked since. A view that is always current never is.
+   * Returns whether {@link #image()} may be stale because this process was paused or partitioned and has not caught up
+   * with the controllers since. The default, false, suits a view that is always current.
    */
   default boolean outdated() {
     return false;
   }
 
-  /** Whether a controller has answered this broker within that time. */
+  /** Returns whether a controller has responded to this broker within the last {@code ms} milliseconds. */
   default boolean heardWithin(int ms) {
     return true;
   }
 
   /**
-   * Asks the controllers how far the metadata are, and waits until {@link #image()} holds that: everything that any
-   * broker has acknowledged before this call.
+   * Queries the controller for the metadata commit index and waits until {@link #image()} has reached it. The image
+   * then includes every metadata change that any broker acknowledged before this call.
    *
-   * @return false when no controller answers, or the time ran out
+   * @return false if no controller responded or the wait timed out
    */
   default boolean catchUp(Duration timeout) throws InterruptedException {
     return true;
   }
 
   /**
-   * Waits until {@link #image()} holds the entry of that index.
+   * Waits until {@link #image()} includes the entry at the given index.
    *
-   * @return false when the time ran out, or the broker is stopping
+   * @return false if the wait timed out or the broker is stopping
    */
   boolean awaitIndex(long index, Duration timeout) throws InterruptedException;
 }

@@ -28,7 +28,7 @@ final class DirectoryTasks {
   /** Runs actions concurrently with each other and with the caller. A simulation runs them inline. */
   @FunctionalInterface
   interface Starter {
-    /** The result completes when all actions have ended. */
+    /** Starts the actions and returns a future that completes when all of them have finished. */
     CompletableFuture<?> start(LogDir dir, List<Runnable> actions);
   }
 
@@ -43,8 +43,8 @@ final class DirectoryTasks {
   }
 
   /**
-   * The {@link Starter} of a running broker. An interrupt of the caller does not reach the actions, whose files it
-   * would close.
+   * The {@link Starter} of a running broker. Interrupting the caller does not interrupt the actions, because an
+   * interrupt would close their files.
    */
   static CompletableFuture<?> onThreads(LogDir dir, List<Runnable> actions) {
     if (actions.size() == 1) {
@@ -64,12 +64,12 @@ final class DirectoryTasks {
     bounded = true;
   }
 
-  /** Whether changes in this directory must be deferred. */
+  /** Returns whether changes in the directory must be deferred. */
   boolean isBlocked(LogDir dir) {
     return bounded && (inFlight.containsKey(dir) || dir.isHung());
   }
 
-  /** Whether a task that is in flight changes this replica. */
+  /** Returns whether an in-flight task changes the replica. */
   boolean isInFlight(TopicIdPartition id) {
     return !inFlight.isEmpty() && inFlight.values().stream().anyMatch(task -> task.replicas().contains(id));
   }
@@ -120,8 +120,8 @@ final class DirectoryTasks {
   }
 
   /**
-   * Unblocks the directories whose tasks have completed. A failed log and a broken invariant are thrown; the caller
-   * retries other failures.
+   * Unblocks the directories whose tasks have completed. Rethrows log failures and invariant violations. Other failures
+   * are only logged, and the caller retries the change.
    */
   void collectCompleted() {
     for (Map.Entry<LogDir, Task> entry : Map.copyOf(inFlight).entrySet()) {

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Serves followers, each in its session. Any thread that may block. */
+/**
+ * Handles follower fetch requests and keeps one {@link FetchSession} per follower. May be called from any thread that
+ * is allowed to block.
+ */
 final class FetchHandler {
   private final HostedPartitions partitions;
   private final MonotonicClock clock;
@@ -35,13 +38,13 @@ final class FetchHandler {
     }
     if (asked == null) {
       FetchSession once = create();
-      return once.answer(request, false, memory).whenComplete((_, _) -> once.close());
+      return once.handle(request, false, memory).whenComplete((_, _) -> once.close());
     }
     if (asked.round() == FetchRequest.Session.HURRY) {
       return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(request.brokerId(), asked.id())));
     }
     FetchSession session = session(request.brokerId(), asked);
-    return session == null ? FetchSession.over() : session.answer(request, true, memory);
+    return session == null ? FetchSession.over() : session.handle(request, true, memory);
   }
 
   private synchronized boolean hurry(int follower, long id) {
@@ -57,7 +60,10 @@ final class FetchHandler {
     return new FetchSession(partitions, clock, served, loop);
   }
 
-  /** The session of a request; null when it goes on with one that is not here, or missed a request. */
+  /**
+   * Returns the request's session, which is created if the request starts a new one. Returns null if the request
+   * continues an unknown session or is out of sequence.
+   */
   private synchronized @Nullable FetchSession session(int follower, FetchRequest.Session asked) {
     Session current = sessions.get(follower);
     if (asked.round() > 0) {

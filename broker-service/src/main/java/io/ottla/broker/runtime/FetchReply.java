@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The answer to a follower: a header, and the records of all partitions. Immutable; any thread. */
+/** A fetch response for a follower, consisting of a header and the records of all partitions. Immutable. */
 public final class FetchReply {
   private final List<FetchedPartition> parts;
   private final boolean sessionGoesOn;
@@ -16,7 +16,7 @@ public final class FetchReply {
     this.sessionGoesOn = sessionGoesOn;
   }
 
-  /** What to say per partition. */
+  /** Returns the response header, which has one entry per partition. */
   public FetchResponse header() {
     List<FetchResponse.Partition> partitions = new ArrayList<>(parts.size());
     for (FetchedPartition part : parts) {
@@ -25,7 +25,7 @@ public final class FetchReply {
     return new FetchResponse(partitions, sessionGoesOn);
   }
 
-  /** The records in the order of the header. */
+  /** Returns the records in the order of the header's entries. */
   public List<ByteBuffer> records() {
     List<ByteBuffer> records = new ArrayList<>(parts.size());
     for (FetchedPartition part : parts) {

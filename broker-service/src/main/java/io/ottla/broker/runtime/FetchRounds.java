@@ -33,14 +33,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a follower asks one leader, and what it does with the answers: ask, append, force, ask again; the next request
- * tells the leader what is durable here. A partition in trouble is left out for a while and does not hold up the
- * others. One thread at a time; any may add and remove partitions.
+ * The follower's side of the fetch protocol with one leader. Each round sends a request, appends the returned records
+ * and flushes them; the next request reports the new durable offsets. A partition with an error backs off individually
+ * and does not delay the other partitions.
+ *
+ * <p>Any thread may add and remove partitions. The other methods must be called by one thread at a time.
  */
 final class FetchRounds {
 
   private static final Logger LOG = LoggerFactory.getLogger(FetchRounds.class);
-  /** For a leader that does not know yet that it leads: it is about to read the same metadata. */
+  /**
+   * The initial back-off if the leader does not know of its leadership yet. It is short because the leader is about to
+   * apply the same metadata.
+   */
   private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 5;
   /** How often the fetcher checks whether a stalled log directory has recovered. */
   private static final long STALLED_RETRY_MS = 100;
@@ -49,8 +54,8 @@ final class FetchRounds {
   private final FetchServices services;
   private final Map<TopicIdPartition, Followed> partitions = new ConcurrentHashMap<>();
   /**
-   * Those that a request of this session still has to name. A round looks at no others, so idle partitions cost it
-   * nothing.
+   * The partitions that must still be included in a request of this session. A round visits only these partitions, so
+   * idle partitions cost nothing.
    */
   private final SortedSet<TopicIdPartition> toAsk = new TreeSet<>();
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
@@ -58,7 +63,7 @@ final class FetchRounds {
   private boolean sessionGoesOn;
   private final DirectoryWrites writes = new DirectoryWrites();
 
-  /** One partition of a response, with the position that the request had named. */
+  /** One partition of a response, with the position that the request had specified. */
   private record Received(Followed followed, FollowerReplica.Position asked, FetchResponse.Partition part,
       ByteBuffer records) {}
 
@@ -77,8 +82,9 @@ final class FetchRounds {
   }
 
   /**
-   * The next request, null when nothing is due. In a session the leader remembers what it has not answered yet. A
-   * session whose last request was not answered is over: what the leader had to say may be lost.
+   * Builds the next request, or returns null if no partition is due. Within a session, the leader remembers the
+   * partitions for which it has not responded yet. If the last request got no response, a new session is started,
+   * because updates from the leader may have been lost.
    */
   @Nullable
   FetchRequest next(long nowMs) {
@@ -96,7 +102,10 @@ final class FetchRounds {
     return parts.isEmpty() && !waits ? null : request(parts, anew, nowMs);
   }
 
-  /** Names a partition if it is due; true when there is nothing more to say of it until the leader has answered. */
+  /**
+   * Adds a partition to the request if it is due. Returns true if the partition need not be sent again until the leader
+   * has responded for it.
+   */
   private boolean ask(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
     Followed followed = partitions.get(id);
     if (followed == null || followed.isKnownToBeDurable()) {
@@ -134,14 +143,14 @@ final class FetchRounds {
     session = anew ? new FetchRequest.Session(seq, 0)
         : new FetchRequest.Session(session.id(), session.round() + 1);
     sessionGoesOn = false;
-    // One that is left out for a while is not to wait for the others.
+    // Limit the wait, so that a partition that is backing off is retried on time.
     int waitMs = (int) Math.min(settings.maxWaitMs(), nextDueMs(nowMs) - nowMs);
     return new FetchRequest(services.session().clusterId(), services.session().brokerId(),
         services.session().brokerEpoch(), seq, waitMs, 1,
         services.memory().open(MemoryUse.REPLICATION).page(settings.maxBytes()), parts, session);
   }
 
-  /** When the next partition is due that is left out now. */
+  /** Returns the earliest time at which a partition's back-off ends. */
   long nextDueMs(long nowMs) {
     long due = nowMs + Backoff.MAX_MS;
     for (TopicIdPartition id : toAsk) {
@@ -152,8 +161,8 @@ final class FetchRounds {
   }
 
   /**
-   * Appends what came in answer to the last request; the replicas that got records are to be given to {@link #force}
-   * before the next.
+   * Applies the response to the last request and returns the replicas that received records. The caller must pass them
+   * to {@link #force} before the next request.
    */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
     return appendAll(receive(reply));
@@ -187,7 +196,7 @@ final class FetchRounds {
     return appended;
   }
 
-  /** Splits a response into its partitions, and marks each of them to be named in a later request. */
+  /** Splits a response into its partitions, and marks each of them for inclusion in a later request. */
   private List<Received> receive(LeaderFetchCalls.Reply reply) {
     ByteBuffer batches = reply.batches();
     List<Received> received = new ArrayList<>();
@@ -212,7 +221,10 @@ final class FetchRounds {
     return received;
   }
 
-  /** Makes them durable, unless another has meanwhile, so that the next request can count them as that. */
+  /**
+   * Flushes the replicas unless they are already durable, so that the next request can report the records as durable.
+   * If acknowledgements do not wait for flushes, only requests the flushes that are due.
+   */
   void force(List<LocalReplica> appended) {
     if (services.settings().forceBeforeAck()) {
       GroupCommit.force(appended);
@@ -242,12 +254,12 @@ final class FetchRounds {
     return step;
   }
 
-  /** A partition with its own patience.  */
+  /** The fetch state of one partition, including its own back-off. */
   private static final class Followed {
     private final LocalReplica replica;
     private final Backoff backoff = new Backoff();
     private volatile long dueMs = Long.MIN_VALUE;
-    /** Where it stood when the leader was asked for it; null when the leader has answered. */
+    /** The position last sent to the leader, or null once the leader has responded for this partition. */
     private FollowerReplica.@Nullable Position asked;
 
     Followed(LocalReplica replica) {
@@ -255,7 +267,8 @@ final class FetchRounds {
     }
 
     /**
-     * Whether the leader was asked, and told that all there is here is durable: nothing changes then before its answer.
+     * Returns whether the position sent to the leader reports the whole log as durable. If so, the position cannot
+     * change until the leader responds.
      */
     boolean isKnownToBeDurable() {
       FollowerReplica.Position at = asked;
@@ -276,8 +289,8 @@ final class FetchRounds {
     private final Map<LogDir, CompletableFuture<Boolean>> inFlight = new HashMap<>();
 
     /**
-     * Starts the writes and waits until they are done or the short stall limit has passed. No directory may be
-     * {@link #isWriting}.
+     * Starts the writes and waits until they are done or the short stall limit has passed. {@link #isWriting} must be
+     * false for each of the directories.
      */
     void run(Map<LogDir, Runnable> writes) {
       CompletableFuture<?>[] started = writes.entrySet().stream().map(write -> start(write.getKey(), write.getValue()))
@@ -296,8 +309,8 @@ final class FetchRounds {
     }
 
     /**
-     * Whether the last write to the directory is still running. Throws the exception of a write that failed after the
-     * wait.
+     * Returns whether the last write to the directory is still running. If that write has failed in the meantime,
+     * throws its exception.
      */
     boolean isWriting(LogDir dir) {
       CompletableFuture<Boolean> write = inFlight.get(dir);

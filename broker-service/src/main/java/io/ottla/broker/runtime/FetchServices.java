@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
- * What all fetchers share.
+ * The dependencies that all replica fetchers share.
  *
- * @param endpoints INTERNAL address of a broker by id
- * @param requestSeq numbers every fetch of this process, so that a leader recognises old ones
- * @param memory what the answers are taken from
- * @param loop appends small responses
+ * @param endpoints looks up a broker's INTERNAL endpoint by broker id
+ * @param requestSeq numbers all fetch requests of this process, so that a leader can recognize stale requests
+ * @param memory the memory budget to which fetch responses are charged
+ * @param loop the event loop, which appends small responses
  */
 record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings settings, LeaderFetchCalls calls,
     IntFunction<Optional<Endpoint>> endpoints, AtomicLong requestSeq, Consumer<Throwable> fatal,
@@ -26,10 +26,10 @@ record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings 
   }
 
   /**
-   * @param maxWaitMs how long a leader may hold a fetch
-   * @param maxPartitionBytes bound of one partition's records in an answer
-   * @param maxBytes bound of an answer
-   * @param forceBeforeAck whether what was fetched is forced before the next fetch
+   * @param maxWaitMs how long a leader may delay a fetch
+   * @param maxPartitionBytes the size limit for one partition's records in a response
+   * @param maxBytes the size limit for a response
+   * @param forceBeforeAck whether fetched records are flushed before the next fetch
    * @param severalDirectories whether the broker has more than one log directory, so that a fetcher must not block in
    *     any of them
    */

@@ -23,9 +23,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one follower has asked for and was not told yet. Its requests name only what has changed for it, and answers
- * only what has changed here: many partitions without traffic cost a busy one nothing. One request at a time; it may be
- * closed meanwhile.
+ * The leader's side of an incremental fetch session with one follower, similar to KIP-227. The session holds the
+ * partitions that the follower has requested and that have had no update yet. Requests and responses list only the
+ * partitions that have changed, so idle partitions do not slow down busy ones.
+ *
+ * <p>The session handles one request at a time, but may be closed concurrently.
  */
 final class FetchSession {
   private static final long REFRESH_MS = 30_000;
@@ -45,7 +47,9 @@ final class FetchSession {
 
   private record Ranked(Answer answer, FetchRotation.Rank rank) {}
 
-  /** @param served numbers the partitions that are served with records, across all sessions */
+  /**
+   * @param served the counter, shared by all sessions, that assigns the sequence numbers for {@link FetchRotation}
+   */
   FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served, EventLoop loop) {
     this.loop = loop;
     this.news = new FollowerNews(loop);
@@ -55,20 +59,23 @@ final class FetchSession {
     this.refreshedMs = clock.millis();
   }
 
-  /** Whether a request comes right after the one before. */
+  /** Returns whether the session is open and {@code round} is the next expected round. Advances the expected round. */
   synchronized boolean isNext(int round) {
     return !closed && round == nextRound++;
   }
 
-  /** The answer to a request whose session is not there. */
+  /** Returns the response to a request whose session does not exist or has been closed. */
   static CompletableFuture<FetchReply> over() {
     return CompletableFuture.completedFuture(new FetchReply(List.of(), false));
   }
 
-  /** Notes the follower's progress, and answers at once or when there is something to say. No thread waits for that. */
-  CompletableFuture<FetchReply> answer(FetchRequest request, boolean goesOn, HeldMemory memory) {
+  /**
+   * Records the follower's progress and returns the response, which completes immediately or when a partition has an
+   * update. No thread blocks during the wait.
+   */
+  CompletableFuture<FetchReply> handle(FetchRequest request, boolean goesOn, HeldMemory memory) {
     if (loop.inEventLoop() && isLong(request)) {
-      return outside(loop, () -> answer(request, goesOn, memory));
+      return outside(loop, () -> handle(request, goesOn, memory));
     }
     long nowNanos = System.nanoTime();
     List<Answer> answers = new ArrayList<>();
@@ -77,7 +84,7 @@ final class FetchSession {
         .thenCompose(_ -> addNews(answers) ? reply(request, answers, goesOn, memory) : over());
   }
 
-  /** Runs work that is too long for the event loop. */
+  /** Runs work on a worker thread because it would take too long in the event loop. */
   static CompletableFuture<FetchReply> outside(EventLoop loop, Supplier<CompletableFuture<FetchReply>> work) {
     return CompletableFuture.supplyAsync(work, loop.workers()).thenCompose(reply -> reply);
   }
@@ -90,7 +97,7 @@ final class FetchSession {
     return nowMs - refreshedMs >= REFRESH_MS || request.brokerEpoch() != brokerEpoch;
   }
 
-  /** False when this was closed. */
+  /** Adds the results of the delayed partitions that have an update. Returns false if the session has been closed. */
   private synchronized boolean addNews(List<Answer> answers) {
     for (DelayedFetch fetch : news.take()) {
       if (waiting.remove(id(fetch.asked()), fetch)) {
@@ -101,8 +108,8 @@ final class FetchSession {
   }
 
   /**
-   * What waits is judged anew when the follower has registered again, and now and then, since it may be no replica any
-   * more.
+   * Returns the partitions to validate for this request. These include all delayed partitions if the follower has a new
+   * broker epoch, and also periodically, because the follower may no longer be a replica.
    */
   private List<FetchRequest.Partition> asked(FetchRequest request) {
     long nowMs = clock.millis();
@@ -160,8 +167,8 @@ final class FetchSession {
   }
 
   /**
-   * Reads the records and builds the response. A virtual thread reads nothing itself, and the event loop
-   * reads only a few records. In both cases all partitions share one hand-off.
+   * Reads the records and builds the response. A virtual thread must not read files, and the event loop reads only
+   * small amounts. Otherwise the reads of all partitions are handed off together to an I/O thread.
    */
   private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
       HeldMemory memory) {
@@ -187,7 +194,7 @@ final class FetchSession {
     return null;
   }
 
-  /** The answers with their records; null when these are more than so many bytes. */
+  /** Returns the results with their records, or null if the records exceed {@code mostBytes}. */
   private @Nullable List<FetchedPartition> read(FetchRequest request, List<Answer> answers, HeldMemory memory,
       int mostBytes) {
     List<FetchedPartition> parts = new ArrayList<>(answers.size());
@@ -203,7 +210,7 @@ final class FetchSession {
         part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room - bytes, asked.maxBytes()),
             mostBytes - bytes);
         if (part == null) {
-          memory.holdAnyway(heldBefore); // what was read is read again
+          memory.holdAnyway(heldBefore); // release the memory, because the records will be read again
           return null;
         }
         bytes += part.sizeInBytes();
@@ -218,7 +225,9 @@ final class FetchSession {
     return parts;
   }
 
-  /** The order in which partitions get the limited space of a response; see {@link FetchRotation}. */
+  /**
+   * Sorts the partitions into the order in which they get the limited space of a response; see {@link FetchRotation}.
+   */
   private List<Answer> inRotation(int follower, List<Answer> answers) {
     if (answers.size() < 2) {
       return answers;
@@ -229,12 +238,12 @@ final class FetchSession {
     }).sorted(Comparator.comparing(Ranked::rank)).map(Ranked::answer).toList();
   }
 
-  /** Answers the request under way, or the next one, without waiting for news. Any thread. */
+  /** Completes the current request, or else the next one, without waiting for updates. Thread-safe. */
   void hurry() {
     news.wake();
   }
 
-  /** The follower asks no more, or has begun another session. */
+  /** Closes the session because the follower has stopped fetching or has started another session. */
   synchronized void close() {
     closed = true;
     waiting.values().forEach(fetch -> {

@@ -44,15 +44,15 @@ final class FetcherLoop implements AutoCloseable {
 
   private @Nullable Call call;
 
-  /** The part of a round that is left to the fetcher's thread. */
+  /** The remainder of a round, which must run on the fetcher's thread. */
   @FunctionalInterface
   private interface Rest {
 
-    /** Does it; returns how long to pause, 0 for not at all. */
+    /** Completes the round and returns how long to pause before the next one, or 0 for no pause. */
     long pauseMs();
   }
 
-  /** A request under way. */
+  /** An in-flight fetch request. */
   private record Call(Endpoint leader, FetchRequest request, CompletableFuture<LeaderFetchCalls.Reply> reply) {}
 
   FetcherLoop(int leaderId, FetchServices services) {
@@ -70,7 +70,10 @@ final class FetcherLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Begins to copy partitions, which do not wait for the request under way. */
+  /**
+   * Starts replicating the given partitions. The in-flight request is ended early, so that they do not have to wait for
+   * it.
+   */
   void add(Collection<LocalReplica> replicas) {
     replicas.forEach(rounds::add);
     wake();
@@ -78,7 +81,7 @@ final class FetcherLoop implements AutoCloseable {
 
   void remove(TopicIdPartition id) {
     rounds.remove(id);
-    wakeups.release(); // the loop may just have counted it, and found nothing else to wait for
+    wakeups.release(); // the loop may have just counted this partition and have no other reason to wake up
   }
 
   private void wake() {
@@ -92,8 +95,8 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   /**
-   * Ends the wait for an answer. A leader that has answered in this session before answers at once, and the session
-   * goes on; another may not know how, so its answer is given up.
+   * Ends the wait for the in-flight request. If the leader has already responded in this session, it is told to respond
+   * immediately, and the session continues. Otherwise the leader may not support that, so the request is cancelled.
    */
   private void hurry(Call current) {
     FetchRequest request = current.request();
@@ -146,7 +149,9 @@ final class FetcherLoop implements AutoCloseable {
     takeChange();
   }
 
-  /** Whether partitions were added since the last call: the request under way is not waited for then. */
+  /**
+   * Returns whether partitions were added since the last call, in which case the in-flight request must not be awaited.
+   */
   boolean takeChange() {
     synchronized (monitor) {
       boolean before = changed;
@@ -155,7 +160,7 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /** Begins a round. The fetcher's thread does not touch the rounds until {@code rest} completes. */
+  /** Starts a round. The fetcher's thread must not access {@link #rounds} until {@code rest} completes. */
   private void ask(CompletableFuture<Rest> rest) {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);
@@ -196,7 +201,7 @@ final class FetcherLoop implements AutoCloseable {
     return current;
   }
 
-  /** Passes a failure on another thread to the fetcher's thread, which would otherwise wait forever. */
+  /** Runs a step and passes any failure to the fetcher's thread, which would otherwise wait forever. */
   private static void step(CompletableFuture<Rest> rest, Runnable step) {
     try {
       step.run();
@@ -213,7 +218,10 @@ final class FetcherLoop implements AutoCloseable {
     return isChanged() ? 0 : leaderBackoff.next(Backoff.FIRST_MS);
   }
 
-  /** A response that ends the session or truncates a log is too long for the event loop. */
+  /**
+   * Returns whether the event loop may process the response. It must be small, report no error, and neither end the
+   * session nor truncate a log.
+   */
   private static boolean isShort(LeaderFetchCalls.Reply reply) {
     List<FetchResponse.Partition> parts = reply.header().partitions();
     return reply.batches().remaining() <= EventLoop.MAX_BYTES && parts.size() <= EventLoop.MAX_TASKS

@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.common.id.TopicIdPartition;
 
-/** One fetcher per broker that leads something this broker follows. Any thread. */
+/**
+ * Manages one replica fetcher for each leader that this broker follows, like Kafka's {@code ReplicaFetcherManager}.
+ * Thread-safe.
+ */
 final class Fetchers implements AutoCloseable {
   private final FetchServices services;
   private final Consumer<FetcherLoop> starter;
@@ -20,19 +23,22 @@ final class Fetchers implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param starter starts a new fetcher; a simulation takes its turns instead
+   * @param starter starts a new fetcher's thread; a simulation drives the fetcher itself instead
    */
   Fetchers(FetchServices services, Consumer<FetcherLoop> starter) {
     this.services = services;
     this.starter = starter;
   }
 
-  /** The fetchers by the broker they fetch from. */
+  /** Returns the fetchers by the id of the leader that they fetch from. */
   synchronized SortedMap<Integer, FetcherLoop> loops() {
     return new TreeMap<>(loops);
   }
 
-  /** Follows these brokers from now on. Each is asked for all its replicas at once. */
+  /**
+   * Starts fetching each replica from the given leader. Replicas with the same leader are added together, so that they
+   * share a request.
+   */
   synchronized void follow(Map<LocalReplica, Integer> leaderOf) {
     if (closed) {
       return;
@@ -50,7 +56,7 @@ final class Fetchers implements AutoCloseable {
     }).add(replicas));
   }
 
-  /** Follows no broker from now on. An answer under way is ignored by the replica, whose role has changed. */
+  /** Stops fetching a partition. The replica ignores any in-flight response, because its role has changed. */
   synchronized void stopFollowing(TopicIdPartition id) {
     Integer before = leaders.remove(id);
     FetcherLoop loop = before == null ? null : loops.get(before);

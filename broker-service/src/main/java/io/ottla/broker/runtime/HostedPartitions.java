@@ -43,13 +43,15 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
 
 /**
- * The replicas in this broker's log directories, and the ones in service. Each directory is changed by one
- * {@link DirectoryTasks task} at a time; any thread can look up a replica. A log is matched by topic id; the manifest
- * of its directory lists a new one before it serves, and forgets a removed one before it goes. A new log goes to the
- * directory with the fewest replicas that has room for it.
+ * The registry of this broker's replicas, which opens, creates and deletes their logs. Each log directory is changed by
+ * one {@link DirectoryTasks task} at a time; any thread can look up a replica.
  *
- * <p>What a directory cannot do takes that directory offline and nothing else; what it has no room for is left undone,
- * for another time.
+ * <p>Logs are identified by topic id. A new log is added to its directory's manifest before it serves requests, and a
+ * log is removed from the manifest before it is deleted. A new log is placed in the directory with the fewest replicas
+ * that is not full.
+ *
+ * <p>An I/O failure takes only the affected directory offline. An operation that fails for lack of disk space is
+ * retried later.
  */
 final class HostedPartitions {
   private static final Logger LOG = LoggerFactory.getLogger(HostedPartitions.class);
@@ -87,13 +89,13 @@ final class HostedPartitions {
     }
   }
 
-  /** Where requests to a partition are answered; null if this broker does not host it. */
+  /** Returns the partition, or null if this broker does not host it. */
   @Nullable
   Partition get(TopicIdPartition id) {
     return hosted.get(id);
   }
 
-  /** The replica of a partition; null if this broker does not host it. */
+  /** Returns the partition's local replica, or null if this broker does not host it. */
   @Nullable
   LocalReplica replica(TopicIdPartition id) {
     Partition partition = hosted.get(id);
@@ -108,13 +110,14 @@ final class HostedPartitions {
     return hosted.size();
   }
 
-  // ---- into service
+  // ---- opening replicas
 
   /**
-   * Opens or creates the logs of these partitions and puts them into service; durable before anything can be appended.
-   * A log that is there but damaged, or that a manifest lists and is not there, makes an offline replica instead.
+   * Opens or creates the logs of the given partitions and puts them into service. A new log is durable before anything
+   * can be appended to it. If a log is corrupt, or is listed in a manifest but missing, its replica is marked offline
+   * instead.
    *
-   * @return those for which there was no disk space, or whose log directory is hung
+   * @return the partitions that were not opened because there is no disk space or their log directory is hung
    */
   List<TopicIdPartition> open(Collection<TopicIdPartition> wanted, MetadataImage image) {
     List<TopicIdPartition> left = new ArrayList<>(wanted);
@@ -191,7 +194,10 @@ final class HostedPartitions {
     }
   }
 
-  /** Finds a replica that was here and cannot be used. */
+  /**
+   * Returns whether the replica existed on this broker but its log is corrupt or missing. If so, marks the replica
+   * offline.
+   */
   private boolean isUnusable(TopicIdPartition id) {
     if (directoryOf(id) != null) {
       return false;
@@ -200,7 +206,7 @@ final class HostedPartitions {
       boolean damaged = dir.isOnline() && dir.store().isKnownDamaged(id);
       if (damaged || dir.manifest().lists(id)) {
         LOG.error("event=replica_unusable partition={} directory={} reason=\"{}\"", id, dir,
-            damaged ? "its log is damaged" : "its log is gone");
+            damaged ? "the log is corrupt" : "the log is missing");
         offline.add(id, OfflineReplicas.NEVER_SERVED, damaged ? dir : null);
         return true;
       }
@@ -242,7 +248,7 @@ final class HostedPartitions {
     }
   }
 
-  /** Makes all of these logs in one directory, or none. */
+  /** Creates the logs in one directory. Either all or none of them are created. */
   private List<PartitionLog> create(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
     List<PartitionLog> logs = dir.store().create(ids.stream().map(id -> newLog(id, image)).toList());
     logs.forEach(log -> checkpointedHighWatermarks.remove(log.id()));
@@ -252,7 +258,7 @@ final class HostedPartitions {
     return logs;
   }
 
-  /** Partitions by topic, for one line in the log instead of one for each. */
+  /** Groups partition numbers by topic id, so that one line is logged per topic instead of per partition. */
   private static Map<UUID, List<Integer>> numbers(Collection<TopicIdPartition> ids) {
     return ids.stream().collect(Collectors.groupingBy(TopicIdPartition::topicId, TreeMap::new,
         Collectors.mapping(TopicIdPartition::partition, Collectors.toList())));
@@ -261,7 +267,7 @@ final class HostedPartitions {
   private NewLog newLog(TopicIdPartition id, MetadataImage image) {
     TopicImage topic = image.topic(id.topicId()).orElseThrow();
     PartitionState state = topic.partitions().get(id.partition());
-    // The first epoch begins with the partition, on all its replicas.
+    // Leader epoch 0 starts with the partition itself, so every replica knows where it starts.
     boolean isKnown = state.leaderEpoch() == 0 || state.leader() == context.session().brokerId();
     return new NewLog(new PartitionMetadata(id, topic.name(), random.nextUuid()),
         isKnown ? state.leaderEpoch() : NewLog.NO_EPOCH);
@@ -281,7 +287,9 @@ final class HostedPartitions {
     return new LocalReplica(id, topic.name(), dir, log, core, context);
   }
 
-  /** Lists the replicas in the manifest, then serves them; false when the manifest cannot be written. */
+  /**
+   * Adds the replicas to the manifest and then puts them into service. Returns false if the manifest cannot be written.
+   */
   private boolean serve(LogDir dir, List<LocalReplica> replicas) {
     Set<TopicIdPartition> all = replicasIn(dir);
     replicas.forEach(replica -> all.add(replica.id()));
@@ -320,7 +328,8 @@ final class HostedPartitions {
   // ---- replicas that lost their log
 
   /**
-   * Begins an offline replica anew, empty and of a new incarnation; its old log, where it can be touched, is set aside.
+   * Re-creates an offline replica with an empty log and a new incarnation. The old log is moved aside if its directory
+   * is still usable.
    */
   boolean rebuild(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
@@ -332,7 +341,10 @@ final class HostedPartitions {
     }) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
   }
 
-  /** Puts what is left of an offline replica's log into service; an empty one when nothing is left. */
+  /**
+   * Puts an offline replica back into service with the recoverable part of its log, or with an empty log if nothing
+   * remains.
+   */
   boolean serveTheRest(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
     AtomicBoolean damaged = new AtomicBoolean();
@@ -366,7 +378,7 @@ final class HostedPartitions {
     return true;
   }
 
-  /** Whether a task completed in time and returned true. */
+  /** Runs a task and returns whether it completed in time and returned true. */
   private boolean succeeds(LogDir dir, TopicIdPartition id, BooleanSupplier task) {
     AtomicBoolean result = new AtomicBoolean();
     return tasks.run(dir, List.of(id), () -> result.set(task.getAsBoolean())) && result.get();
@@ -389,7 +401,7 @@ final class HostedPartitions {
     LocalReplica fresh = createOne(dir, id, topic, image).map(log -> host(dir, topic, image, log)).orElse(null);
     boolean replaced = replace(id, fresh);
     if (fresh != null && !replaced) {
-      // The manifest found no space. The next attempt would fail on a log that already exists.
+      // The disk had no space for the manifest. Delete the log, or the next attempt would fail because it exists.
       touched(dir, () -> dir.store().delete(List.of(id)));
     }
     return replaced;
@@ -409,7 +421,10 @@ final class HostedPartitions {
     }
   }
 
-  /** The log is closed before anything is done about it; the handler of the failure may not have come to that yet. */
+  /**
+   * Closes an offline replica's log before it is repaired or replaced, because the failure handler may not have closed
+   * it yet.
+   */
   private void giveUp(TopicIdPartition id, @Nullable LogDir dir) {
     if (dir != null && dir.isOnline()) {
       touched(dir, () -> dir.store().log(id).ifPresent(log -> dir.store().giveUp(log, "its replica is offline")));
@@ -436,7 +451,10 @@ final class HostedPartitions {
     return true;
   }
 
-  /** Something done in a directory, if it can still be touched; whether it was done. */
+  /**
+   * Runs an action if the directory is online, and returns whether it succeeded. A log failure takes the directory
+   * offline.
+   */
   private boolean touched(LogDir dir, Runnable action) {
     if (!dir.isOnline()) {
       return false;
@@ -450,7 +468,7 @@ final class HostedPartitions {
     }
   }
 
-  // ---- out of service
+  // ---- removing replicas
 
   /**
    * Takes partitions out of service and removes their logs. A replica in a hung log directory only stops serving.
@@ -498,13 +516,16 @@ final class HostedPartitions {
         + " done={}", topic, partitions, dir, done));
   }
 
-  /** Renames logs that no replica of this broker claims, and keeps them. Only once the own registration is applied. */
+  /**
+   * Moves aside, without deleting them, the logs that belong to no replica of this broker. Must be called only after
+   * the metadata has been applied up to this broker's registration.
+   */
   void setAsideStrays(LogDir dir) {
     Set<TopicIdPartition> mine = replicasIn(dir);
     List<TopicIdPartition> strays = dir.found().stream().filter(id -> !mine.contains(id)).toList();
     writeManifest(dir, mine);
     for (TopicIdPartition id : strays) {
-      LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"no replica of this broker\"", id, dir);
+      LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"the metadata does not assign this replica to this broker\"", id, dir);
       touched(dir, () -> dir.store().setAside(id));
     }
   }

@@ -19,18 +19,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for followers that fall behind, carries ISR proposals to the controllers, several in one call, and brings the
- * answers back. One named platform thread; a slow controller holds up nothing else.
+ * Periodically checks for lagging followers, sends ISR proposals to the controller in batches, and passes the results
+ * to the replicas. It runs on a dedicated platform thread, so a slow controller delays no other work.
  */
 final class IsrLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IsrLoop.class);
-  /** A pause of the whole process beyond this makes every follower look late through no fault of its own. */
+  /**
+   * A longer delay of this loop counts as a pause of the whole process, which would make healthy followers appear to
+   * lag.
+   */
   private static final long STALL_MS = 500;
 
-  /** Proposals in one call; a controller decides about no more than that at once, and refuses the others as BUSY. */
+  /** The maximum number of proposals per request. The controller rejects any further proposals with BUSY. */
   private static final int MAX_PROPOSALS = 2_000;
 
-  /** A proposal on its way. */
+  /** A queued or in-flight proposal. */
   record Sent(LocalReplica replica, IsrProposal proposal) {}
 
   private final ControllerCalls controllers;
@@ -55,7 +58,7 @@ final class IsrLoop implements AutoCloseable {
     thread.start();
   }
 
-  /** Takes a proposal to the controllers and brings the answer back; returns at once. */
+  /** Queues a proposal and returns immediately. The result is passed to the replica later. */
   synchronized void send(LocalReplica replica, IsrProposal proposal) {
     outbox.add(replica.id(), new Sent(replica, proposal));
     notifyAll();
@@ -71,7 +74,7 @@ final class IsrLoop implements AutoCloseable {
       }
       long nowMs = clock.millis();
       if (nowMs > Math.max(checkAtMs, waitFromMs) + STALL_MS) {
-        LOG.warn("event=stall milliseconds={} effect=\"followers are given a fresh lag time\"", nowMs - checkAtMs);
+        LOG.warn("event=stall milliseconds={} effect=\"the lag time of all followers is reset\"", nowMs - checkAtMs);
         replicas.get().forEach(LocalReplica::onOwnStall);
       }
       if (!toSend.isEmpty()) {
@@ -84,7 +87,10 @@ final class IsrLoop implements AutoCloseable {
     }
   }
 
-  /** Waits for proposals or the time of the next check; null at the end. */
+  /**
+   * Waits until proposals are queued or the next check is due, and returns the proposals to send. Returns null on
+   * shutdown.
+   */
   private synchronized @Nullable List<Sent> takeUntil(long checkAtMs) {
     try {
       for (long left = checkAtMs - clock.millis(); left > 0 && outbox.isEmpty() && !stopping;) {
@@ -114,7 +120,7 @@ final class IsrLoop implements AutoCloseable {
     }
   }
 
-  /** What a failed call says about each of its proposals. */
+  /** Returns the result that a failed request implies for each of its proposals. */
   static IsrAnswer answer(OttlaException failure) {
     return failure.code().outcome() == Outcome.REFUSED
         ? new IsrAnswer.Refused(failure.code())

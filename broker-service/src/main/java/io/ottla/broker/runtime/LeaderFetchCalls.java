@@ -7,15 +7,18 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks a leader for records. Nothing is ever repeated underneath: order and repetition are the fetcher's business. */
+/** The client for fetch requests to a leader. It never retries; the fetcher controls ordering and retries. */
 @FunctionalInterface
 public interface LeaderFetchCalls {
   /**
-   * @param header what the leader says per partition
+   * @param header the leader's result for each partition
    * @param batches the records of all partitions, in the header's order
    */
   record Reply(FetchResponse header, ByteBuffer batches) {}
 
-  /** Completes exceptionally when there is no usable answer; cancelling gives the call up. */
+  /**
+   * Sends a fetch request. The future completes exceptionally if there is no valid response, and cancelling it abandons
+   * the request.
+   */
   CompletableFuture<Reply> fetch(Endpoint leader, FetchRequest request, Duration timeout);
 }

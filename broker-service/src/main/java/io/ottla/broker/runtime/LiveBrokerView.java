@@ -6,22 +6,19 @@ import io.ottla.broker.catalog.MetadataCatalog;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.common.metadata.MetadataImage;
 
-/** The view of a running broker. Any thread. */
+/** The {@link BrokerView} of a running broker, backed by its session and its metadata cache. Thread-safe. */
 public final class LiveBrokerView implements BrokerView {
   private final BrokerSession session;
   private final MetadataCatalog catalog;
   private final Progress progress;
 
-  /**
-   * Tells how far the metadata are committed, at some moment after it is asked; negative when no controller answers.
-   */
+  /** Queries the controller for the metadata commit index as of some time after the call has started. */
   @FunctionalInterface
   public interface Progress {
-    /** Blocks for so many milliseconds at most. */
+    /** Returns the commit index, or a negative value if no controller responds within {@code maxWaitMs}. */
     long ask(long maxWaitMs) throws InterruptedException;
   }
 
-  /** Joins what the lifecycle and the catalog know, and the controllers when they are asked. */
   public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, Progress progress) {
     this.progress = progress;
     this.session = session;

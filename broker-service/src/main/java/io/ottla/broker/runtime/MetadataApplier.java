@@ -32,14 +32,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out what the metadata says about this broker's replicas: opens, leads, follows and removes them. Metadata
- * comes in on one thread.
+ * Applies metadata changes to this broker's replicas: it opens them, makes them leaders or followers, and removes them.
+ * All metadata arrives on one thread.
  *
- * <p>Until the metadata contains this process's own registration, nothing is opened, led, followed or set aside: what
- * came before speaks of an earlier life of this broker.
+ * <p>No replica is opened, given a role or moved aside until the metadata includes this process's registration, because
+ * earlier entries refer to a previous incarnation of the broker.
  *
- * <p>File I/O runs in {@link DirectoryTasks}. Changes of replicas in a hung log directory are deferred, and
- * {@link #retryUndone} later applies the newest metadata to them.
+ * <p>File I/O runs in {@link DirectoryTasks}. Changes to replicas in a hung log directory are deferred, and
+ * {@link #retryUndone} later applies the latest metadata to them.
  */
 public final class MetadataApplier implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataApplier.class);
@@ -53,13 +53,13 @@ public final class MetadataApplier implements MetadataListener {
   private final TopicProblems problems;
   private final DirectoryTasks tasks;
   /**
-   * Replicas for which there was no room yet, or that stand still for another reason. Under the lock of
-   * {@link #onDelta}.
+   * Replicas whose metadata change must be retried, because the disk was full or the change failed or was deferred.
+   * Guarded by {@code this}.
    */
   private final Set<TopicIdPartition> unplaced = new TreeSet<>();
-  /** Replicas that have just become followers, and of whom. Under the lock of {@link #onDelta}. */
+  /** Replicas that have just become followers, with the ids of their leaders. Guarded by {@code this}. */
   private final Map<LocalReplica, Integer> newFollowers = new LinkedHashMap<>();
-  /** Replicas that are to be deleted when their log directory is no longer hung. Under the lock of {@link #onDelta}. */
+  /** Replicas to delete once their log directory is no longer hung. Guarded by {@code this}. */
   private final Set<TopicIdPartition> undeleted = new TreeSet<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile boolean reconciled;
@@ -76,7 +76,7 @@ public final class MetadataApplier implements MetadataListener {
     this.tasks = tasks;
   }
 
-  /** The newest metadata. */
+  /** Returns the latest metadata image. */
   MetadataImage image() {
     return image;
   }
@@ -97,8 +97,8 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * Does what had to be put off for want of room, or because it was not known yet that a log had failed. Called about
-   * every second.
+   * Retries the changes that were deferred, for example for lack of disk space or because a log failure was not known
+   * yet. Also enforces {@code flush.ms}. Called about once a second.
    */
   synchronized void retryUndone() {
     if (!reconciled) {
@@ -130,12 +130,12 @@ public final class MetadataApplier implements MetadataListener {
     unplaced.addAll(partitions.open(wanted, now));
   }
 
-  /** Whether the replicas act on metadata that contains the own registration. */
+  /** Returns whether the replicas have applied metadata that includes this process's registration. */
   public boolean isReconciled() {
     return reconciled;
   }
 
-  /** The whole image at once: what this process hosts from now on, and which logs belong to no replica of it. */
+  /** Applies the full image once at start-up: opens the replicas assigned to this broker and moves stray logs aside. */
   private void reconcile(MetadataImage now) {
     SortedMap<TopicIdPartition, PartitionState> mine = new TreeMap<>();
     now.forEachPartition((topic, number, state) -> {
@@ -148,7 +148,7 @@ public final class MetadataApplier implements MetadataListener {
     beginToLead(mine, now);
     mine.forEach((id, state) -> tryToApply(id, state, now));
     beginToFollow();
-    // Not earlier: a log that is not open yet would be taken for a stray.
+    // Waits are unbounded until here, because a log that is not open yet would be mistaken for a stray.
     tasks.boundWaits();
     reconciled = true;
     TopicProblems.tellUnusable(ConfigResource.CLUSTER, now);
@@ -181,8 +181,9 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * New leaders note where their epochs begin, durably, before they serve. When a broker is lost many begin at once,
-   * and clients wait for all of them. What fails here is tried again in its turn.
+   * Starts all new leaderships concurrently. Each new leader must durably record the start of its epoch before it
+   * serves. After a broker failure, many leaderships start together and clients wait for all of them. A replica that
+   * fails here is retried when its state is applied individually.
    */
   private void beginToLead(SortedMap<TopicIdPartition, PartitionState> mine, MetadataImage now) {
     Map<LogDir, Map<TopicIdPartition, Runnable>> begins = new LinkedHashMap<>();
@@ -204,8 +205,8 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * Whether the state starts a leader epoch of this replica, which is the only role change that writes to disk. True if
-   * that is unknown.
+   * Returns whether the state starts a new leader epoch on this replica, which is the only role change that writes to
+   * disk. Returns true if a disk stall prevents the check.
    */
   private boolean startsToLead(LocalReplica hosted, PartitionState state) {
     return state.leader() == session.brokerId() && hosted.serves()
@@ -231,7 +232,7 @@ public final class MetadataApplier implements MetadataListener {
     return transition;
   }
 
-  /** All at once, so that a fetcher asks its leader for them in one request and not in many. */
+  /** Hands all new followers to the fetchers together, so that each fetcher needs only one request for them. */
   private void beginToFollow() {
     fetchers.follow(newFollowers);
     newFollowers.clear();
@@ -241,12 +242,15 @@ public final class MetadataApplier implements MetadataListener {
     return partitions.replicas().stream().map(LocalReplica::topic).collect(Collectors.toSet());
   }
 
-  /** What of the metadata this broker cannot carry out, by topic. */
+  /** Returns, by topic name, the metadata that this broker cannot apply. */
   public SortedMap<String, String> topicProblems() {
     return problems.all(hostedTopics(), image);
   }
 
-  /** Topics whose settings may have changed: those named, and all when the cluster's defaults have. */
+  /**
+   * Returns the topics whose settings may have changed: those in the delta, or all topics if the cluster defaults have
+   * changed.
+   */
   private static List<TopicImage> configuredTopics(MetadataDelta delta) {
     if (delta.changedConfigs().contains(ConfigResource.CLUSTER)) {
       return delta.image().topics();
@@ -255,7 +259,10 @@ public final class MetadataApplier implements MetadataListener {
         .flatMap(resource -> delta.image().topic(resource.name()).stream()).toList();
   }
 
-  /** Settings reach every partition below: min.insync.replicas alone can move a high watermark. */
+  /**
+   * Applies a topic's settings to all of its local replicas. A change of min.insync.replicas alone can advance a high
+   * watermark.
+   */
   private void applySettings(TopicImage topic, MetadataImage now) {
     for (int number = 0; number < topic.partitions().size(); number++) {
       TopicIdPartition id = new TopicIdPartition(topic.id(), number);
@@ -287,12 +294,12 @@ public final class MetadataApplier implements MetadataListener {
     undeleted.addAll(partitions.delete(ids));
   }
 
-  /** Whether this broker has the replica, or may have it when a task completes. */
+  /** Returns whether this broker has the replica, or may have it once an in-flight task completes. */
   private boolean isHere(TopicIdPartition id) {
     return tasks.isInFlight(id) || partitions.get(id) != null || offline.contains(id);
   }
 
-  /** Whether a change of this replica must wait for an earlier change or for a hung log directory. */
+  /** Returns whether a change to the replica must wait for an earlier change or for a hung log directory. */
   private boolean isDeferred(TopicIdPartition id) {
     LocalReplica hosted = partitions.replica(id);
     return undeleted.contains(id) || tasks.isInFlight(id)
@@ -307,10 +314,13 @@ public final class MetadataApplier implements MetadataListener {
     unplaced.add(id);
   }
 
-  /** A reassignment took these replicas away; only now, with the change applied, do their logs go. */
+  /**
+   * Removes the replicas that a reassignment has moved off this broker. Their logs are deleted only after the new state
+   * has been applied.
+   */
   private void removeReassigned(SortedMap<TopicIdPartition, PartitionState> left, MetadataImage now) {
     left.forEach((id, state) -> {
-      tryToApply(id, state, now); // requests that wait here for acks are told that the leadership ended
+      tryToApply(id, state, now); // fails the appends that wait for acks, because the leadership has ended
       fetchers.stopFollowing(id);
       misplaced.forget(id);
       problems.forget(id);
@@ -319,7 +329,7 @@ public final class MetadataApplier implements MetadataListener {
     delete(left.keySet());
   }
 
-  /** What fails at one replica is tried again, and keeps nothing from the others. */
+  /** Applies a partition's state to its replica. A failure is retried later and does not affect other replicas. */
   private void tryToApply(TopicIdPartition id, PartitionState state, MetadataImage now) {
     if (isDeferred(id)) {
       defer(id, state);
@@ -349,7 +359,7 @@ public final class MetadataApplier implements MetadataListener {
         return;
       }
       if (!offline.contains(id)) {
-        // Its directory failed while it was being put into service.
+        // The log directory failed while the replica was being put into service.
         offline.add(id, hosted.goOffline(), hosted.dir());
       }
     }
@@ -380,7 +390,7 @@ public final class MetadataApplier implements MetadataListener {
   private Optional<Transition> applyUnlessHung(LocalReplica hosted, PartitionView view) {
     Optional<Transition> transition;
     if (startsToLead(hosted, view.state())) {
-      // Only retries and re-created replicas get here; the others have started to lead together.
+      // Only retries and re-created replicas reach this point; all others have already become leaders in one batch.
       Transition[] result = new Transition[1];
       boolean completed = tasks.run(hosted.dir(), List.of(hosted.id()), () -> result[0] = lead(hosted, view));
       transition = completed ? Optional.of(result[0]) : Optional.empty();
@@ -395,8 +405,9 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /**
-   * A replica without a usable log: it comes back when the controllers have taken it out and there is something to
-   * copy.
+   * Applies metadata to a replica whose log is unusable. The replica is re-created once the controller has removed it
+   * from the ISR and there is a leader to replicate from. If the replica is elected leader instead, it serves the
+   * remainder of its log.
    */
   private void applyOffline(TopicIdPartition id, PartitionView view, MetadataImage now) {
     misplaced.forget(id);
@@ -415,12 +426,15 @@ public final class MetadataApplier implements MetadataListener {
     }
   }
 
-  /** No replica that has everything committed is left, and only an operator can decide to go on without it. */
+  /**
+   * Keeps the unusable log and raises an alarm. No replica with all committed records remains, and only an operator can
+   * decide to accept the data loss.
+   */
   private boolean keep(TopicIdPartition id) {
     if (offline.kept(id)) {
       LOG.error(
           "event=alarm kind=NO_REPLICA_LEFT partition={} reason=\"the log of the last in-sync replica cannot be used;"
-              + " what is left of it is kept\"",
+              + " its remaining data is kept\"",
           id);
     }
     return false;

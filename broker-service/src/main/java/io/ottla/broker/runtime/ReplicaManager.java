@@ -61,8 +61,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This broker's replicas, with their threads: finds the partition that a request is for, and says how all of them
- * stand. Any thread.
+ * Manages this broker's replicas and their background threads, like Kafka's {@code ReplicaManager}. It routes each
+ * request to its partition and reports the status of all replicas. Thread-safe.
  */
 public final class ReplicaManager implements PartitionService, BrokerStates, AutoCloseable {
   private final BrokerSession session;
@@ -82,24 +82,25 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   private final MetadataApplier metadata;
 
   /**
-   * What the manager works with.
+   * The dependencies of the replica manager.
    *
-   * @param fatal told of failures after which the process must end: the last log directory, or a broken invariant
-   * @param memory what clients and other nodes can make this broker hold
-   * @param observer counts what happens to the partitions
-   * @param loop runs small appends, fetches and flushes
+   * @param fatal called when the process must exit because the last log directory has failed or an invariant is
+   *     violated
+   * @param memory the memory budget for requests from clients and other nodes
+   * @param observer receives partition events for metrics
+   * @param loop the event loop, which runs small appends, fetches and flushes
    */
   public record Parts(List<LogDir> dirs, LogConfig logDefaults, BrokerSettings settings, BrokerSession session,
       ControllerCalls controllers, LeaderFetchCalls leaders, BrokerClock clock,
       RandomSource random, Consumer<Throwable> fatal, MemoryBudget memory,
       PartitionObserver observer, EventLoop loop) {}
 
-  /** Starts no thread yet. */
+  /** Creates the manager without starting its threads; see {@link #start}. */
   public ReplicaManager(Parts parts) {
     this(parts, null);
   }
 
-  /** With other workers than threads; then it is never started. */
+  /** Creates a manager that uses the given workers, if any, instead of threads. Such a manager must not be started. */
   ReplicaManager(Parts parts, @Nullable Workers instead) {
     this.session = parts.session();
     this.dirs = List.copyOf(parts.dirs());
@@ -149,7 +150,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     cleaners.forEach(LogCleaner::start);
   }
 
-  /** The replicas in service. Any thread. */
+  /** Returns the replicas that this broker hosts. */
   Collection<LocalReplica> hosted() {
     return partitions.replicas();
   }
@@ -158,12 +159,12 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return hosted().stream().filter(replica -> replica.dir() == dir).toList();
   }
 
-  /** What to call when there is something new for the next heartbeat to tell. */
+  /** Registers a callback that runs when the next heartbeat has a new storage failure to report. */
   public void onStorageNews(Runnable action) {
     failures.onNews(action);
   }
 
-  /** What the next heartbeat tells about the logs. */
+  /** Returns the state of the logs for the next heartbeat. */
   public StorageReport storageReport() {
     return new StorageReport(failures.offlineDirectories(), offline.toReport(), misplaced.toReport());
   }
@@ -198,7 +199,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         break;
       }
       int share = Math.max(1, left / (positions.size() - outcomes.size()));
-      // without a wait it is there at once
+      // A read with no wait time completes immediately, so join() does not block.
       ReadOutcome outcome = read(new TopicIdPartition(topicId, one.partition()), one.from(), share, 0, 0, memory)
           .join();
       left -= outcome instanceof ReadOutcome.Ok found ? found.batches().remaining() : 0;
@@ -230,7 +231,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return hosted.deleteRecords(offset);
   }
 
-  /** The leadership that this broker has of a partition now; null if it has none. */
+  /** Returns a handle to this broker's current leadership of the partition, or null if the broker is not the leader. */
   public @Nullable Leadership leadership(TopicIdPartition partition) {
     Partition hosted = partitions.get(partition);
     return hosted == null ? null : hosted.leadership();
@@ -240,14 +241,17 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return "broker " + session.brokerId() + " does not host " + partition;
   }
 
-  /** Serves a follower within its wait, with fewer records at once when there is little memory, but always some. */
+  /**
+   * Handles a follower's fetch within its maximum wait time. Low memory reduces the size of the response, but available
+   * records are never withheld entirely.
+   */
   public CompletableFuture<FetchReply> fetch(FetchRequest request, HeldMemory memory) {
     return fetchHandler.handle(request, memory);
   }
 
   // ---- metadata
 
-  /** Carries out what the metadata says about these replicas. */
+  /** Returns the component that applies metadata changes to the replicas. */
   public MetadataApplier metadata() {
     return metadata;
   }
@@ -268,7 +272,9 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
 
   // ---- status
 
-  /** What this broker holds; digests only when asked for, since they read everything. */
+  /**
+   * Returns the status of all hosted replicas. Digests are optional because computing them reads all committed records.
+   */
   public ReplicaStatusResponse status(boolean withDigests) {
     List<ReplicaStatusResponse.Replica> replicas = new ArrayList<>();
     partitions.replicas().stream().sorted((a, b) -> a.id().compareTo(b.id())).forEach(hosted -> {
@@ -286,26 +292,29 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         replicas);
   }
 
-  /** The role and the high watermark cannot be read without the lock; the log start is a lower bound of the latter. */
+  /**
+   * Returns a snapshot without taking the replica's lock. The role and the high watermark require the lock, so the
+   * snapshot reports OFFLINE and uses the log start offset as a lower bound for the high watermark.
+   */
   private static LocalReplica.Snapshot stalledSnapshot(PartitionLog log) {
     long start = log.logStartOffset();
     return new LocalReplica.Snapshot("OFFLINE", -1, start, start, log.durableOffset(), log.logEndOffset());
   }
 
-  /** Numbers of replicas for health and metrics; those offline are not among the others. */
+  /** Replica counts for health checks and metrics. Offline replicas are counted separately, in {@code offline}. */
   public record Counts(int replicas, int leaders, int neverInSync, int catchingUp, int offline) {
-    /** Before anything is hosted. */
+    /** The value before the broker has started its replicas. */
     public static final Counts NONE = new Counts(0, 0, 0, 0, 0);
   }
 
-  /** Paths of the log directories, and whether each is in service. */
+  /** Returns whether each log directory is online, by path. */
   public SortedMap<String, Boolean> directories() {
     SortedMap<String, Boolean> online = new TreeMap<>();
     dirs.forEach(dir -> online.put(dir.name(), dir.isOnline()));
     return online;
   }
 
-  /** How full the log directory with this path is. */
+  /** Returns the disk usage of the log directory with the given path. */
   public DirectoryUse use(String path) {
     long data = partitions.replicas().stream().filter(hosted -> hosted.dir().name().equals(path))
         .mapToLong(hosted -> hosted.log().sizeInBytes()).sum();
@@ -314,7 +323,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         .orElse(DirectoryUse.UNKNOWN);
   }
 
-  /** By how many records the last follower of a partition led here is behind. */
+  /** Returns the maximum follower lag, in records, over all partitions that this broker leads. */
   public long followerLag() {
     return partitions.replicas().stream().mapToLong(LocalReplica::followerLag).max().orElse(0);
   }
@@ -339,19 +348,19 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     return new ProducerCounts(remembered, duplicates.sum());
   }
 
-  /** Appends and reads that wait at the moment. */
+  /** Returns the number of delayed appends and reads. */
   public int waiting() {
     return purgatory.waiting();
   }
 
-  /** Of those the reads. */
+  /** Returns the number of delayed reads. */
   public int waitingReads() {
     return purgatory.waitingReads();
   }
 
   /**
-   * Ends following and leading: answers the requests that wait, and lets no thread touch a log any more. The logs stay
-   * open.
+   * Stops all leaders and followers, completes their delayed requests, and stops all threads that access the logs. Does
+   * not close the logs.
    */
   @Override
   public void close() {

@@ -13,24 +13,24 @@ import io.ottla.common.record.Compression;
 import io.ottla.common.record.TimestampRules;
 import org.jspecify.annotations.Nullable;
 
-/** What a topic's settings mean for its logs. Safe for concurrent use. */
+/** Converts a topic's settings to the {@link LogConfig} of its logs. Thread-safe. */
 final class TopicLogConfigs {
   private final LogConfig defaults;
-  /** All partitions of a topic ask one after another. */
+  /** Caches the last result, because the partitions of a topic are configured consecutively. */
   private volatile @Nullable Answer last;
 
-  /** What holds for a topic in one state of the metadata. */
+  /** The log configuration of a topic in one metadata image. */
   private record Answer(TopicImage topic, MetadataImage image, LogConfig config) {}
 
   /**
-   * @param defaults what the broker's own settings say
+   * @param defaults the log configuration from the broker's own settings
    */
   TopicLogConfigs(LogConfig defaults) {
     this.defaults = defaults;
   }
 
-  /** The settings in force for the logs of a topic. */
-  @SuppressWarnings("ReferenceEquality") // asks whether it is still the same question
+  /** Returns the effective configuration for the logs of a topic. */
+  @SuppressWarnings("ReferenceEquality") // the cache is keyed by identity
   LogConfig configOf(TopicImage topic, MetadataImage image) {
     Answer known = last;
     if (known == null || known.topic() != topic || known.image() != image) {
@@ -48,7 +48,10 @@ final class TopicLogConfigs {
             TopicConfigs.INDEX_INTERVAL_BYTES));
   }
 
-  /** For these two the cluster has no default, but each broker. */
+  /**
+   * Returns the effective value if the setting is set for the topic or the cluster, and otherwise the broker's default.
+   * The segment size and the index interval have per-broker defaults.
+   */
   private static int ownOr(int ofBroker, int inForce, TopicImage topic, MetadataImage image, String name) {
     return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? ofBroker : inForce;
   }

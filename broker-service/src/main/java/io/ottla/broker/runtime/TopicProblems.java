@@ -16,8 +16,8 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.MetadataImage;
 
 /**
- * Metadata that this broker cannot carry out at single topics: it costs them and no other. Each problem is said once in
- * the log, and in health until it is over. Safe for concurrent use.
+ * Tracks the metadata that this broker cannot apply to individual topics, so that a problem affects only its own topic.
+ * Each problem is logged once and is shown in the health check until it is resolved. Thread-safe.
  */
 final class TopicProblems {
   private static final Logger LOG = LoggerFactory.getLogger(TopicProblems.class);
@@ -28,9 +28,10 @@ final class TopicProblems {
   private final Map<TopicIdPartition, Problem> replicas = new ConcurrentHashMap<>();
 
   /**
-   * Does something at one replica.
+   * Runs an action for one replica, and records or clears the replica's problem. Log failures and invariant violations
+   * are rethrown.
    *
-   * @return false if it failed for a reason of its own; a failed log and a broken invariant are for others to deal with
+   * @return false if the action failed with any other exception
    */
   boolean tried(TopicIdPartition id, String topic, Runnable action) {
     try {
@@ -44,22 +45,21 @@ final class TopicProblems {
     } catch (RuntimeException e) {
       Problem problem = new Problem(topic, String.valueOf(e));
       if (!problem.equals(replicas.put(id, problem))) {
-        LOG.error("event=metadata_not_applied partition={} topic={} action=\"this replica stands still; tried again"
-            + " every second\"", id, topic, e);
+        LOG.error("event=metadata_not_applied partition={} topic={} action=\"this replica is stalled; retrying every second\"", id, topic, e);
       }
       return false;
     }
   }
 
-  /** A replica is gone, and its problem with it. */
+  /** Clears the problem of a replica that has been removed. */
   void forget(TopicIdPartition id) {
     replicas.remove(id);
   }
 
-  /** Says which settings are stored for a topic, or for all, and passed over. */
+  /** Logs the stored settings of a topic or of the cluster that are invalid and therefore ignored. */
   static void tellUnusable(ConfigResource resource, MetadataImage image) {
     image.unusableConfigs(resource).forEach((name, problem) -> LOG.warn(
-        "event=topic_setting_unusable topic={} setting={} action=\"it counts as not set\" reason=\"{}\"",
+        "event=topic_setting_unusable topic={} setting={} action=\"the setting is ignored\" reason=\"{}\"",
         nameOf(resource), name, problem));
   }
 
@@ -68,16 +68,16 @@ final class TopicProblems {
   }
 
   /**
-   * What is wrong now, by topic.
+   * Returns the current problems by topic name.
    *
-   * @param topics names of those with a replica here
+   * @param topics the names of the topics that have a replica on this broker
    */
   SortedMap<String, String> all(Set<String> topics, MetadataImage image) {
     SortedMap<String, String> all = new TreeMap<>();
     add(all, ConfigResource.CLUSTER, image);
     topics.forEach(topic -> add(all, ConfigResource.topic(topic), image));
     replicas.forEach((id, problem) -> all.merge(problem.topic(),
-        "partition " + id.partition() + " stands still: " + problem.reason(), (one, other) -> one + " " + other));
+        "partition " + id.partition() + " is stalled: " + problem.reason(), (one, other) -> one + " " + other));
     return all;
   }
 

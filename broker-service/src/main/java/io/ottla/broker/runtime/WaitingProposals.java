@@ -9,16 +9,16 @@ import java.util.Map;
 import io.ottla.common.id.TopicIdPartition;
 
 /**
- * ISR proposals that wait for the next call, one of each partition: a leader that proposes again has given up what it
- * proposed before, and a request that names a partition twice would have one of them refused in any case. Not
- * thread-safe.
+ * A queue of ISR proposals for the next request, with at most one proposal per partition. A leader's new proposal
+ * supersedes its previous one, and the controller would reject one of two proposals for the same partition in a
+ * request. Not thread-safe.
  *
- * @param <P> a proposal
+ * @param <P> the proposal type
  */
 final class WaitingProposals<P> {
   private final Map<TopicIdPartition, P> waiting = new LinkedHashMap<>();
 
-  /** The newest proposal of a partition; it goes behind those of others. */
+  /** Adds a proposal at the end of the queue, and removes any earlier proposal for the same partition. */
   void add(TopicIdPartition partition, P proposal) {
     waiting.remove(partition);
     waiting.put(partition, proposal);
@@ -28,7 +28,7 @@ final class WaitingProposals<P> {
     return waiting.isEmpty();
   }
 
-  /** Takes those that have waited longest. */
+  /** Removes and returns up to {@code most} of the oldest proposals. */
   List<P> take(int most) {
     List<P> taken = new ArrayList<>(Math.min(most, waiting.size()));
     Iterator<P> all = waiting.values().iterator();

@@ -13,21 +13,21 @@ import io.ottla.broker.replica.ReplicationSettings;
 import io.ottla.broker.replica.port.ReplicaAlarms;
 
 /**
- * What the metadata thread only orders is done by these. In a running broker they are threads; a simulation takes their
- * turns itself.
+ * The components that do the replicas' background work. A running broker backs them with threads, whereas a simulation
+ * drives them itself.
  *
- * @param purgatory remembers deadlines
- * @param forces where to ask for a force of a partition's log
- * @param isr where ISR proposals go
- * @param fetchers copy from leaders
- * @param background does what no caller must wait for
+ * @param purgatory expires delayed operations
+ * @param forces requests a flush of a replica's log
+ * @param isr sends ISR proposals to the controller
+ * @param fetchers replicate partitions from their leaders
+ * @param background runs tasks that must not block the caller
  * @param disk runs the file I/O of metadata changes
- * @param replicas how replicas are made
+ * @param replicas creates the replication state machines
  */
 record Workers(Purgatory purgatory, Consumer<LocalReplica> forces, BiConsumer<LocalReplica, IsrProposal> isr,
     Fetchers fetchers, Executor background, DirectoryTasks.Starter disk, ReplicaFactory replicas) {
 
-  /** Makes the core of a replica; see {@link PartitionReplica}. */
+  /** Creates the replication state machine of a replica; see {@link PartitionReplica}. */
   @FunctionalInterface
   interface ReplicaFactory {
     PartitionReplica make(int brokerId, ReplicaLog log, long highWatermark, ReplicationSettings settings,

@@ -1,4 +1,7 @@
-/** The broker's threads around the pure cores: hosted partitions, forcing, fetching, waiting, and the ISR. */
+/**
+ * The runtime that drives the broker's pure state machines: the hosted partitions, metadata application, replica
+ * fetchers, fetch sessions and ISR updates.
+ */
 @NullMarked
 package io.ottla.broker.runtime;
 

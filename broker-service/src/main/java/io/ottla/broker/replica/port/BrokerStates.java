@@ -1,13 +1,13 @@
 package io.ottla.broker.replica.port;
 
-/** Registrations as the newest applied metadata has them. */
+/** Provides the broker registrations from the latest applied metadata. */
 public interface BrokerStates {
-  /** Stands for "not registered". */
+  /** The epoch of a broker that is not registered. */
   long UNKNOWN_EPOCH = -1;
 
-  /** Epoch of a broker's current registration, or {@link #UNKNOWN_EPOCH}. */
+  /** Returns the epoch of a broker's current registration, or {@link #UNKNOWN_EPOCH}. */
   long brokerEpoch(int brokerId);
 
-  /** Whether a broker is registered, unfenced and not shutting down. */
+  /** Returns whether a broker is registered, unfenced and not shutting down. */
   boolean active(int brokerId);
 }

@@ -1,14 +1,14 @@
 package io.ottla.broker.replica.port;
 
-/** Told of what must not happen in correct operation. */
+/** Receives reports of replication anomalies that cannot occur in correct operation. */
 @FunctionalInterface
 public interface ReplicaAlarms {
   enum Kind {
-    /** A follower had to remove records below its high watermark: an unclean election, or a bug. */
+    /** A follower had to truncate below its high watermark, which indicates an unclean election or a bug. */
     TRUNCATED_BELOW_HIGH_WATERMARK,
-    /** A follower's offsets went back within one incarnation: it lost data without saying so. */
+    /** A follower's offsets decreased within one log incarnation, so the follower has silently lost data. */
     FOLLOWER_WENT_BACK,
-    /** A follower was told to truncate, and truncating changed nothing. */
+    /** The leader reported a divergence, but truncating did not change the follower's log. */
     DIVERGENCE_WITHOUT_PROGRESS
   }
 

@@ -1,5 +1,6 @@
 /**
- * What replication needs from a log and from the metadata; implemented by the real ones and by fakes that can crash.
+ * The interfaces through which the replication state machine reads broker registrations and raises alarms. Tests
+ * implement them with fakes.
  */
 @NullMarked
 package io.ottla.broker.replica.port;
