@@ -255,7 +255,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   @Override
   public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return topicRead(command, false, HeldMemory.unlimited()).news(maxWaitMs);
+    return topicRead(command, false, HeldMemory.unlimited()).newRecords(maxWaitMs);
   }
 
   @Override

@@ -3,26 +3,26 @@ package io.ottla.broker.group;
 import io.ottla.common.error.ErrorCode;
 
 /**
- * An answer that must wait: it may rest on records that could still be lost. It is to be given when the high watermark
- * has reached {@code offset} in the leader epoch of the coordinator that made it. If that epoch ends first, the effect
- * is unknown when something was appended, and there was none otherwise. The last answer of a coordinator covers all
- * before it.
+ * The result of a coordinator operation. It may depend on records that are not committed yet, so the response must wait
+ * until the high watermark reaches {@code offset} in the coordinator's leader epoch. If that epoch ends first, the
+ * outcome is unknown if the operation appended records; otherwise the operation had no effect. When a coordinator's
+ * latest result is committed, so are all its earlier results.
  *
- * @param offset end of all that the answer rests on
- * @param appended whether the call itself changed anything
+ * @param offset the end offset of the records that the result depends on
+ * @param appended whether this operation itself appended records
  */
 public record Answer<A>(Result<A> result, long offset, boolean appended) {
-  /** What the call gives back. */
+  /** The operation's return value or its error. */
   public sealed interface Result<A> {}
 
-  /** The call was carried out. */
+  /** The operation succeeded. */
   public record Accepted<A>(A value) implements Result<A> {}
 
   /**
-   * The call had no effect.
+   * The operation was rejected and had no effect.
    *
-   * @param error why, for programs
-   * @param message why, for people
+   * @param error the machine-readable reason
+   * @param message the human-readable reason
    */
   public record Refused<A>(ErrorCode error, String message) implements Result<A> {}
 }

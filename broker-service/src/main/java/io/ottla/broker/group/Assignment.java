@@ -5,10 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member reads now.
+ * The partitions that a member currently owns, with its position in each.
  *
- * @param epoch of the member; a commit may carry it, and is then refused if the assignment has changed since
- * @param complete false while others still hold partitions that this member is to get
+ * @param epoch the member epoch. A commit that includes this epoch is rejected if the assignment has changed since
+ * @param complete false while the assignment differs from the target, for example because other members still own
+ *     partitions that this member is to receive
  */
 public record Assignment(long epoch, boolean complete, List<Part> parts) {
   public Assignment {
@@ -16,10 +17,11 @@ public record Assignment(long epoch, boolean complete, List<Part> parts) {
   }
 
   /**
-   * A partition.
+   * One assigned partition.
    *
-   * @param topic its topic's name
-   * @param position where to read on; null if the group has not been here, so that the member's reset policy decides
+   * @param topic the topic name
+   * @param position where the member continues reading; null if the group has no offset in the partition, in which case
+   *     the member's reset policy applies
    */
   public record Part(TopicIdPartition id, String topic, @Nullable Position position) {}
 }

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of a {@link GroupCoordinator} share: its life, the way in for every change, and the rules that planted
- * bugs break.
+ * The state that the components of a {@link GroupCoordinator} share: the lifecycle, the single write path for all
+ * changes, and the safety rules that mutation tests override.
  */
 class CoordinatorContext {
   private static final int MAX_NAME = 255;
@@ -54,39 +54,39 @@ class CoordinatorContext {
     return settings;
   }
 
-  /** Groups whose members may have something to take or to give up. */
+  /** Returns the groups whose members may have partitions to acquire or release. */
   Set<String> changedGroups() {
     return changedGroups;
   }
 
-  // ---- rules that planted bugs break
+  // ---- safety rules that mutation tests override
 
-  /** Whether it has all that its predecessors may have acknowledged, and nothing of that can be lost any more. */
+  /** Returns whether all records that earlier coordinators may have acknowledged are replayed and committed. */
   boolean isLoaded() {
     return replayed && log.highWatermark() >= loadTo;
   }
 
-  /** Whether a member may have a partition now: its owner must have given it up. */
+  /** Returns whether the member may own the partition now, which requires that no other member owns it. */
   boolean isFree(Group group, String memberId, TopicIdPartition partition) {
     String owner = group.owner(partition);
     return owner == null || owner.equals(memberId);
   }
 
-  /** Whether what a member says about a partition counts. */
+  /** Returns whether a member may commit an offset for the partition: it must own the partition and not be fenced. */
   boolean mayCommit(MemberState state, TopicIdPartition partition) {
     return !state.fenced() && state.owned().contains(partition);
   }
 
   /**
-   * The group's place in a partition. The topic's id finds it, so that a topic never gets the offsets of an earlier one
-   * of its name.
+   * Returns the group's offset in a partition. The lookup is by topic id, so a re-created topic never inherits the
+   * offsets of an earlier topic with the same name.
    */
   @Nullable
   CommittedOffset committed(Group group, TopicIdPartition partition) {
     return group.offsets().get(partition);
   }
 
-  // ---- life
+  // ---- lifecycle
 
   boolean isServing() {
     return !closed && topics != null && isLoaded() && metadataIndex >= store.metadataIndex();
@@ -121,7 +121,10 @@ class CoordinatorContext {
     inService = serving;
   }
 
-  /** Whether a broker can still end the polls that it serves. */
+  /**
+   * Returns whether the broker with this epoch is in service, and can therefore still complete the polls that it
+   * serves.
+   */
   boolean isInService(long brokerEpoch) {
     return inService.test(brokerEpoch);
   }
@@ -129,7 +132,7 @@ class CoordinatorContext {
   Topics topics() {
     Topics known = topics;
     if (known == null) {
-      throw new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The coordinator does not know the topics yet.");
+      throw new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The coordinator has not received the topic metadata yet.");
     }
     return known;
   }
@@ -138,9 +141,11 @@ class CoordinatorContext {
     return metadataIndex;
   }
 
-  // ---- calls
+  // ---- requests
 
-  /** Carries out a call, unless this is not the time. */
+  /**
+   * Executes an operation and wraps its result. Rejects the operation if the coordinator is closed or still loading.
+   */
   <A> Answer<A> answer(Supplier<A> call) {
     if (closed) {
       return new Answer<>(new Refused<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
@@ -163,12 +168,14 @@ class CoordinatorContext {
     return new Answer<>(result, store.endOffset(), store.endOffset() > before);
   }
 
-  /** Writes a change of one group that a client has requested, within the limits. */
+  /** Writes a change to one group that a client has requested, subject to {@link GroupLimits}. */
   void write(List<? extends GroupEntry> entries) {
     write(entries, null);
   }
 
-  /** @param user the authenticated user that the group's offsets count for if they grow */
+  /**
+   * @param user the authenticated user that is charged for the group's offsets if they grow
+   */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
     guard(() -> store.write(entries, user));
   }
@@ -192,12 +199,12 @@ class CoordinatorContext {
     }
   }
 
-  /** Higher than any epoch of any member before: every change of an epoch appends at least one record. */
+  /** Returns an epoch higher than all earlier member epochs. This holds because every epoch change appends a record. */
   long nextEpoch() {
     return store.endOffset() + 1;
   }
 
-  // ---- what calls name
+  // ---- lookup and validation of request arguments
 
   Group group(String groupId) {
     Group group = store.group(groupId);
@@ -219,18 +226,18 @@ class CoordinatorContext {
     String stored = new String(name.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     if (name.isEmpty() || name.length() > MAX_NAME || !stored.equals(name)) {
       throw new OttlaException(ErrorCode.INVALID_GROUP_ID,
-          "Names of groups and consumers have 1 to " + MAX_NAME + " characters.");
+          "A group or consumer name must have 1 to " + MAX_NAME + " characters.");
     }
   }
 
   static Position requireOffset(Position position) {
     if (position.offset() < 0) {
-      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST, "An offset is not negative.");
+      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST, "An offset must not be negative, but is " + position.offset() + ".");
     }
     return position;
   }
 
-  /** The partition that a name stands for now. */
+  /** Resolves the topic name to its current id. Throws if the topic or the partition does not exist. */
   TopicIdPartition resolve(TopicPartition partition) {
     Topic topic = topics().topic(partition.topic()).orElseThrow(
         () -> new OttlaException(ErrorCode.UNKNOWN_TOPIC, "Topic '" + partition.topic() + "' not found."));

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One group. What is stored of it changes through {@link #apply} alone. */
+/** The in-memory state of one consumer group. Its persistent state changes only through {@link #apply}. */
 final class Group {
   private final String id;
   private final SortedMap<String, Member> members = new TreeMap<>();
@@ -58,7 +58,9 @@ final class Group {
     return memberBytes;
   }
 
-  /** Returns the user that last added to the offsets at this coordinator, for whom they count. It is not stored. */
+  /**
+   * Returns the user that is charged for the offsets: the last one to add to them at this coordinator. Not persisted.
+   */
   @Nullable
   String user() {
     return user;
@@ -68,19 +70,21 @@ final class Group {
     user = next;
   }
 
-  /** When the last member went; null if there never was one. Of no meaning while there are members. */
+  /** Returns when the last member left, or null if the group never had one. Meaningless while the group has members. */
   @Nullable
   Long emptiedAtMs() {
     return emptiedAtMs;
   }
 
-  /** The member that shares the group's partitions and has this one. */
+  /**
+   * Returns the id of the active member that owns the partition, or null. Manually assigned partitions have no owner.
+   */
   @Nullable
   String owner(TopicIdPartition partition) {
     return owners.get(partition);
   }
 
-  /** Whether members share its partitions. */
+  /** Returns whether any member takes part in the group's partition assignment. */
   boolean isActive() {
     return members.values().stream().anyMatch(member -> member.state().isActive());
   }
@@ -89,7 +93,7 @@ final class Group {
     return members.isEmpty() && offsets.isEmpty() && emptiedAtMs == null;
   }
 
-  /** Whether other topics may mean other shares for its members. */
+  /** Returns whether this change of the topics may change the group's target assignment. */
   boolean dependsOn(Topics before, Topics after) {
     return members.values().stream().map(Member::state).filter(MemberState::isActive)
         .anyMatch(state -> !(state.subscription() instanceof Subscription.Names(SortedSet<String> names))
@@ -139,7 +143,7 @@ final class Group {
         && (!active || (one != null && other != null && one.subscription().equals(other.subscription())));
   }
 
-  /** The partitions that a member is to have in the end, were it in this state. */
+  /** Returns the member's target assignment, assuming that the member has the given state. */
   SortedSet<TopicIdPartition> target(String memberId, MemberState state, Topics topics) {
     if (state.subscription() instanceof Subscription.Partitions(SortedSet<TopicPartition> chosen)) {
       SortedSet<TopicIdPartition> existing = new TreeSet<>();
@@ -155,7 +159,9 @@ final class Group {
     return target.of(memberId, topics, isProposal, () -> subscriptions(topics, memberId, state), owners);
   }
 
-  /** The topics that each active member wants, one of them perhaps being in another state than it is. */
+  /**
+   * Returns the subscribed topics of each active member, using the state {@code changed} for member {@code changedId}.
+   */
   private SortedMap<String, List<Topic>> subscriptions(Topics topics, String changedId, MemberState changed) {
     SortedMap<String, List<Topic>> subscriptions = new TreeMap<>();
     Map<Topic, Topic> shared = new HashMap<>(); // one object for each topic, however many members subscribe to it
@@ -170,7 +176,7 @@ final class Group {
     return subscriptions;
   }
 
-  /** The existing topics that a member has subscribed to. */
+  /** Returns the existing topics that match a member's subscription. */
   static List<Topic> subscribed(MemberState member, Topics topics) {
     List<Topic> found = new ArrayList<>();
     switch (member.subscription()) {
@@ -185,7 +191,7 @@ final class Group {
         }
       }
       case Subscription.None _,Subscription.Partitions _ -> {
-        // shares nothing
+        // not part of the group's assignment
       }
     }
     return found;

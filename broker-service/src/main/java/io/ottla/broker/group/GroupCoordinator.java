@@ -22,20 +22,21 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * Coordinates the groups that hash to one partition of the offsets topic, at its leader, for one leader epoch. Not
- * thread-safe.
+ * The state machine that coordinates the groups of one partition of the offsets topic. It runs on the partition's
+ * leader for one leader epoch. Not thread-safe.
  *
- * <pre>
- *  loading  replays the log up to the log end found at the election, and waits until the high watermark has reached
- *           that offset and the broker knows the topics in those records; refuses every call
- *  serving  decides a call on its state, appends and applies the records, and returns in the {@link Answer} what the
- *           response has to wait for
- *  closed   by {@link #close}, or by an append that may or may not have happened; refuses every call
- * </pre>
+ * <p>The coordinator has three states:
+ * <ul>
+ * <li>Loading: it replays the log up to the log end offset at the time of the election. It then waits until the high
+ * watermark has reached that offset and the broker knows the topics in those records. All requests are rejected.
+ * <li>Serving: it validates each request against its state, appends and applies the resulting records, and returns an
+ * {@link Answer} with the offset that the response must wait for.
+ * <li>Closed: after {@link #close}, or after an append with an unknown outcome. All requests are rejected.
+ * </ul>
  *
- * <p>Members of a group share partitions so that each has one owner. A partition goes to another member only when its
- * owner has given it up: by its next poll, which says that it has worked through what it got, by ending its
- * subscription or itself, or by a session of silence.
+ * <p>Each partition has at most one owner in a group. A partition moves to another member only after its owner has
+ * released it. The owner does so with its next poll, which confirms that it has processed the previous records, or when
+ * it unsubscribes, leaves the group, or its session expires.
  */
 public final class GroupCoordinator {
   private final CoordinatorContext context;
@@ -48,10 +49,10 @@ public final class GroupCoordinator {
   private final OffsetExpiration expiration;
 
   /**
-   * Begins to load.
+   * Creates a coordinator in the loading state.
    *
-   * @param logEndOffset the partition's log end: its predecessors append nothing more
-   * @param memory is charged with the state of the groups
+   * @param logEndOffset the partition's log end offset, after which earlier coordinators can no longer append
+   * @param memory the account that is charged with the state of the groups
    */
   public GroupCoordinator(long logEndOffset, GroupLog log, GroupSettings settings, GroupMemory.Account memory) {
     this(new CoordinatorContext(logEndOffset, log, settings, memory));
@@ -68,51 +69,54 @@ public final class GroupCoordinator {
     this.expiration = new OffsetExpiration(context.settings().offsetsRetentionMs());
   }
 
-  /** The partition of the offsets topic that has a group's records, and whose leader coordinates it. */
+  /**
+   * Returns the partition of the offsets topic that stores a group's records. Its leader is the group's coordinator.
+   */
   public static int partitionOf(String group, int partitions) {
     return Murmur2.partition(group.getBytes(StandardCharsets.UTF_8), partitions);
   }
 
-  /** Members come, subscribe and go. */
+  /** Returns the operations that create, subscribe and delete members. */
   public GroupMembers members() {
     return members;
   }
 
-  /** Members read. */
+  /** Returns the poll and seek operations. */
   public MemberPolls polls() {
     return polls;
   }
 
-  /** Commits, and what is committed. */
+  /** Returns the operations that commit and fetch offsets. */
   public GroupOffsets offsets() {
     return offsets;
   }
 
-  // ---- life
+  // ---- lifecycle
 
   /**
-   * Takes the next record below the log end at the election, also above the high watermark.
+   * Applies the next record during loading. All records below the log end offset at the election must be replayed,
+   * including those above the high watermark.
    *
-   * @throws MalformedGroupRecordException if its key cannot be read; then the coordinator cannot open
+   * @throws MalformedGroupRecordException if the record's key cannot be parsed; the coordinator then cannot open
    */
   public void replay(GroupRecord record) {
     context.store().apply(record);
   }
 
-  /** Returns the groups that reject all calls but their deletion, because a stored record cannot be read. */
+  /** Returns the groups with a stored record that cannot be parsed. They reject all requests except deletion. */
   public Set<String> unreadableGroups() {
     return Set.copyOf(context.store().unreadable().keySet());
   }
 
-  /** All those records have been replayed. */
+  /** Marks the replay of the log as complete. */
   public void open() {
     context.open();
   }
 
   /**
-   * To be called with every metadata image.
+   * Updates the coordinator's view of the topics. Must be called for every metadata image.
    *
-   * @param topics equal to those before, unless a topic has come, gone or grown
+   * @param topics must equal the previous value unless a topic was created, deleted or given more partitions
    */
   public void updateTopics(Topics topics, long metadataIndex) {
     context.updateTopics(topics, metadataIndex);
@@ -122,32 +126,33 @@ public final class GroupCoordinator {
   }
 
   /**
-   * To be called when brokers may have come or gone.
+   * Updates the coordinator's view of the brokers. Must be called when brokers may have joined or left.
    *
-   * @param inService whether the broker of an epoch is there; polls of others are over
+   * @param inService tests whether the broker with a given epoch is in service; polls on other brokers count as ended
    */
   public void updateBrokers(LongPredicate inService) {
     context.updateBrokers(inService);
   }
 
-  /** Whether calls are answered. */
+  /** Returns whether the coordinator has finished loading and is not closed. */
   public boolean isServing() {
     return context.isServing();
   }
 
-  /** The leadership is over. */
+  /** Closes the coordinator when the leadership ends. */
   public void close() {
     context.close();
   }
 
-  /** Whether it is of no more use. If the leadership goes on, another has to load. */
+  /** Returns whether the coordinator is closed. If the broker is still the leader, it must load a new coordinator. */
   public boolean isClosed() {
     return context.isClosed();
   }
 
   /**
-   * Groups in which partitions have come free or are to be given up since the last call. Their waiting polls are to
-   * call {@link MemberPolls#resumePoll}, and those who wait for a complete {@link Assignment} ask for it again.
+   * Returns and clears the set of groups in which partitions have become free or must be released. For these groups,
+   * the caller must call {@link MemberPolls#resumePoll} for each waiting poll, and repeat each request that waits for a
+   * complete {@link Assignment}.
    */
   public Set<String> takeChangedGroups() {
     Set<String> taken = Set.copyOf(context.changedGroups());
@@ -156,10 +161,10 @@ public final class GroupCoordinator {
   }
 
   /**
-   * Fences and removes silent members, and removes expired offsets. To be called about once a second. Throws as
-   * {@link GroupLog#append}.
+   * Fences or removes members that have timed out, and removes expired offsets. Must be called about once a second.
+   * Throws the same exceptions as {@link GroupLog#append}.
    *
-   * @return the unexpected failure of each group that had one; the other groups are not affected
+   * @return the unexpected exceptions by group id; a failure in one group does not affect the others
    */
   public Map<String, RuntimeException> tick(Now now) {
     Map<String, RuntimeException> failures = new TreeMap<>();
@@ -174,7 +179,7 @@ public final class GroupCoordinator {
           newPartitions.tryRecord(group, now);
         }
       } catch (AppendFailure e) {
-        throw e; // the log fails for all groups alike
+        throw e; // a log failure affects all groups
       } catch (RuntimeException e) {
         failures.put(group.id(), e);
         if (isClosed()) {
@@ -206,7 +211,7 @@ public final class GroupCoordinator {
 
   // ---- groups
 
-  /** All groups here, by name. */
+  /** Returns all groups of this coordinator, sorted by name. */
   public Answer<List<GroupDescription.Summary>> groups(Now now) {
     return context.answer(() -> Stream
         .concat(readableGroups().map(this::summary),
@@ -219,13 +224,13 @@ public final class GroupCoordinator {
     try {
       state = state(group);
     } catch (RuntimeException e) {
-      state = State.RECONCILING; // the group's own calls report the failure
+      state = State.RECONCILING; // requests for this group report the failure
     }
     return new Summary(group.id(), state,
         group.members().values().stream().noneMatch(member -> member.state().subscription().isShared()));
   }
 
-  /** A group with its members. */
+  /** Describes a group and its members. */
   public Answer<GroupDescription> describe(String groupId, Now now) {
     return context.answer(() -> describe(context.group(groupId), now));
   }
@@ -245,7 +250,7 @@ public final class GroupCoordinator {
     return stable ? State.STABLE : State.RECONCILING;
   }
 
-  /** Deletes a group with its offsets, if no member reads. */
+  /** Deletes a group and its offsets. Fails if an unfenced member has a subscription or a manual assignment. */
   public Answer<Boolean> deleteGroup(String groupId) {
     return context.answer(() -> {
       List<GroupEntry> entries = new ArrayList<>(context.store().unreadable().getOrDefault(groupId, Set.of()));
@@ -255,7 +260,7 @@ public final class GroupCoordinator {
           : context.store().groups().getOrDefault(groupId, new Group(groupId));
       group.members().forEach((id, member) -> {
         if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
-          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The group has members that read.");
+          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete group '" + groupId + "': it has active consumers. Stop them first.");
         }
         entries.add(new OfMember(groupId, id, null));
       });

@@ -2,40 +2,42 @@ package io.ottla.broker.group;
 
 import java.util.List;
 
-/** A group as people want to see it. */
+/** The description of a group and its members, as the admin API reports it. */
 public record GroupDescription(String group, State state, List<MemberDescription> members) {
   public GroupDescription {
     members = List.copyOf(members);
   }
 
-  /** Without its members. */
+  /** Returns the group's summary, which omits the members. */
   public Summary summary() {
     return new Summary(group, state, members.stream().noneMatch(member -> member.subscription().isShared()));
   }
 
   /**
-   * A group in short.
+   * A group's entry in a list of groups.
    *
-   * @param simple no member has subscribed to topics: there are only offsets, or readers that chose their partitions
-   *     themselves
+   * @param simple whether no member has subscribed to topics, so that the group has only offsets or members with
+   *     manually assigned partitions
    */
   public record Summary(String group, State state, boolean simple) {}
 
-  /** How far the members are with sharing the partitions. */
+  /** The rebalance state of a group. */
   public enum State {
-    /** No member shares partitions; there may be offsets, and members that chose partitions themselves. */
+    /**
+     * No member takes part in the assignment. The group may have offsets, or members with manually assigned partitions.
+     */
     EMPTY,
-    /** Partitions are on their way from one member to another. */
+    /** A rebalance is in progress: partitions are moving between members. */
     RECONCILING,
-    /** Every member has what it is to have. */
+    /** Every member owns exactly its target assignment. */
     STABLE
   }
 
   /**
-   * A member.
+   * The description of one member.
    *
-   * @param fenced it was silent for a session, and has lost its partitions
-   * @param silentMs time since its last call
+   * @param fenced whether the member's session has expired, so that it has lost its partitions
+   * @param silentMs the time since the member's last request
    */
   public record MemberDescription(String id, long epoch, boolean fenced, MemberSettings settings,
       Subscription subscription, List<TopicPartition> assigned, long silentMs) {

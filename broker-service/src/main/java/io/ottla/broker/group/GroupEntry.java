@@ -3,16 +3,16 @@ package io.ottla.broker.group;
 import io.ottla.common.id.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
-/** What a record of the offsets topic says. Null stands for a removal. */
+/** The decoded form of a record of the offsets topic. A null value is a tombstone. */
 sealed interface GroupEntry {
   String group();
 
-  /** An image that has all topics of which this speaks. */
+  /** Returns the index of a metadata image that contains all topics to which this entry refers. */
   default long metadataIndex() {
     return 0;
   }
 
-  /** When the last member went, in milliseconds since 1970. */
+  /** Records when the group's last member left, in milliseconds since the epoch. */
   record Emptied(String group, @Nullable Long atMs) implements GroupEntry {}
 
   record OfMember(String group, String member, @Nullable MemberState state) implements GroupEntry {
@@ -22,7 +22,7 @@ sealed interface GroupEntry {
     }
   }
 
-  /** The group's place in a partition. */
+  /** The group's offset in one partition. */
   record OfOffset(String group, TopicIdPartition partition, @Nullable CommittedOffset offset) implements GroupEntry {
     @Override
     public long metadataIndex() {

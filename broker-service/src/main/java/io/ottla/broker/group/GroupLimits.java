@@ -18,10 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupLimits {
   /**
-   * Older coordinators cannot write more than 500,000 bytes, and must be able to fence the member with a longer epoch.
+   * The maximum size of a member's record when it subscribes. Older coordinators cannot write more than 500,000 bytes,
+   * and need some headroom to fence the member, because the new epoch may take more bytes.
    */
   private static final int MAX_SUBSCRIBED_BYTES = 499_000;
-  /** Leaves headroom for a member's assignment, and fits a batch of the offsets topic. */
+  /**
+   * The maximum size of a member's record. It leaves headroom for the assignment, and fits a batch of the offsets
+   * topic.
+   */
   private static final int MAX_RECORD_BYTES = 1_000_000;
 
   private final GroupSettings settings;
@@ -33,8 +37,8 @@ final class GroupLimits {
   }
 
   /**
-   * Memory that is held from the check until the change is applied, so that concurrent changes in other partitions
-   * cannot take it too.
+   * Memory that is reserved from the limit check until the change is applied, so that concurrent changes in other
+   * partitions cannot claim the same memory.
    */
   final class Reservation {
     private final List<Runnable> releases = new ArrayList<>();
@@ -58,10 +62,10 @@ final class GroupLimits {
   }
 
   /**
-   * Checks a change of one group and reserves the memory that it adds.
+   * Checks a change to one group against the limits, and reserves the memory that the change adds.
    *
    * @param records the encoded entries, in the same order
-   * @param user the authenticated user that the group's offsets count for if they grow
+   * @param user the authenticated user that is charged for the group's offsets if they grow
    * @throws OttlaException if the change exceeds a limit
    */
   Reservation admit(Group group, List<? extends GroupEntry> entries, List<GroupRecord> records, @Nullable String user) {

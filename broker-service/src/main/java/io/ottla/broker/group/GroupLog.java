@@ -2,18 +2,18 @@ package io.ottla.broker.group;
 
 import java.util.List;
 
-/** The partition of the offsets topic, as its leader has it in the one leader epoch in which a coordinator lives. */
+/** A coordinator's access to its partition of the offsets topic, valid for one leader epoch. */
 public interface GroupLog {
   /**
-   * Appends the records in this order, without waiting for other replicas. They may go into several batches: what is
-   * lost with a leader is a tail, and the order keeps that harmless.
+   * Appends the records in order, without waiting for replication. The records may span several batches, so a leader
+   * failure can lose a suffix of them. Callers order the records so that such a loss is harmless.
    *
    * @return the offset after the last record
-   * @throws io.ottla.common.error.OttlaException when not all of them were appended. An outcome of {@code REFUSED}
-   *     promises that none was
+   * @throws io.ottla.common.error.OttlaException if not all records were appended. The outcome {@code REFUSED}
+   *     guarantees that none were
    */
   long append(List<GroupRecord> records);
 
-  /** First offset not committed. */
+  /** Returns the first offset that is not committed. */
   long highWatermark();
 }

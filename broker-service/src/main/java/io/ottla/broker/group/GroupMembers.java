@@ -9,7 +9,10 @@ import io.ottla.common.id.TopicIdPartition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Members come, subscribe and go. Part of a {@link GroupCoordinator}; its rules of use hold here. */
+/**
+ * The membership operations of a {@link GroupCoordinator}: create, subscribe and delete. The coordinator's threading
+ * and lifecycle rules apply.
+ */
 public final class GroupMembers {
   private final CoordinatorContext context;
   private final Ownership ownership;
@@ -23,7 +26,7 @@ public final class GroupMembers {
     this.newPartitions = newPartitions;
   }
 
-  /** Makes a member, which reads nothing yet. */
+  /** Creates a member without a subscription. */
   public Answer<Assignment> create(String groupId, String memberId, MemberSettings settings, Now now) {
     return context.answer(() -> {
       CoordinatorContext.requireName(groupId);
@@ -31,12 +34,12 @@ public final class GroupMembers {
       Group known = context.store().group(groupId);
       if (known != null && known.members().containsKey(memberId)) {
         throw new OttlaException(ErrorCode.MEMBER_EXISTS,
-            "The group has a consumer instance of this name; it was last heard of "
+            "The group already has a consumer instance with this name; it was last active "
                 + Ownership.member(known, memberId).silentMs(now.monotonicMs()) / 1_000 + " s ago.");
       }
       int maxMembers = context.settings().maxMembers();
       if (known != null && known.members().size() >= maxMembers) {
-        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "A group has at most " + maxMembers + " members.");
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The group has reached the limit of " + maxMembers + " members.");
       }
       context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);
@@ -45,7 +48,7 @@ public final class GroupMembers {
     });
   }
 
-  /** Removes a member. With auto commit, what was delivered to it is committed. */
+  /** Removes a member. If auto commit is enabled, the offsets of the records delivered to the member are committed. */
   public Answer<Boolean> delete(String groupId, String memberId, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -56,9 +59,10 @@ public final class GroupMembers {
   }
 
   /**
-   * Replaces what a member reads. It gets at once what is free; what others hold it gets as they give it up, with its
-   * polls or with {@link #assignment}. With {@link Subscription.None} it gives up all; with auto commit, what was
-   * delivered to it is then committed.
+   * Replaces a member's subscription. The member immediately acquires those of its target partitions that are free. It
+   * acquires the others after their owners have released them, when it polls or calls {@link #assignment}. With
+   * {@link Subscription.None}, the member releases all partitions and, if auto commit is enabled, commits the records
+   * delivered to it.
    */
   public Answer<Assignment> subscribe(String groupId, String memberId, Subscription subscription, Now now) {
     return context.answer(() -> {
@@ -75,7 +79,7 @@ public final class GroupMembers {
       if (!ends && !(state.subscription() instanceof Subscription.None)
           && state.subscription().isShared() != subscription.isShared()) {
         throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
-            "A consumer either subscribes to topics or is assigned partitions; delete its subscription first.");
+            "A consumer cannot both subscribe to topics and be assigned partitions; delete its subscription first.");
       }
       if (subscription instanceof Subscription.Pattern(String pattern)) {
         requirePattern(pattern);
@@ -87,7 +91,7 @@ public final class GroupMembers {
     });
   }
 
-  /** What a member reads, after it has taken what has come free for it. */
+  /** Acquires the member's target partitions that have become free, and returns its assignment. */
   public Answer<Assignment> assignment(String groupId, String memberId, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -98,7 +102,10 @@ public final class GroupMembers {
     });
   }
 
-  /** A member with its settings. That counts as a call of the member: whoever answers one asks this first. */
+  /**
+   * Describes a member, including its settings. This renews the member's session, because brokers send this request
+   * first when they serve a request of the member.
+   */
   public Answer<MemberDescription> describe(String groupId, String memberId, Now now) {
     return context.answer(() -> {
       Member member = Ownership.member(context.groupOf(groupId, memberId), memberId);

@@ -25,8 +25,8 @@ public final class GroupMemory {
 
   private static final int HEAP_FRACTION = 12;
   /**
-   * The user of state that has none: authentication is disabled, or the offsets were loaded from the log, which does
-   * not store users.
+   * The placeholder for state that has no user, because authentication is disabled or the offsets were loaded from the
+   * log, which does not store users.
    */
   private static final String NO_USER = "";
 
@@ -38,7 +38,10 @@ public final class GroupMemory {
 
   private record Charge(Kind kind, String user) {}
 
-  /** @param fullLimit bytes of each kind for a broker that leads all partitions of the offsets topic */
+  /**
+   * @param fullLimit the limit in bytes for each {@link Kind}, for a broker that leads all partitions of the offsets
+   *     topic
+   */
   public GroupMemory(long fullLimit) {
     this.fullLimit = fullLimit;
     this.limit = fullLimit;
@@ -54,7 +57,9 @@ public final class GroupMemory {
     return new GroupMemory(Long.MAX_VALUE / 4);
   }
 
-  /** Sets how many partitions of the offsets topic this broker leads. */
+  /**
+   * Scales the limit to the share of the offsets topic that this broker leads: {@code partitions} out of {@code of}.
+   */
   public synchronized void lead(int partitions, int of) {
     limit = fullLimit / of * partitions;
   }
@@ -70,8 +75,8 @@ public final class GroupMemory {
   }
 
   /**
-   * Whether the state in memory, with this many more bytes, stays within one and a half times the full limits: a
-   * quarter of the heap.
+   * Returns whether the state in memory, plus {@code moreBytes}, stays within 1.5 times the sum of the full limits,
+   * which is a quarter of the heap.
    */
   public synchronized boolean canKeepLoaded(long moreBytes) {
     return resident + moreBytes <= 3 * fullLimit;
@@ -114,11 +119,11 @@ public final class GroupMemory {
     }
 
     /**
-     * Charges bytes if they fit the limit and the user's half of it.
+     * Charges bytes if they fit both the limit and the per-user limit, which is half of it.
      *
-     * @param adopted bytes that become this user's with the change
-     * @param from the user that those bytes count for until then
-     * @throws OttlaException if they do not fit
+     * @param adopted existing bytes that the change transfers to this user
+     * @param from the user that is currently charged for the adopted bytes
+     * @throws OttlaException BUSY if the bytes do not fit
      */
     void reserve(Kind kind, @Nullable String user, long more, long adopted, @Nullable String from) {
       synchronized (GroupMemory.this) {
@@ -134,7 +139,8 @@ public final class GroupMemory {
                   + remedy);
         }
         if (user != null) {
-          // State without a user may be this user's own from before a failover, so it does not raise the user's half.
+          // State without a user may have been this user's before a failover, so it is deducted before the limit is
+          // halved.
           long withoutUser = usedByUser.getOrDefault(new Charge(kind, NO_USER), 0L) - (from == null ? adopted : 0);
           long half = (limit - withoutUser) / 2;
           long own = usedByUser.getOrDefault(new Charge(kind, user), 0L) + (user.equals(from) ? 0 : adopted);
@@ -148,7 +154,7 @@ public final class GroupMemory {
       }
     }
 
-    /** Records that the state has left memory. It still counts toward the limits. */
+    /** Records that the state was evicted from memory. It still counts toward the limits. */
     public void unload() {
       synchronized (GroupMemory.this) {
         resident -= loaded ? bytes : 0;

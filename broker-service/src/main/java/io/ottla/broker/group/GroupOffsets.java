@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Commits, and what is committed. Part of a {@link GroupCoordinator}; its rules of use hold here. */
+/**
+ * The offset commit and fetch operations of a {@link GroupCoordinator}. The coordinator's threading and lifecycle rules
+ * apply.
+ */
 public final class GroupOffsets {
   private static final int MAX_METADATA = 4_096;
 
@@ -30,9 +33,9 @@ public final class GroupOffsets {
   }
 
   /**
-   * Commits offsets of a member's partitions.
+   * Commits offsets for partitions that the member owns.
    *
-   * @param epoch the member's epoch, if the client knows it
+   * @param epoch the member epoch, if the client specifies it
    */
   public Answer<Boolean> commit(String groupId, String memberId, OptionalLong epoch, List<OffsetCommit> offsets,
       Now now) {
@@ -53,8 +56,8 @@ public final class GroupOffsets {
   }
 
   /**
-   * Commits what was delivered to a member, as far as {@link MemberPolls#confirm} was called, and the positions it
-   * sought.
+   * Commits the member's current positions, which reflect its seeks and the deliveries that {@link MemberPolls#confirm}
+   * has confirmed.
    */
   public Answer<Boolean> commitDelivered(String groupId, String memberId, OptionalLong epoch, Now now) {
     return context.answer(() -> {
@@ -70,9 +73,9 @@ public final class GroupOffsets {
   }
 
   /**
-   * Commits without a member, which is allowed only while no members share the partitions of the group.
+   * Commits offsets without acting as a member. This is allowed only while the group has no active subscribers.
    *
-   * @param user the authenticated user whose half of the memory limit applies, if any
+   * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
    */
   public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
     return context.answer(() -> {
@@ -119,7 +122,7 @@ public final class GroupOffsets {
         && Group.subscribed(member, context.topics()).stream().anyMatch(one -> one.name().equals(topic));
   }
 
-  /** What a group has committed in topics that exist; empty for an unknown group. */
+  /** Returns a group's committed offsets in existing topics, or an empty map for an unknown group. */
   public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
     return context.answer(() -> offsets(context.store().group(groupId), false));
   }
@@ -151,7 +154,10 @@ public final class GroupOffsets {
     return found;
   }
 
-  /** What a member that has worked through all it got commits of itself. */
+  /**
+   * Returns the offsets to auto-commit once a member has processed all delivered records; empty if auto commit does not
+   * apply.
+   */
   List<OfOffset> autoCommit(Group group, String memberId, Now now) {
     MemberState state = Ownership.member(group, memberId).state();
     boolean mayCommit = state.settings().autoCommit() && !state.fenced()
@@ -159,7 +165,7 @@ public final class GroupOffsets {
     return mayCommit ? delivered(group, memberId, now) : List.of();
   }
 
-  /** A commit takes the place of a seek. */
+  /** Returns the state without the seeks in the committed partitions, because a commit supersedes a seek. */
   static MemberState withoutSeeks(MemberState state, List<OfOffset> commits) {
     if (state.seeks().isEmpty()) {
       return state;
@@ -176,7 +182,7 @@ public final class GroupOffsets {
       Position position = ownership.position(group, member, partition);
       CommittedOffset committed = context.committed(group, partition);
       boolean known = committed != null && committed.position().equals(position)
-          && !member.state().seeks().containsKey(partition); // which a commit ends
+          && !member.state().seeks().containsKey(partition); // a commit is needed to clear the seek
       if (position != null && !known) {
         commits.add(new OfOffset(group.id(), partition,
             new CommittedOffset(position, "", now.epochMs(), false, context.metadataIndex())));
@@ -192,7 +198,7 @@ public final class GroupOffsets {
     MemberState state = member.state();
     if (epoch.isPresent() && epoch.getAsLong() != state.epoch()) {
       throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
-          "The group has rebalanced: the consumer's partitions have changed since.");
+          "The group has rebalanced: the consumer's assignment has changed.");
     }
     if (state.subscription() instanceof Subscription.Partitions) {
       requireNoMembers(group);
@@ -203,7 +209,7 @@ public final class GroupOffsets {
   private static void requireNoMembers(Group group) {
     if (group.isActive()) {
       throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
-          "The group has members that share its partitions, and only they may commit.");
+          "The group has active subscribers, and only they may commit offsets.");
     }
   }
 
@@ -221,7 +227,7 @@ public final class GroupOffsets {
   private OfOffset commitOf(Group group, TopicIdPartition partition, OffsetCommit offset, Now now) {
     if (offset.metadata().length() > MAX_METADATA) {
       throw new OttlaException(ErrorCode.RECORD_TOO_LARGE,
-          "An offset's metadata has at most " + MAX_METADATA + " characters.");
+          "Offset metadata must not exceed " + MAX_METADATA + " characters.");
     }
     offset.requireExpected(context.committed(group, partition));
     return new OfOffset(group.id(), partition, new CommittedOffset(

@@ -4,18 +4,18 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of the offsets topic. The topic is compacted, so the newest record of each key is the state.
+ * A record of the offsets topic. The topic is compacted, so the latest record for each key is the current state.
  *
- * @param value null removes what the key stands for
+ * @param value null for a tombstone
  */
 public record GroupRecord(byte[] key, byte @Nullable [] value) {
-  /** Written out because a compact constructor loses the nullness of its arrays in the class file. */
+  /** An explicit constructor, because a compact one loses the arrays' nullness annotations in the class file. */
   public GroupRecord(byte[] key, byte @Nullable [] value) {
     this.key = key;
     this.value = value;
   }
 
-  /** Bytes of key and value. */
+  /** Returns the total size of the key and the value in bytes. */
   public int size() {
     return key.length + (value == null ? 0 : value.length);
   }

@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of the offsets topic. A key begins with a byte for its type, a value with one for its version, which a
- * change of its fields raises. The fields are written by {@link RecordWriter}.
+ * The binary format of the records in the offsets topic. A key starts with a type byte. A value starts with a version
+ * byte, which must be incremented when its fields change. The fields are encoded by {@link RecordWriter}.
  *
  * <pre>
  *  type        key                        value, version 1
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  *  properties   list of: name, value
  *  subscription 0 | 1, list of names | 2, pattern | 3, list of: topic name, partition
- *  partitions   list of: topic id, list of: partitions left out before the next
+ *  partitions   list of: topic id, list of: the number of partitions skipped before each owned one
  *  seeks        list of: topic id, partition, offset, leader epoch
  * </pre>
  */
@@ -60,7 +60,7 @@ final class GroupRecordFormat {
     if (value != null) {
       int version = value.type();
       if (version != VERSION) {
-        throw new MalformedGroupRecordException("version " + version + " is not known here");
+        throw new MalformedGroupRecordException("unknown record version " + version);
       }
     }
     int type = key.type();
@@ -69,7 +69,7 @@ final class GroupRecordFormat {
       case MEMBER -> new OfMember(key.text(), key.text(), value == null ? null : member(value));
       case OFFSET -> new OfOffset(key.text(), new TopicIdPartition(key.id(), key.natural()),
           value == null ? null : offset(value));
-      default -> throw new MalformedGroupRecordException("type " + type + " is not known here");
+      default -> throw new MalformedGroupRecordException("unknown record type " + type);
     };
     key.end();
     if (value != null) {
@@ -78,7 +78,7 @@ final class GroupRecordFormat {
     return entry;
   }
 
-  /** For people who look into a log. */
+  /** Returns a human-readable form of the record, for inspecting a log. */
   static String describe(GroupRecord record) {
     try {
       return read(record).toString();
@@ -155,7 +155,7 @@ final class GroupRecordFormat {
       case 1 -> new Subscription.Names(new TreeSet<>(in.list(in::text)));
       case 2 -> new Subscription.Pattern(in.text());
       case 3 -> new Subscription.Partitions(new TreeSet<>(in.list(() -> new TopicPartition(in.text(), in.integer()))));
-      default -> throw new MalformedGroupRecordException("subscription " + kind + " is not known here");
+      default -> throw new MalformedGroupRecordException("unknown subscription type " + kind);
     };
   }
 }

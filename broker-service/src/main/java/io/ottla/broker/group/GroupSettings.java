@@ -1,14 +1,14 @@
 package io.ottla.broker.group;
 
 /**
- * How long things are kept, and how many.
+ * The timeouts and size limits of consumer groups.
  *
- * @param sessionTimeoutMs after so much silence a member's partitions go to others
- * @param memberTimeoutMs after so much silence a member is removed
+ * @param sessionTimeoutMs after this time without a request, a member is fenced and its partitions are reassigned
+ * @param memberTimeoutMs after this time without a request, a member is removed
  * @param offsetsRetentionMs how long the offsets of a group without members are kept
- * @param maxMembers of one group
- * @param maxBytes memory for the offsets of one group, and as much again for its members; {@link GroupMemory} limits
- *     all groups together
+ * @param maxMembers the maximum number of members in one group
+ * @param maxBytes the memory limit for the offsets of one group, and separately for its members; {@link GroupMemory}
+ *     limits all groups together
  */
 public record GroupSettings(long sessionTimeoutMs, long memberTimeoutMs, long offsetsRetentionMs, int maxMembers,
     long maxBytes) {

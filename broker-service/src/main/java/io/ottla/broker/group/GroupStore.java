@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All groups of a coordinator, as the records of its partition make them. New records and those of predecessors take
- * the same way in.
+ * The in-memory state of all groups of a coordinator, materialized from the records of its partition. New records and
+ * replayed records are applied by the same code.
  */
 final class GroupStore {
   private final GroupLog log;
@@ -45,12 +45,14 @@ final class GroupStore {
     this.limits = new GroupLimits(settings, memory);
   }
 
-  /** End of the records that the state is made of. */
+  /** Returns the end offset of the records that the state reflects. */
   long endOffset() {
     return endOffset;
   }
 
-  /** The newest image that a record relies on: an older one may lack topics that have offsets. */
+  /**
+   * Returns the highest metadata index that any record depends on. An older image may lack topics that have offsets.
+   */
   long metadataIndex() {
     return metadataIndex;
   }
@@ -119,7 +121,9 @@ final class GroupStore {
     }
   }
 
-  /** Keeps what a member had before it was fenced. That stays charged until the member returns or is removed. */
+  /**
+   * Saves a fenced member's former partitions and positions. They stay charged until the member returns or is removed.
+   */
   void suspend(Member member, MemberSessions.Expired expired) {
     member.suspend(expired);
     memory.add(Kind.CONSUMERS, member.state().user(), HeapCost.ofSuspended(member));
@@ -132,11 +136,11 @@ final class GroupStore {
   }
 
   /**
-   * Appends and applies a change of one group that a client has requested.
+   * Appends and applies a change to one group that a client has requested.
    *
-   * @param user the authenticated user that the group's offsets count for if they grow
+   * @param user the authenticated user that is charged for the group's offsets if they grow
    * @throws OttlaException if the change exceeds a limit; nothing has been appended
-   * @throws AppendFailure as {@link GroupLog#append}
+   * @throws AppendFailure if {@link GroupLog#append} fails
    */
   void write(List<? extends GroupEntry> entries, @Nullable String user) {
     if (entries.isEmpty()) {
@@ -159,7 +163,8 @@ final class GroupStore {
   }
 
   /**
-   * Appends and applies the coordinator's own changes, to which no limit applies. Throws as {@link GroupLog#append}.
+   * Appends and applies the coordinator's own changes, to which no limit applies. Throws the same errors as
+   * {@link GroupLog#append}.
    */
   void writeOwn(List<? extends GroupEntry> entries) {
     if (!entries.isEmpty()) {

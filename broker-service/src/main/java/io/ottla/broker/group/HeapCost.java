@@ -10,7 +10,10 @@ final class HeapCost {
   private static final int GROUP = 600;
   private static final int OFFSET = 170;
   private static final int MEMBER = 1_000;
-  /** The member's set, the group's map of owners, its cached target assignment, the position and the last delivery. */
+  /**
+   * Covers a partition's entries in the member's set, the owner map, the cached target, the positions and the last
+   * delivery.
+   */
   private static final int OWNED_PARTITION = 500;
   private static final int SEEK = 200;
   private static final long STRING = 48;
@@ -18,7 +21,7 @@ final class HeapCost {
   private HeapCost() {
   }
 
-  /** A group without members and offsets. */
+  /** Returns the cost of a group without members and offsets. */
   static long ofGroup(String id) {
     return GROUP + ofText(id);
   }
@@ -27,7 +30,7 @@ final class HeapCost {
     return offset == null ? 0 : OFFSET + ofText(offset.metadata());
   }
 
-  /** Includes the group, which may exist only for this member. */
+  /** Returns the cost of a member. It includes the cost of the group, which may exist only for this member. */
   static long ofMember(String group, String member, @Nullable MemberState state) {
     return state == null
         ? 0
@@ -35,13 +38,13 @@ final class HeapCost {
             + (long) OWNED_PARTITION * state.owned().size() + (long) SEEK * state.seeks().size();
   }
 
-  /** The partitions and positions that a fenced member may resume; 0 for a member that is absent or has none. */
+  /** Returns the cost of the partitions and positions saved for a fenced member, or 0 if there are none. */
   static long ofSuspended(@Nullable Member member) {
     MemberSessions.Expired expired = member == null ? null : member.suspended();
     return expired == null ? 0 : (long) OWNED_PARTITION * expired.owned().size();
   }
 
-  /** The JVM stores a string with one byte a character if all characters are in Latin-1. */
+  /** Returns the cost of a string. The JVM uses one byte per character if all characters are in Latin-1. */
   private static long ofText(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > 0xFF) {

@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member at its coordinator. Beside what is stored it has a session and the positions it has read to. These end with
- * the coordinator: the next one gives it a new session, and it reads on from where its group has committed, which
- * repeats records and loses none.
+ * The coordinator's state for one group member: the persistent {@link MemberState}, plus a session and read positions
+ * that exist only in memory. After a coordinator failover, the member gets a new session and resumes from the group's
+ * committed offsets, so records may be redelivered but are never skipped.
  */
 final class Member {
   private static final long NOT_YET = Long.MIN_VALUE;
@@ -18,7 +18,7 @@ final class Member {
   private Map<TopicIdPartition, Delivery> delivered = new HashMap<>();
   /** The positions before the last poll, in the partitions where that poll has moved them. */
   private Map<TopicIdPartition, Position> beforeLastPoll = new HashMap<>();
-  /** The last poll whose response the client had received when the last poll began. */
+  /** The id of the last poll whose response the client had received when the latest poll began. */
   private long received;
   private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
@@ -52,7 +52,10 @@ final class Member {
     heardAtMs = Math.max(heardAtMs, atMs);
   }
 
-  /** How long nothing has been heard; a member that was loaded counts as heard when it is first asked for. */
+  /**
+   * Returns the time since the member's last request. For a member loaded from the log, the first call starts the
+   * clock.
+   */
   long silentMs(long nowMs) {
     if (heardAtMs == NOT_YET) {
       heardAtMs = nowMs;
@@ -60,7 +63,7 @@ final class Member {
     return Math.max(0, nowMs - heardAtMs);
   }
 
-  /** Captures what fencing takes away. */
+  /** Returns a snapshot of the partitions and positions that the member loses when it is fenced. */
   MemberSessions.Expired snapshot(long offsets) {
     return new MemberSessions.Expired(state.owned(), offsets, Map.copyOf(positions), Map.copyOf(beforeLastPoll));
   }
@@ -69,7 +72,9 @@ final class Member {
     suspended = expired;
   }
 
-  /** What the member had when it was fenced; null if it is not fenced or another coordinator fenced it. */
+  /**
+   * Returns the snapshot taken when the member was fenced; null if it is not fenced or another coordinator fenced it.
+   */
   MemberSessions.@Nullable Expired suspended() {
     return suspended;
   }
@@ -81,13 +86,15 @@ final class Member {
 
   // ---- positions
 
-  /** Where it has read to, when it has read anything since this coordinator began. */
+  /** Returns the member's position in the partition, or null if it has not moved since this coordinator started. */
   @Nullable
   Position position(TopicIdPartition partition) {
     return positions.get(partition);
   }
 
-  /** A confirmation that is still to come says nothing about this place, even if the poll began there. */
+  /**
+   * Sets the position and discards any unconfirmed delivery in the partition, even one that started at this position.
+   */
   void moveTo(TopicIdPartition partition, Position position) {
     positions.put(partition, position);
     delivered.remove(partition);
@@ -104,10 +111,10 @@ final class Member {
   }
 
   /**
-   * Sets the positions to what the client has received. To be called before a poll begins.
+   * Rewinds the positions to the last response that the client has received. Must be called before a poll begins.
    *
-   * @param lastReceived the last poll whose response the client has, or null if the client is assumed to have every
-   *     response
+   * @param lastReceived the id of the last poll whose response the client received, or null to assume that it received
+   *     every response
    */
   void acknowledge(@Nullable Long lastReceived) {
     long named = lastReceived == null ? poll : lastReceived;
@@ -124,12 +131,12 @@ final class Member {
 
   // ---- polls
 
-  /** Whether a poll is under way. One that was not ended in its time is given up. */
+  /** Returns whether a poll is in progress. A poll that is past its deadline counts as abandoned. */
   boolean isPolling(long nowMs) {
     return pollIsOpen && nowMs <= pollEndsMs;
   }
 
-  /** The broker that serves the last poll. */
+  /** Returns the epoch of the broker that serves the latest poll. */
   long server() {
     return server;
   }
@@ -138,7 +145,7 @@ final class Member {
     return pollIsOpen && poll == id;
   }
 
-  /** Begins a poll. What an earlier one delivered without a confirmation is to be delivered again. */
+  /** Starts a poll. Unconfirmed records of an earlier poll will be delivered again. */
   void beginPoll(long id, long servedBy, long endsMs) {
     poll = id;
     server = servedBy;
@@ -154,7 +161,7 @@ final class Member {
     delivered = new HashMap<>(result);
   }
 
-  /** What a poll delivered, once. */
+  /** Returns and clears the deliveries of the given poll; empty if it is not the latest poll. */
   Map<TopicIdPartition, Delivery> takeDelivered(long id) {
     if (poll != id) {
       return Map.of();

@@ -16,13 +16,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members read. Part of a {@link GroupCoordinator}; its rules of use hold here.
+ * The poll and seek operations of a {@link GroupCoordinator}. The coordinator's threading and lifecycle rules apply.
  *
- * <pre>
- *  poll ──► read from the leaders ──► deliver ──► answer the client ──► confirm
- *            ▲      │ resumePoll, when the group has changed
- *            └──────┘
- * </pre>
+ * <p>The broker that serves a poll calls {@link #poll} and reads from the partition leaders. If the group changes
+ * meanwhile, it calls {@link #resumePoll} and reads again. It then calls {@link #deliver}, responds to the client, and
+ * calls {@link #confirm}.
  */
 public final class MemberPolls {
   private final CoordinatorContext context;
@@ -41,15 +39,16 @@ public final class MemberPolls {
   }
 
   /**
-   * Begins a poll, by which the member says that it has worked through what it got before. With auto commit that is
-   * committed, and what is to go to other members is given up. The same poll may begin twice; another one only when the
-   * first is over, or its broker is gone.
+   * Starts a poll, which acknowledges that the member has processed the records of its previous poll. If auto commit is
+   * enabled, their offsets are committed. The member releases the partitions that are moving to other members. Starting
+   * the same poll again is idempotent; a different poll is rejected until the first has ended or its broker is out of
+   * service.
    *
-   * @param id chosen at random
-   * @param server the epoch of the broker that serves it
-   * @param waitMs how long it may take until {@link #deliver}; the session goes on meanwhile
-   * @param received the id of the last poll whose response the client has, 0 for none, or null if the client does not
-   *     name it. The records of a later response are delivered again, not committed
+   * @param id the poll's random id
+   * @param server the epoch of the broker that serves the poll
+   * @param waitMs the time allowed until {@link #deliver}; the session does not expire during this time
+   * @param received the id of the last poll whose response the client received, 0 for none, or null if the client does
+   *     not specify it. The records of a later response are delivered again, not committed
    */
   public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
       Now now) {
@@ -64,7 +63,7 @@ public final class MemberPolls {
         return new Poll(id, ownership.assignment(group, memberId));
       }
       if (member.isPolling(now.monotonicMs()) && context.isInService(member.server())) {
-        throw new OttlaException(ErrorCode.CONCURRENT_POLL, "Another poll of this consumer is under way.");
+        throw new OttlaException(ErrorCode.CONCURRENT_POLL, "Another poll of this consumer is in progress.");
       }
       newPartitions.tryRecord(group, now);
       sessions.resume(group, memberId, now);
@@ -77,7 +76,7 @@ public final class MemberPolls {
     });
   }
 
-  /** A poll that has not delivered yet gives up and takes what there is to give up and to take. */
+  /** Reconciles the assignment during a poll that has not delivered yet: releases and acquires partitions as needed. */
   public Answer<Poll> resumePoll(String groupId, String memberId, long poll, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -89,10 +88,10 @@ public final class MemberPolls {
   }
 
   /**
-   * Ends a poll with what was read for it, perhaps nothing.
+   * Ends a poll and records the ranges that it has read, if any.
    *
-   * @return the partitions whose records the client may have. The others are the member's no longer, or it was told to
-   *     read elsewhere
+   * @return the partitions whose records may be sent to the client. In the other partitions, the member is no longer
+   *     the owner or its position has changed
    */
   public Answer<SortedSet<TopicIdPartition>> deliver(String groupId, String memberId, long poll,
       Map<TopicIdPartition, Delivery> read, Now now) {
@@ -107,9 +106,9 @@ public final class MemberPolls {
   }
 
   /**
-   * The client has the answer of a poll, as far as can be told. Without this the next poll delivers the same records
-   * again: an answer can be lost with a connection or a broker. A member's calls should therefore wait until the answer
-   * before them has been written or has failed.
+   * Confirms that the poll's response has reached the client, as far as the broker can tell. A response can be lost
+   * when a connection or broker fails, so without this confirmation the next poll delivers the same records again. A
+   * member's next request should therefore wait until the previous response has been written or has failed.
    */
   public void confirm(String groupId, String memberId, long poll) {
     Group group = context.store().group(groupId);
@@ -123,7 +122,7 @@ public final class MemberPolls {
     }
   }
 
-  /** The member is to read on from these positions. A partition that is not its own fails the whole call. */
+  /** Sets the member's positions. The whole request fails if the member does not own one of the partitions. */
   public Answer<Assignment> seek(String groupId, String memberId, Map<TopicPartition, Position> positions, Now now) {
     return context.answer(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -145,11 +144,11 @@ public final class MemberPolls {
   }
 
   /**
-   * The member's reset policy has found where to begin in partitions without a position, or with one that their log has
-   * no longer. Where the group has no offset, it is the beginning for all members. A partition that has got another
-   * position meanwhile keeps that.
+   * Sets the positions that the member's reset policy has chosen for partitions whose position is missing or out of
+   * range. If the group has no offset in a partition, the position is stored as the start position for all members. A
+   * partition whose position has changed in the meantime is left unchanged.
    *
-   * @param starts new positions for parts as an assignment gave them
+   * @param starts the new positions, keyed by the parts of the assignment that the caller has seen
    */
   public Answer<Assignment> startAt(String groupId, String memberId, Map<Part, Position> starts, Now now) {
     return context.answer(() -> {
@@ -202,6 +201,6 @@ public final class MemberPolls {
     return member;
   }
 
-  /** Records of one partition that a poll hands out: from one position up to another. */
+  /** The range of one partition's records that a poll delivers, from {@code from} up to but excluding {@code next}. */
   public record Delivery(Position from, Position next) {}
 }

@@ -6,17 +6,17 @@ import java.util.Map;
 import java.util.SortedSet;
 
 /**
- * Session expiry. A member that is silent for its session timeout is fenced and loses its partitions. If it returns
- * before any other member has taken them and before their offsets have changed, it resumes where it was. Otherwise a
- * consumer that needs longer than a session for one poll's records would get the same records forever.
+ * Handles session expiry. A member that sends no request for its session timeout is fenced and loses its partitions. If
+ * it returns while no other member owns them and their offsets are unchanged, it resumes at its old positions. Without
+ * this rule, a consumer that needs longer than a session to process one poll would receive the same records forever.
  */
 final class MemberSessions {
   private final CoordinatorContext context;
   private final Ownership ownership;
 
   /**
-   * What a fenced member had. It is kept in memory only, so after a failover the member continues from the committed
-   * offsets.
+   * The partitions and positions that a member had when it was fenced. They are kept in memory only, so after a
+   * failover the member continues from the committed offsets.
    *
    * @param offsets a fingerprint of the group's offsets in the owned partitions
    */
@@ -28,7 +28,10 @@ final class MemberSessions {
     this.ownership = ownership;
   }
 
-  /** A member may request a longer timeout than the cluster's. The timeout for removing members still applies. */
+  /**
+   * Returns the session timeout. A member may request a longer one than the cluster's; the removal timeout still
+   * applies.
+   */
   long timeoutMs(Member member) {
     String requested = member.state().settings().properties().get(MemberSettings.SESSION_TIMEOUT_MS);
     return Math.max(context.settings().sessionTimeoutMs(), requested == null ? 0 : Long.parseLong(requested));
@@ -41,7 +44,9 @@ final class MemberSessions {
     context.store().suspend(member, expired);
   }
 
-  /** Returns its partitions and positions to a fenced member, if the group has not touched them since. */
+  /**
+   * Restores a fenced member's partitions and positions, if the partitions are free and their offsets are unchanged.
+   */
   void resume(Group group, String memberId, Now now) {
     Member member = Ownership.member(group, memberId);
     Expired expired = member.suspended();

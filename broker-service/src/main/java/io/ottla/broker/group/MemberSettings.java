@@ -5,11 +5,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What a member was created with.
+ * The settings that a member was created with.
  *
- * @param autoCommit whether a poll commits what the one before it delivered
- * @param properties what those who answer the member's calls want to find again on any broker, such as its format; of
- *     no meaning here
+ * @param autoCommit whether each poll commits the records that the previous poll delivered
+ * @param properties settings that any broker needs to serve the member's requests, such as its record format. The
+ *     coordinator stores them, and interprets only the session timeout, the principal and its own
+ *     {@link SubscriptionBaseline}
  */
 public record MemberSettings(boolean autoCommit, SortedMap<String, String> properties) {
   /** The property with the session timeout that the member requested. */

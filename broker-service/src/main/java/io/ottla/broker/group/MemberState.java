@@ -9,15 +9,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is stored of a member, so that a new coordinator can go on with it.
+ * The persistent state of a member, from which a new coordinator can continue after a failover.
  *
- * @param epoch number of the last change of what it owns; higher than any that the group has seen before, also under
- *     the same member id
- * @param metadataIndex an image that has all topics of the owned partitions
- * @param fenced it was silent for a session: what it owned went to others, and what it says of it counts no longer,
- *     until it polls again
- * @param owned the partitions it reads
- * @param seeks where it was told to read on, until it commits there
+ * @param epoch identifies the latest change to the owned partitions. It is higher than every earlier epoch in the
+ *     group, including those of an earlier member with the same id
+ * @param metadataIndex the index of a metadata image that contains the topics of all owned partitions
+ * @param fenced whether the member's session has expired. It has lost its partitions, and cannot commit for them until
+ *     it polls again
+ * @param owned the partitions that are currently assigned to the member
+ * @param seeks the positions set by seeks; each is kept until the member commits in that partition
  */
 record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSettings settings, Subscription subscription,
     SortedSet<TopicIdPartition> owned, SortedMap<TopicIdPartition, Position> seeks) {
@@ -31,7 +31,7 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
         Collections.emptySortedMap());
   }
 
-  /** Whether it has a share of its group's partitions, or waits for one. */
+  /** Returns whether the member takes part in the group's assignment: it has subscribed to topics and is not fenced. */
   boolean isActive() {
     return subscription.isShared() && !fenced;
   }
@@ -49,7 +49,7 @@ record MemberState(long epoch, long metadataIndex, boolean fenced, MemberSetting
         Collections.emptySortedMap());
   }
 
-  /** Owns these from now on; a seek in any other partition is forgotten. */
+  /** Returns a copy that owns the given partitions. Seeks in all other partitions are dropped. */
   MemberState owning(SortedSet<TopicIdPartition> next, long at, long index) {
     TreeMap<TopicIdPartition, Position> kept = new TreeMap<>(seeks);
     kept.keySet().retainAll(next);

@@ -31,8 +31,8 @@ final class NewPartitions {
   private final CoordinatorContext context;
   private @Nullable Topics seen;
   /**
-   * The groups that may lack start positions, each with the former partition count of the topics that it read
-   * completely.
+   * The groups that may lack start positions. Each maps to the former partition count of every grown topic in which the
+   * group had a position in all partitions.
    */
   private final Map<Group, Map<UUID, Integer>> pending = new HashMap<>();
   /**
@@ -50,7 +50,7 @@ final class NewPartitions {
     return pending.containsKey(group) && !rejected.contains(group);
   }
 
-  /** As {@link #record}, for operations that must succeed even if the coordinator is full. */
+  /** Like {@link #record}, but ignores an exceeded memory limit. Used by operations that must succeed regardless. */
   void tryRecord(Group group, Now now) {
     try {
       record(group, now);
@@ -107,7 +107,7 @@ final class NewPartitions {
     }
   }
 
-  /** A subscription that an older coordinator stored counts as made now. */
+  /** Stores a baseline of the current topics for each subscription that an older coordinator stored without one. */
   private void addMissingBaselines(Group group, Topics topics) {
     for (String id : new ArrayList<>(group.members().keySet())) {
       MemberState state = Ownership.member(group, id).state();
@@ -123,7 +123,9 @@ final class NewPartitions {
     }
   }
 
-  /** Compares the topics with those seen last. It runs at each change, before later commits alter the groups. */
+  /**
+   * Marks the groups that a topic change may affect. Must run at each change, before later commits alter the groups.
+   */
   void noticeChanges() {
     Topics before = seen;
     Topics current = context.topics();

@@ -1,15 +1,15 @@
 package io.ottla.broker.group;
 
 /**
- * The time of a call.
+ * The clock readings for one coordinator operation.
  *
- * @param monotonicMs never goes back; sessions are measured with it
- * @param epochMs milliseconds since 1970, for what is stored
- * @param earliestMs the same, for what is removed with age: while the clocks are in doubt, the earliest time that it
- *     can be
+ * @param monotonicMs monotonic time, which is used for sessions
+ * @param epochMs wall-clock time in milliseconds since the epoch, which is used for stored timestamps
+ * @param earliestMs the wall-clock time that is used for expiry. While the clocks are unreliable, it is a lower bound
+ *     on the true time
  */
 public record Now(long monotonicMs, long epochMs, long earliestMs) {
-  /** With a clock that is right. */
+  /** Creates the readings for a reliable wall clock. */
   public Now(long monotonicMs, long epochMs) {
     this(monotonicMs, epochMs, epochMs);
   }

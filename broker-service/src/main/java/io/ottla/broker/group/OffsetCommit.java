@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's offset in one partition, as a client commits or reads it.
  *
- * @param metadata the client's own note, may be empty
+ * @param metadata an opaque string from the client; may be empty
  * @param start whether this is a start position (see {@link CommittedOffset#isStart}). An older broker ignores the flag
  *     and stores a commit
- * @param expected if set, the commit applies only if this is the committed offset, or {@link #NONE} and there is none.
- *     An older broker ignores it
+ * @param expected if set, the commit applies only if the currently committed offset equals this value; {@link #NONE}
+ *     expects no committed offset. An older broker ignores the field
  */
 public record OffsetCommit(TopicPartition partition, Position position, String metadata, boolean start,
     @Nullable Long expected) {
@@ -28,7 +28,7 @@ public record OffsetCommit(TopicPartition partition, Position position, String m
     this(partition, position, metadata, false);
   }
 
-  /** The comparison of a compare-and-set. A retry of a commit that was applied passes too. */
+  /** Checks the expected offset of a conditional commit. A retry of a commit that was already applied also passes. */
   void requireExpected(@Nullable CommittedOffset stored) {
     long current = stored == null || stored.isStart() ? NONE : stored.position().offset();
     if (expected != null && current != expected && current != position.offset()) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what is kept for nobody: offsets of deleted topics, and those of groups that have had no member for long. */
+/** Finds the offsets to expire: those of deleted topics, and those of groups that were empty for the retention time. */
 final class OffsetExpiration {
   private static final long INTERVAL_MS = 60_000;
   private static final int MAX_ENTRIES = 1_000;
@@ -22,7 +22,8 @@ final class OffsetExpiration {
   }
 
   /**
-   * Removals that are due, some at a time. Looks through all offsets when topics have changed, and else now and then.
+   * Returns a bounded batch of tombstones for expired entries. Scans all offsets when the topics have changed, and
+   * otherwise once a minute.
    */
   List<GroupEntry> due(Iterable<Group> groups, Topics topics, Now now) {
     List<GroupEntry> due = new ArrayList<>();

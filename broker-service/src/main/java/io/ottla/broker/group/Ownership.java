@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Which member owns which partitions, and how a partition gets from one to another. */
+/** Tracks which member owns each partition, and reconciles each member with its target assignment. */
 final class Ownership {
   private final CoordinatorContext context;
 
@@ -24,9 +24,10 @@ final class Ownership {
   }
 
   /**
-   * The state of a member once it has taken what is free for it.
+   * Returns the member's state after it has acquired those of its target partitions that are free.
    *
-   * @param givesUp whether it also gives up what others are to get; it may only when it has worked through all it got
+   * @param givesUp whether the member also releases the partitions that are moving to other members. This is allowed
+   *     only when it has processed all records delivered to it
    */
   MemberState reconciled(Group group, String memberId, MemberState state, boolean givesUp) {
     Topics topics = context.topics();
@@ -45,13 +46,13 @@ final class Ownership {
         : state.owning(next, context.nextEpoch(), context.metadataIndex());
   }
 
-  /** Writes a member's new state, null for its end, and offsets that are committed with it. */
+  /** Writes a member's new state together with the given commits. A null state removes the member. */
   void change(Group group, String memberId, @Nullable MemberState next, List<OfOffset> commits, Now now) {
     String user = member(group, memberId).state().user();
     change(group, memberId, next, commits, now, entries -> context.write(entries, user));
   }
 
-  /** Fences a silent member, or removes it if {@code next} is null. No limit can prevent this. */
+  /** Fences a member that has timed out, or removes it if {@code next} is null. Memory limits do not apply. */
   void expire(Group group, String memberId, @Nullable MemberState next, Now now) {
     change(group, memberId, next, List.of(), now, context::writeOwn);
   }
@@ -72,7 +73,7 @@ final class Ownership {
     }
   }
 
-  /** What a member reads now, and from where. */
+  /** Returns the member's current partitions and its position in each. */
   Assignment assignment(Group group, String memberId) {
     Member member = member(group, memberId);
     List<Part> parts = new ArrayList<>();
@@ -83,12 +84,12 @@ final class Ownership {
     return new Assignment(member.state().epoch(), hasAll(group, memberId, member.state()), parts);
   }
 
-  /** Whether a member has all that it is to have, and nothing else. */
+  /** Returns whether the member owns exactly its target assignment. */
   boolean hasAll(Group group, String memberId, MemberState state) {
     return state.owned().equals(group.target(memberId, state, context.topics()));
   }
 
-  /** Where a member reads on in a partition; null if its reset policy decides. */
+  /** Returns where the member continues reading in a partition, or null if its reset policy must decide. */
   @Nullable
   Position position(Group group, Member member, TopicIdPartition partition) {
     Position position = member.position(partition);

@@ -1,14 +1,14 @@
 package io.ottla.broker.group;
 
 /**
- * A poll that has begun.
+ * A poll that the coordinator has started.
  *
- * @param id names the poll in all later calls about it
- * @param checksReceipt whether the coordinator redelivers what a client did not receive; false from an older
+ * @param id identifies the poll in all later requests
+ * @param checksReceipt whether the coordinator redelivers records that the client did not receive; false from an older
  *     coordinator, which omits the field
  */
 public record Poll(long id, Assignment assignment, boolean checksReceipt) {
-  /** A poll of this version's coordinator. */
+  /** Creates a poll with {@code checksReceipt} set, as coordinators of this version do. */
   public Poll(long id, Assignment assignment) {
     this(id, assignment, true);
   }

@@ -1,9 +1,9 @@
 package io.ottla.broker.group;
 
 /**
- * Where to read on in a partition.
+ * A consumer's position in a partition.
  *
- * @param offset of the next record to read
- * @param leaderEpoch of the last record read, -1 if that is not known
+ * @param offset the offset of the next record to read
+ * @param leaderEpoch the leader epoch of the last record read, or -1 if it is unknown
  */
 public record Position(long offset, int leaderEpoch) {}

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Reads what {@link RecordWriter} wrote. Whatever does not fit is a {@link MalformedGroupRecordException}. */
+/**
+ * Decodes the fields that {@link RecordWriter} encodes. Invalid input causes a {@link MalformedGroupRecordException}.
+ */
 final class RecordReader {
   private final ByteBuffer bytes;
 
@@ -28,18 +30,18 @@ final class RecordReader {
         return value - 1;
       }
     }
-    throw new MalformedGroupRecordException("a number is longer than a long");
+    throw new MalformedGroupRecordException("a varint exceeds 64 bits");
   }
 
   int integer() {
     long value = number();
     if (value != (int) value) {
-      throw new MalformedGroupRecordException(value + " is no int");
+      throw new MalformedGroupRecordException(value + " does not fit in an int");
     }
     return (int) value;
   }
 
-  /** A number that is not negative, such as a partition's. */
+  /** Reads a non-negative integer, such as a partition number. */
   int natural() {
     int value = integer();
     if (value < 0) {
@@ -78,25 +80,25 @@ final class RecordReader {
     }
   }
 
-  /** A length that can be true: every item takes at least a byte. */
+  /** Reads a length and checks it against the remaining bytes, given that every item takes at least one byte. */
   private int length() {
     long length = number();
     if (length < 0 || length > bytes.remaining()) {
-      throw new MalformedGroupRecordException("a length of " + length + " with " + bytes.remaining() + " bytes left");
+      throw new MalformedGroupRecordException("invalid length " + length + " with " + bytes.remaining() + " bytes left");
     }
     return (int) length;
   }
 
   private ByteBuffer need(int count) {
     if (bytes.remaining() < count) {
-      throw new MalformedGroupRecordException("the record ends too early");
+      throw new MalformedGroupRecordException("the record is truncated");
     }
     return bytes;
   }
 
   /**
-   * A record of the offsets topic that this version cannot read. Going on without it could lose offsets, so the
-   * coordinator does not open.
+   * Thrown for a record of the offsets topic that this version cannot parse. Skipping the record could lose offsets, so
+   * an unreadable value blocks its group, and an unreadable key keeps the coordinator from opening.
    */
   public static final class MalformedGroupRecordException extends RuntimeException {
     private static final long serialVersionUID = 1L;

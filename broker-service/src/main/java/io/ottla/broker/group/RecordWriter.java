@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Writes the fields of a record: numbers as varints of 7 bits a byte, lowest first; texts and lists with their length
- * before them.
+ * Encodes the fields of a group record. Numbers are varints with 7 bits per byte, least significant bits first. Strings
+ * and lists are prefixed with their length.
  */
 final class RecordWriter {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream(64);
@@ -17,7 +17,10 @@ final class RecordWriter {
     out.write(type);
   }
 
-  /** Writes a number that is mostly small; -1 is allowed, and lower ones are long. */
+  /**
+   * Writes {@code value + 1} as a varint, so that -1 and small numbers are short. Numbers below -1 take the maximum
+   * length.
+   */
   RecordWriter number(long value) {
     long rest = value + 1;
     while ((rest & ~0x7FL) != 0) {

@@ -4,14 +4,14 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** What a member wants to read. */
+/** The topics or partitions that a member wants to consume. */
 public sealed interface Subscription {
-  /** Whether the member shares the partitions with the others of its group, so that each is read by one of them. */
+  /** Returns whether the group assigns the partitions, so that each is consumed by exactly one member. */
   default boolean isShared() {
     return this instanceof Names || this instanceof Pattern;
   }
 
-  /** About what it takes in memory. */
+  /** Returns the estimated heap size of the subscription in bytes. */
   default long weight() {
     return switch (this) {
       case None _ -> 0;
@@ -22,20 +22,20 @@ public sealed interface Subscription {
     };
   }
 
-  /** Nothing, for now. */
+  /** No subscription and no manual assignment. */
   record None() implements Subscription {}
 
-  /** Its share of these topics; they need not exist yet. */
+  /** A subscription to topics by name. The topics need not exist yet. */
   record Names(SortedSet<String> names) implements Subscription {
     public Names {
       names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
     }
   }
 
-  /** Its share of all topics whose whole name a {@link TopicPattern} matches, also of those that will be created. */
+  /** A subscription to all current and future topics whose whole name matches a {@link TopicPattern}. */
   record Pattern(String pattern) implements Subscription {}
 
-  /** Exactly these partitions, whoever else reads them. */
+  /** A manual assignment of exactly these partitions, regardless of which other members consume them. */
   record Partitions(SortedSet<TopicPartition> partitions) implements Subscription {
     public Partitions {
       partitions = Collections.unmodifiableSortedSet(new TreeSet<>(partitions));

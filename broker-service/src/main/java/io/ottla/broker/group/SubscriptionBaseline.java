@@ -30,7 +30,8 @@ final class SubscriptionBaseline {
   }
 
   /**
-   * Returns the member with a snapshot of what its subscription covers now, including topics that it may not read yet.
+   * Returns the member's state with a snapshot of the topics that its subscription covers now, including topics that
+   * the member is not yet authorized to read.
    */
   static MemberState taken(MemberState state, Topics topics) {
     SortedMap<String, String> properties = new TreeMap<>(without(state.settings()).properties());
@@ -93,7 +94,7 @@ final class SubscriptionBaseline {
     return names.stream().flatMap(name -> topics.topic(name).stream()).toList();
   }
 
-  /** Built from the hash codes of strings and lists, which the Java specification fixes. */
+  /** Returns a hash that is stable across JVMs, because Java specifies the hash codes of strings and lists. */
   private static String hash(Subscription subscription) {
     List<String> parts = switch (subscription) {
       case Subscription.Names(SortedSet<String> names) -> List.copyOf(names);

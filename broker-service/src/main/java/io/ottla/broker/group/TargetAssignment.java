@@ -23,7 +23,7 @@ final class TargetAssignment {
   private SortedMap<String, SortedSet<TopicIdPartition>> shares = Collections.emptySortedMap();
   private int partitions;
   private @Nullable UUID digest;
-  /** The topics for which the shares are known to be current. */
+  /** The topics for which the cached assignment is known to be up to date. */
   private @Nullable Topics currentFor;
 
   /**
@@ -52,7 +52,7 @@ final class TargetAssignment {
     currentFor = null;
   }
 
-  /** Drops the cache if the members own too few partitions to account for it. */
+  /** Drops the cache if it is much larger than the number of owned partitions, which is all that is charged for. */
   void trim(int owned) {
     if (owned == 0 || partitions > 2 * owned + SMALL) {
       shares = Collections.emptySortedMap();

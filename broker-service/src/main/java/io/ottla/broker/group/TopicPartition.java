@@ -2,7 +2,7 @@ package io.ottla.broker.group;
 
 import java.util.Comparator;
 
-/** A partition as clients name it. The topic need not exist. */
+/** A partition identified by topic name, as clients specify it. The topic need not exist. */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
   private static final Comparator<TopicPartition> ORDER = Comparator.comparing(TopicPartition::topic)
       .thenComparingInt(TopicPartition::partition);

@@ -55,7 +55,7 @@ public final class TopicPattern {
   /** @throws IllegalArgumentException with a message for the client if the pattern is not supported */
   public static TopicPattern of(String text) {
     if (text.isEmpty() || text.length() > MAX_LENGTH) {
-      throw new IllegalArgumentException("A topic pattern has 1 to " + MAX_LENGTH + " characters.");
+      throw new IllegalArgumentException("A topic pattern must have 1 to " + MAX_LENGTH + " characters.");
     }
     return new TopicPattern(text);
   }
@@ -88,7 +88,7 @@ public final class TopicPattern {
     } else if (take("{")) {
       int least = count();
       int most = take(",") ? (isAt("}") ? UNBOUNDED : count()) : least;
-      require(take("}") && (most == UNBOUNDED || most >= least), "a repetition is written {2}, {2,} or {2,5}");
+      require(take("}") && (most == UNBOUNDED || most >= least), "a repetition must have the form {2}, {2,} or {2,5}");
       repeated = part.repeat(least, most);
     } else {
       return part;
@@ -103,15 +103,15 @@ public final class TopicPattern {
     while (isAt("0123456789")) {
       at++;
     }
-    require(at > start && at - start <= 3, "a repetition has a number of up to 3 digits");
+    require(at > start && at - start <= 3, "a repetition count must have 1 to 3 digits");
     return Integer.parseInt(text.substring(start, at));
   }
 
   private Part single(int depth) {
     char c = text.charAt(at++);
     require("*+?{".indexOf(c) < 0, "there is nothing to repeat before '" + c + "'");
-    require(c != '^' || at == 1, "'^' stands at the beginning");
-    require(c != '$' || at == text.length(), "'$' stands at the end");
+    require(c != '^' || at == 1, "'^' is allowed only at the beginning");
+    require(c != '$' || at == text.length(), "'$' is allowed only at the end");
     return switch (c) {
       case '(' -> group(depth);
       case '^', '$' -> Part.EMPTY;
@@ -123,7 +123,7 @@ public final class TopicPattern {
   }
 
   private Part group(int depth) {
-    require(!take("?") || take(":"), "of the groups that begin with '(?' only '(?:' is known");
+    require(!take("?") || take(":"), "a group that begins with '(?' must begin with '(?:'");
     Part inner = alternatives(depth + 1);
     require(take(")"), "a ')' is missing");
     return inner;
@@ -132,12 +132,12 @@ public final class TopicPattern {
   private String characterClass() {
     StringBuilder regex = new StringBuilder(take("^") ? "[^" : "[");
     for (int start = at; at < text.length() && (!isAt("]") || at == start);) {
-      require(!isAt("[") && !text.startsWith("&&", at), "'[' and '&&' have no meaning within '[…]'");
+      require(!isAt("[") && !text.startsWith("&&", at), "'[' and '&&' are not supported within '[…]'");
       char from = text.charAt(at++);
       regex.append(from == '\\' ? escaped() : literal(from));
       if (from != '\\' && at + 1 < text.length() && text.charAt(at + 1) != ']' && take("-")) {
         char to = text.charAt(at++);
-        require(to >= from && to != '\\', "'" + from + "-" + to + "' is no range");
+        require(to >= from && to != '\\', "'" + from + "-" + to + "' is not a valid range");
         regex.append('-').append(literal(to));
       }
     }
@@ -146,10 +146,10 @@ public final class TopicPattern {
   }
 
   private String escaped() {
-    require(at < text.length(), "'\\' stands at the end");
+    require(at < text.length(), "it ends with an unescaped '\\'");
     char c = text.charAt(at++);
     boolean isClass = "dDwW".indexOf(c) >= 0;
-    require(isClass || c > 'z' || !Character.isLetterOrDigit(c), "'\\" + c + "' is not known");
+    require(isClass || c > 'z' || !Character.isLetterOrDigit(c), "'\\" + c + "' is not supported");
     return isClass ? "\\" + c : literal(c);
   }
 
@@ -169,7 +169,7 @@ public final class TopicPattern {
 
   private static void require(boolean condition, String reason) {
     if (!condition) {
-      throw new IllegalArgumentException("The topic pattern is not understood: " + reason
+      throw new IllegalArgumentException("Invalid topic pattern: " + reason
           + ". A pattern may contain literal characters, '.', classes such as [a-z], [^_], \\d and \\w, groups, '|', "
           + "and the repetitions *, +, ? and {2,5}. Lookaround, flags such as (?i) and backreferences are not "
           + "supported.");

@@ -4,23 +4,24 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The topics that groups may read, as some metadata image has them. Immutable, and compared often: best by identity.
+ * An immutable view of the topics in one metadata image. Instances are compared often, so implementations should use
+ * identity for equality.
  */
 public interface Topics {
   Optional<Topic> topic(String name);
 
   Optional<Topic> topic(UUID id);
 
-  /** The names in order that a member's pattern is matched with: of topics that it may read. */
+  /** Returns the sorted topic names that a member's pattern is matched against: the topics that the member may read. */
   Iterable<String> names(MemberSettings member);
 
-  /** The names of all topics, in order. */
+  /** Returns the sorted names of all topics. */
   Iterable<String> allNames();
 
   /**
-   * A topic.
+   * A topic's identity and size.
    *
-   * @param partitions how many it has
+   * @param partitions the partition count
    */
   record Topic(UUID id, String name, int partitions) {}
 }

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Shares partitions among the members of a group. Each goes to one of the members that subscribe to its topic. A
- * partition stays where it is, unless moving it makes the shares more equal; in the end no single move could. The same
- * input always gives the same result.
+ * A sticky, balanced partition assignor. Each partition is assigned to one of the members that subscribe to its topic.
+ * A partition stays with its owner unless moving it improves the balance, and in the final assignment no single move
+ * would. The result is deterministic.
  */
 final class UniformAssignor {
-  /** A member with its share so far. */
+  /** A member and the partitions assigned to it so far. */
   private static final class Share {
     private static final Comparator<Share> BY_SIZE = Comparator.comparingInt((Share share) -> share.partitions.size())
         .thenComparing(share -> share.member);
@@ -34,7 +34,7 @@ final class UniformAssignor {
       this.wanted = Set.copyOf(wanted);
     }
 
-    /** Its partitions of a topic. */
+    /** Returns the member's partitions of one topic. */
     SortedSet<TopicIdPartition> of(Topic topic) {
       return partitions.subSet(new TopicIdPartition(topic.id(), 0),
           new TopicIdPartition(topic.id(), Integer.MAX_VALUE));
@@ -42,7 +42,7 @@ final class UniformAssignor {
   }
 
   private final SortedMap<String, Share> shares = new TreeMap<>();
-  /** Who may get a topic's partitions, in the order of the topics' names. */
+  /** The members that subscribe to each topic, sorted by topic name. */
   private final SortedMap<String, List<Share>> candidates = new TreeMap<>();
   private final SortedMap<String, Topic> topics = new TreeMap<>();
 
@@ -58,10 +58,10 @@ final class UniformAssignor {
   }
 
   /**
-   * Shares all partitions of the subscribed topics.
+   * Assigns all partitions of the subscribed topics.
    *
-   * @param subscriptions the topics that each member wants
-   * @param owners who has the partitions now
+   * @param subscriptions the subscribed topics of each member
+   * @param owners the current owner of each partition
    */
   static SortedMap<String, SortedSet<TopicIdPartition>> assign(
       SortedMap<String, ? extends Collection<Topic>> subscriptions, Map<TopicIdPartition, String> owners) {
@@ -113,8 +113,8 @@ final class UniformAssignor {
   }
 
   /**
-   * Moves partitions of one topic from the largest shares that have some to the smallest. Each move makes the shares
-   * more equal, so it ends.
+   * Moves partitions of one topic from the most loaded members that own any to the least loaded subscribers. Each move
+   * improves the balance, so the loop terminates.
    */
   private boolean balance(Topic topic) {
     NavigableSet<Share> takers = candidatesBySize(topic.name());
@@ -122,7 +122,7 @@ final class UniformAssignor {
     givers.removeIf(share -> share.of(topic).isEmpty());
     boolean moved = false;
     while (!givers.isEmpty() && givers.last().partitions.size() - takers.first().partitions.size() >= 2) {
-      // Out of the sorted sets while their sizes change.
+      // Remove both members from the sorted sets while their sizes, which are the sort keys, change.
       Share giver = givers.removeLast();
       Share taker = takers.removeFirst();
       takers.remove(giver);

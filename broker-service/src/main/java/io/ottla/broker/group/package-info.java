@@ -1,8 +1,9 @@
 /**
- * Consumer groups as a pure core. Each partition of the internal offsets topic has a
- * {@link io.ottla.broker.group.GroupCoordinator} at its leader, which keeps the groups that hash there: members, which
- * partitions each of them reads, and committed offsets. All that must survive a broker is a record of that partition;
- * time comes in as an argument, the log through a port, and it starts no threads.
+ * The consumer group logic as a deterministic state machine. The leader of each partition of the internal offsets topic
+ * runs a {@link io.ottla.broker.group.GroupCoordinator}, which manages the groups that hash to that partition: their
+ * members, assignments and committed offsets. All state that must survive a broker failure is stored as records in that
+ * partition. The package receives the time as an argument, accesses the log through an interface, and starts no
+ * threads.
  */
 @NullMarked
 package io.ottla.broker.group;

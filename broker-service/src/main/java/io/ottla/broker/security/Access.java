@@ -18,7 +18,9 @@ public final class Access {
   private final boolean knowsCallers;
   private final Supplier<SecurityImage> image;
 
-  /** @param image the lists as they are now */
+  /**
+   * @param image supplies the current ACLs
+   */
   public Access(ClientSecurity settings, Supplier<SecurityImage> image, MeterRegistry meters) {
     this.rights = new AclEnforcer(settings, operation -> denied(meters, operation).increment());
     this.knowsCallers = !settings.mechanisms().isEmpty();
@@ -29,31 +31,31 @@ public final class Access {
   }
 
   private static Counter denied(MeterRegistry meters, AclOperation operation) {
-    return Counter.builder("ottla.authz.denied").description("Requests that access control lists did not allow")
+    return Counter.builder("ottla.authz.denied").description("Requests denied by ACLs")
         .tag("operation", operation.name().toLowerCase(Locale.ROOT)).register(meters);
   }
 
-  /** Whether lists decide; else everybody may do everything. */
+  /** Returns whether ACLs are enforced. If not, every client may perform every operation. */
   public boolean isLimited() {
     return rights.areLimited();
   }
 
-  /** Whether clients log in, so that one can be told from the other. */
+  /** Returns whether authentication is enabled, so that clients have distinct principals. */
   public boolean knowsCallers() {
     return knowsCallers;
   }
 
-  /** Whether the client may do this. */
+  /** Returns whether the ACLs allow the client to perform the operation on the resource. */
   public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
     return !isLimited() || rights.allow(image.get(), context.caller(), operation, type, name);
   }
 
   /**
-   * Returns only if the credentials are still valid and the ACLs allow the operation. Long-lived requests call this
+   * Checks that the credentials are still valid and that the ACLs allow the operation. Long-lived requests call this
    * method repeatedly.
    *
-   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED; or NOT_AUTHORIZED, whether the resource exists
-   *     or not
+   * @throws io.ottla.common.error.OttlaException AUTHENTICATION_FAILED; or NOT_AUTHORIZED, whether or not the resource
+   *     exists
    */
   public void require(RequestContext context, AclOperation operation, ResourceType type, String name) {
     context.authentication().revalidate();
@@ -62,12 +64,12 @@ public final class Access {
     }
   }
 
-  /** As the other form, for the cluster as a whole. */
+  /** Checks the credentials and the ACLs for an operation on the cluster resource. */
   public void requireOnCluster(RequestContext context, AclOperation operation) {
     require(context, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
   }
 
-  /** As the other form, for what an administrator asks for. */
+  /** Checks the credentials and the ACLs for an admin request. */
   void require(RequestContext context, AdminRequest<?> request) {
     context.authentication().revalidate();
     if (isLimited()) {

@@ -50,7 +50,7 @@ public final class AccessTokens {
   private final JWKSource<SecurityContext> keys;
   private final NimbusJwtDecoder decoder;
 
-  /** The keys are fetched when the first token arrives. */
+  /** Creates the verifier. The issuer's keys are fetched when the first token arrives. */
   public AccessTokens(Issuer issuer, SslBundles bundles, MonotonicClock clock) {
     this.issuer = issuer;
     this.source = new IssuerKeys(issuer, bundles, clock);

@@ -10,7 +10,6 @@ public final class Admission {
   private final Throttle throttle;
   private final UserLimits limits;
 
-  /** Enforces these quotas and limits. */
   public Admission(Throttle throttle, UserLimits limits) {
     this.throttle = throttle;
     this.limits = limits;

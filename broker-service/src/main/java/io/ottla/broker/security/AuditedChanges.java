@@ -23,7 +23,7 @@ final class AuditedChanges {
     return run(caller, Audit.describe(request), change);
   }
 
-  /** The calls of consumers are part of consuming, and are not logged. */
+  /** Runs a group request, and audits it if it is an administrative change. Consumers' own requests are not audited. */
   static <A> A run(Caller caller, GroupCall<?> call, Supplier<A> change) {
     return switch (call) {
       case GroupCall.DeleteGroup delete -> run(caller, List.of("delete group " + delete.group()), change);

@@ -89,7 +89,7 @@ public final class Authenticator implements AutoCloseable {
       mac.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
       return mac;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has HMAC", e);
+      throw new IllegalStateException("HmacSHA256 is not available in this JDK", e);
     }
   }
 
@@ -107,7 +107,7 @@ public final class Authenticator implements AutoCloseable {
   public Authentication authenticate(@Nullable Credentials credentials, String host, Object connection) {
     if (credentials == null || settings.mechanisms().isEmpty()) {
       if (!settings.anonymousAllowed()) {
-        throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Log in to use this API.");
+        throw new OttlaException(ErrorCode.AUTHENTICATION_FAILED, "Authentication is required to use this API.");
       }
       return new Authentication(Caller.anonymous(host), false, () -> true);
     }
@@ -159,11 +159,11 @@ public final class Authenticator implements AutoCloseable {
   private ByteBuffer fingerprint(Claim claim) {
     try {
       Mac mac = (Mac) hmac.clone();
-      // The length keeps different pairs of name and secret from having the same text.
+      // The length prefix prevents different pairs of name and secret from producing the same text.
       String text = claim.mechanism() + " " + claim.name().length() + " " + claim.name() + claim.secret();
       return ByteBuffer.wrap(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
     } catch (CloneNotSupportedException e) {
-      throw new IllegalStateException("the JDK's own HMAC can be cloned", e);
+      throw new IllegalStateException("the HmacSHA256 implementation does not support cloning", e);
     }
   }
 
@@ -222,7 +222,7 @@ public final class Authenticator implements AutoCloseable {
   }
 
   private Counter counter(String mechanism, boolean success) {
-    return Counter.builder("ottla.auth").description("Authentication attempts, without those answered from the cache")
+    return Counter.builder("ottla.auth").description("Authentication attempts, excluding cache hits")
         .tag("mechanism", mechanism).tag("result", success ? "success" : "failure").register(meters);
   }
 

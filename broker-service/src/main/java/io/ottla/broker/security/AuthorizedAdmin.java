@@ -13,8 +13,8 @@ import io.ottla.common.wire.admin.AdminResponse;
 import java.time.Duration;
 
 /**
- * The cluster's metadata as the admin operations of one request use it. Each change is authorized and written to the
- * audit log. Protocol adapters pass this object to the classes of {@code broker.admin}.
+ * Gives the admin operations of one request access to the cluster's metadata. Each change is authorized and written to
+ * the audit log. Protocol adapters pass this object to the classes of {@code broker.admin}.
  */
 public final class AuthorizedAdmin {
   private final AdminGateway admin;
@@ -62,7 +62,7 @@ public final class AuthorizedAdmin {
     return access.isLimited() ? image().showing(topic -> allows(AclOperation.DESCRIBE, topic)) : image();
   }
 
-  /** Returns the unfiltered metadata. An operation authorizes its caller before it reveals any of it. */
+  /** Returns the unfiltered metadata. An operation must authorize its caller before it reveals any of this metadata. */
   public MetadataImage image() {
     return view.image();
   }

@@ -25,15 +25,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies ACLs and quotas to the group operations of one request. A consumer belongs to the principal that created it,
- * and does not exist for others. A consumer that was created without authentication belongs to all.
+ * A decorator that applies ACLs and quotas to the group operations of one request. A consumer belongs to the principal
+ * that created it; other principals get a not-found error. A consumer that was created without authentication is
+ * accessible to all principals.
  */
 final class AuthorizedGroups implements GroupGateway {
   private final GroupGateway groups;
   private final Access access;
   private final RequestContext context;
 
-  /** Passes on to {@code groups} what {@code access} allows. */
   AuthorizedGroups(GroupGateway groups, Access access, RequestContext context) {
     this.groups = groups;
     this.access = access;
@@ -46,7 +46,7 @@ final class AuthorizedGroups implements GroupGateway {
     return AuditedChanges.run(context.caller(), call, () -> forward(call));
   }
 
-  @SuppressWarnings("unchecked") // each answer is of the type that its call declares
+  @SuppressWarnings("unchecked") // each response has the type that its request declares
   private <A> A forward(GroupCall<A> call) {
     return switch (call) {
       case GroupCall.CreateMember create -> groups.call((GroupCall<A>) owned(create));
@@ -62,7 +62,8 @@ final class AuthorizedGroups implements GroupGateway {
     boolean byAnybody = call instanceof GroupCall.CreateMember || call instanceof GroupCall.DescribeMember
         || call instanceof GroupCall.BeginPoll;
     if (!byAnybody && call instanceof GroupCall.OfMember<?> ofMember && access.knowsCallers()) {
-      call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member())); // for others it does not exist
+      // fails unless the caller owns the consumer
+      call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member()));
     }
     actions(call).forEach(one -> access.require(context, one.operation(), one.type(), one.name()));
     if (call instanceof GroupCall.BeginPoll) {
@@ -116,8 +117,8 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   /**
-   * Returns the user whose half of the memory for offsets applies. An administrator has none, because a restore writes
-   * the groups of all users.
+   * Returns the user whose per-user memory limit for offsets applies, or null. Administrators are exempt, because a
+   * restore writes the groups of all users.
    */
   private @Nullable String limitedUser() {
     boolean administrator = access.isLimited()

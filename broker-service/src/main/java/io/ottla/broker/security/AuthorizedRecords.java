@@ -28,8 +28,8 @@ import java.util.function.Function;
 /** Applies ACLs, quotas and per-user limits to the produce and fetch operations of one request. */
 final class AuthorizedRecords implements RecordGateway {
   /**
-   * Without security, a waiting read only checks that its client is connected. Each check costs a request to the
-   * leader.
+   * The check interval without security, when a waiting read only checks that its client is connected. It is long
+   * because each check costs a request to the leader.
    */
   private static final long CONNECTION_CHECK_MS = 5_000;
 
@@ -37,7 +37,6 @@ final class AuthorizedRecords implements RecordGateway {
   private final Access access;
   private final RequestContext context;
 
-  /** Passes on to {@code records} what {@code access} allows. */
   AuthorizedRecords(RecordGateway records, Access access, RequestContext context) {
     this.records = records;
     this.access = access;

@@ -2,7 +2,7 @@ package io.ottla.broker.security;
 
 import io.ottla.broker.admission.UserLimits.Connection;
 
-/** What a protocol adapter reports about the transport of one request. */
+/** The transport-level information that a protocol adapter provides for one request. */
 public interface ClientTransport {
   /** Returns the connection that carries the request. */
   Connection connection();

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes the clients that a forwarded request names. A request without clients comes from a broker itself, or from
- * an older broker. The sender may know an ACL that this broker has not applied yet, so this class blocks to catch up
- * with the metadata before it denies anything. Thread-safe.
+ * Authorizes the clients on whose behalf another broker has forwarded a request. A request without clients comes from a
+ * broker itself, or from an older broker. The sender may know an ACL that this broker has not applied yet, so this
+ * class blocks to catch up with the metadata before it denies a request. Thread-safe.
  */
 public final class ForwardedAuthorizer {
   private static final Duration PATIENCE = Duration.ofMillis(200);
@@ -33,10 +33,10 @@ public final class ForwardedAuthorizer {
   }
 
   /**
-   * Returns only if all of these clients may perform the operation on the topic.
+   * Checks that all of these clients may perform the operation on the topic.
    *
-   * @throws OttlaException NOT_AUTHORIZED; while this broker's ACLs may be out of date, NOT_LEADER, or BUSY for a
-   *     write, because other writes wait for it
+   * @throws OttlaException NOT_AUTHORIZED if a client is denied. While this broker's ACLs may be out of date,
+   *     NOT_LEADER instead; for a write, BUSY, which is not retried, because other writes are queued behind it
    */
   public void require(@Nullable List<Caller> clients, AclOperation operation, UUID topicId) {
     require(clients, operation == AclOperation.WRITE ? ErrorCode.BUSY : ErrorCode.NOT_LEADER,
@@ -48,13 +48,15 @@ public final class ForwardedAuthorizer {
     require(clients, ErrorCode.NOT_COORDINATOR, () -> AuthorizedGroups.actions(call));
   }
 
-  /** @param actions is evaluated again after catching up, which may reveal the topic */
+  /**
+   * @param actions supplies the actions to authorize; evaluated again after catching up, when the topic may be known
+   */
   private void require(@Nullable List<Caller> clients, ErrorCode uncertain, Supplier<List<Action>> actions) {
     if (clients == null || allow(clients, actions.get())) {
       return;
     }
     if (!catchUp()) {
-      // A shared batch is then split, so that no client waits for the ACLs of another.
+      // NOT_AUTHORIZED makes the sender split a shared batch, so that no client waits for another client's ACLs.
       throw new OttlaException(clients.size() > 1 ? ErrorCode.NOT_AUTHORIZED : uncertain,
           "Cannot authorize the request: this broker's ACLs may be out of date. Retry the request.");
     }

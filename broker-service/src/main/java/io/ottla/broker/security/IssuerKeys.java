@@ -31,7 +31,7 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
   static final int TIMEOUT_MS = 10_000;
   private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
   private static final int MAX_BYTES = 256 * 1024;
-  /** The second fetch is for a key that the issuer adds shortly after a routine refresh. */
+  /** Two fetches are allowed, so that a key that the issuer adds shortly after a routine refresh is still found. */
   private static final int FETCHES_PER_WINDOW = 2;
   private static final long WINDOW_MS = 30_000;
   private static final long WINDOW_WITHOUT_KEYS_MS = 2_000;
@@ -63,7 +63,7 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
     }
   }
 
-  /** Whether the latest fetch failed, so that the issuer may have keys that this broker does not know. */
+  /** Returns whether the latest fetch failed, in which case the issuer may have keys that this broker does not know. */
   boolean isFailing() {
     return failing;
   }
@@ -133,7 +133,10 @@ final class IssuerKeys implements JWKSetSource<SecurityContext> {
       return connection;
     }
 
-    /** The JDK would quote an illegal header value in its exception, and so put the token in the log. */
+    /**
+     * Reads and validates the token. The JDK would quote an illegal header value in its exception, which would be
+     * logged.
+     */
     private static String token(Path file) throws IOException {
       String token = SecretFiles.value(file);
       if (token.isEmpty() || token.chars().anyMatch(Character::isISOControl)) {

@@ -26,7 +26,7 @@ record Login(String name, Set<String> groups, @Nullable User user, @Nullable Api
         key.expiresMs() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMs());
   }
 
-  /** An identity that a token issuer or a certificate authority asserts. */
+  /** Creates an identity that a token issuer or a certificate authority asserts. */
   static Login external(String name, Set<String> groups, long endMs) {
     return new Login(name, groups, null, null, endMs);
   }
@@ -35,7 +35,10 @@ record Login(String name, Set<String> groups, @Nullable User user, @Nullable Api
     return user != null && key == null;
   }
 
-  /** An external identity needs no user in the metadata, but a disabled user of the same name blocks it. */
+  /**
+   * Returns whether the credential is still valid. An external identity needs no user in the metadata, but a disabled
+   * user of the same name blocks it.
+   */
   boolean isValid(SecurityImage now, long wallMs) {
     User current = now.users().get(name);
     boolean enabled = current != null && current.enabled();

@@ -25,7 +25,7 @@ public final class MemberOwner {
   private static final String PRINCIPAL = "principal";
   /** The owner's groups as a JSON array. */
   private static final String GROUPS = "principal.groups.json";
-  /** The owner's groups, one a line. Older brokers read and write only this property. */
+  /** The owner's groups, one per line. Older brokers read and write only this property. */
   private static final String LEGACY_GROUPS = "principal.groups";
 
   private MemberOwner() {
@@ -71,8 +71,8 @@ public final class MemberOwner {
   }
 
   /**
-   * A line without the prefix is the rest of a group name that contained a line break. It must not count as a
-   * principal.
+   * Parses the legacy property. A line without the {@code Group:} prefix is the rest of a group name that contained a
+   * line break, and must not count as a principal.
    */
   private static Set<String> legacyGroups(String lines) {
     return Arrays.stream(lines.split("\n")).filter(line -> line.startsWith("Group:")).collect(Collectors.toSet());

@@ -26,15 +26,17 @@ final class PasswordAuthenticator implements AutoCloseable {
   private final MonotonicClock clock;
   private final FailedLogins failures = new FailedLogins();
   private final Map<Check, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
-  /** The users whose passwords were verified, and are therefore answered from the cache. */
+  /** The users whose passwords were verified and are therefore accepted from the cache. */
   private final Map<String, User> verified = new ConcurrentHashMap<>();
   /** The password that each connection last authenticated with. An entry is garbage-collected with its connection. */
   private final Map<Object, Accepted> connections = Collections.synchronizedMap(new WeakHashMap<>());
 
-  /** Concurrent requests with the same credentials share one hash computation. */
+  /** The key under which concurrent requests with the same credentials share one hash computation. */
   private record Check(ByteBuffer fingerprint, @Nullable User user) {}
 
-  /** The address is included because a proxy sends the requests of many clients over one connection. */
+  /**
+   * An accepted password. It includes the address, because a proxy sends many clients' requests over one connection.
+   */
   private record Accepted(ByteBuffer fingerprint, String host) {}
 
   PasswordAuthenticator(Passwords passwords, MonotonicClock clock) {
@@ -42,7 +44,10 @@ final class PasswordAuthenticator implements AutoCloseable {
     this.clock = clock;
   }
 
-  /** Whether a password that is known to be correct may be accepted now. */
+  /**
+   * Returns whether a cached, correct password may be accepted now. During back-off, only a connection that has already
+   * authenticated with it may use it.
+   */
   boolean admits(String name, ByteBuffer fingerprint, String host, Object connection) {
     Accepted accepted = new Accepted(fingerprint, host);
     if (accepted.equals(connections.get(connection))) {
@@ -64,7 +69,8 @@ final class PasswordAuthenticator implements AutoCloseable {
    */
   Login verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
       Object connection) {
-    // Otherwise a client could test guesses on a connection that a proxy has authenticated for another client.
+    // Forget the connection's password, or a client could test guesses on a connection that a proxy has authenticated
+    // for another client.
     connections.remove(connection);
     long waitMs = failures.waitMs(name, host, clock.millis());
     if (waitMs > 0) {
@@ -114,8 +120,9 @@ final class PasswordAuthenticator implements AutoCloseable {
   }
 
   /**
-   * Slows down who guesses passwords: after some failures for a user from one address, each further one doubles the
-   * time until the next try from there. Others log in as that user all the same. Any thread.
+   * Exponential back-off against password guessing. After a few failures for one user from one address, each further
+   * failure doubles the wait before the next attempt from that address. Other addresses can still authenticate as that
+   * user. Thread-safe.
    */
   static final class FailedLogins {
     private static final int FREE = 3;
@@ -129,7 +136,7 @@ final class PasswordAuthenticator implements AutoCloseable {
 
     private record Failures(int count, long nextMs) {}
 
-    /** The oldest go first when there are too many. */
+    /** The recent failures. When the map is full, the oldest entry is evicted. */
     private final Map<Source, Failures> failures = new LinkedHashMap<>() {
       private static final long serialVersionUID = 1L;
 
@@ -139,7 +146,7 @@ final class PasswordAuthenticator implements AutoCloseable {
       }
     };
 
-    /** How long until this user may try again from this address. */
+    /** Returns how long this user must wait before the next attempt from this address. */
     synchronized long waitMs(String user, String host, long nowMs) {
       Failures known = failures.get(new Source(user, host));
       return known == null ? 0 : Math.max(0, known.nextMs - nowMs);

@@ -16,16 +16,18 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks passwords, which takes a processor for some tenths of a second each: on threads of its own, half as many as
- * there are processors, so that requests that need none are not slowed. After a wrong one its thread rests: who guesses
- * gets less of the processors than who works. Any thread.
+ * A bounded thread pool that verifies passwords. Each verification takes several hundred milliseconds of CPU time, so
+ * the pool has half as many threads as there are CPUs, and other requests are not slowed down. A thread pauses after a
+ * wrong password, which limits the CPU share of a guessing attack. Thread-safe.
  */
 final class Passwords implements AutoCloseable {
-  /** Checked for users that do not exist, so that nobody learns from the time whether they do. */
+  /**
+   * A dummy hash that is checked for unknown users, so that the response time does not reveal whether a user exists.
+   */
   private static final String NOBODY = "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
       + Base64.getEncoder().encodeToString(new byte[32]);
   private static final int WAITING_PER_THREAD = 8;
-  /** How many times as long as the check took. */
+  /** The pause after a wrong password, as a multiple of the time that the check took. */
   private static final int REST_AFTER_A_WRONG_ONE = 2;
 
   private final ExecutorService threads;
@@ -46,10 +48,10 @@ final class Passwords implements AutoCloseable {
   }
 
   /**
-   * Whether it is the user's password.
+   * Checks asynchronously whether the password is the user's.
    *
-   * @param user null for one that does not exist
-   * @throws OttlaException BUSY when too many wait already
+   * @param user null if the user does not exist
+   * @throws OttlaException BUSY if the queue of pending checks is full
    */
   CompletableFuture<Boolean> matches(@Nullable User user, String password) {
     String verifier = user == null ? NOBODY : user.verifier();
@@ -57,7 +59,7 @@ final class Passwords implements AutoCloseable {
     try {
       threads.execute(() -> check(verifier, password, user != null, answer));
     } catch (RejectedExecutionException e) {
-      throw new OttlaException(ErrorCode.BUSY, "Too many logins are being checked; try again.");
+      throw new OttlaException(ErrorCode.BUSY, "Too many passwords are waiting to be verified. Retry the request.");
     }
     return answer;
   }

@@ -21,7 +21,7 @@ final class RejectedCredentials extends OttlaException {
     this.reason = reason;
   }
 
-  /** A failure whose reason the client may see. */
+  /** Creates a failure whose reason the client may see. */
   RejectedCredentials(String message) {
     this(message, "", message);
   }

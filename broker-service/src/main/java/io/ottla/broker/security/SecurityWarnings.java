@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs a warning, once, for each part of the security metadata that does not do what the operator probably expects. */
+/** Logs one warning for each likely misconfiguration in the security metadata, such as an ACL that has no effect. */
 public final class SecurityWarnings implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SecurityWarnings.class);
   private static final long CHECK_INTERVAL_MS = 1_000;

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Holds clients to their quotas: who is a little above it waits, and is refused beyond that. Any thread that may block.
+ * Enforces client quotas. A request of a client that is over its quota is delayed by up to one second, and rejected if
+ * a longer delay is needed. Thread-safe; methods block.
  */
 public final class Throttle {
   private static final long MAX_WAIT_MS = 1_000;
@@ -23,7 +24,9 @@ public final class Throttle {
   private final MonotonicClock clock;
   private final MeterRegistry meters;
 
-  /** @param image quotas as they are now */
+  /**
+   * @param image supplies the current quotas
+   */
   public Throttle(Supplier<SecurityImage> image, MonotonicClock clock, MeterRegistry meters) {
     this.image = image;
     this.clock = clock;
@@ -32,9 +35,9 @@ public final class Throttle {
   }
 
   /**
-   * Uses an amount of a quota, once it is there.
+   * Charges an amount to a quota, and blocks until the quota allows it.
    *
-   * @throws ThrottledException when that takes too long; then nothing was used
+   * @throws ThrottledException if the wait would be too long; nothing is charged in that case
    */
   public void use(Caller caller, String key, long amount) {
     SecurityImage limits = image.get();
@@ -46,7 +49,7 @@ public final class Throttle {
       count(key, Math.min(waitMs, MAX_WAIT_MS));
     }
     if (waitMs > MAX_WAIT_MS) {
-      throw new ThrottledException("The quota " + key + " is used up.", waitMs);
+      throw new ThrottledException("The quota " + key + " is exceeded.", waitMs);
     }
     if (waitMs > 0) {
       sleep(waitMs);
@@ -54,9 +57,9 @@ public final class Throttle {
   }
 
   /**
-   * Notes what was used already.
+   * Charges an amount that has already been used, without blocking.
    *
-   * @return how long to wait before more is used
+   * @return how many milliseconds the caller should wait before it uses more
    */
   public long used(Caller caller, String key, long amount) {
     SecurityImage limits = image.get();
@@ -65,7 +68,7 @@ public final class Throttle {
         : quotas.use(limits, caller, key, amount, Long.MAX_VALUE, clock.millis());
   }
 
-  /** Whether anything is limited. */
+  /** Returns whether any quota is configured. */
   public boolean isOn() {
     return !image.get().quotas().isEmpty();
   }
@@ -80,9 +83,9 @@ public final class Throttle {
   }
 
   private void count(String key, long waitMs) {
-    Counter.builder("ottla.throttled.requests").description("Requests that had to wait for a quota, or were refused")
+    Counter.builder("ottla.throttled.requests").description("Requests that a quota delayed or rejected")
         .tag("quota", key).register(meters).increment(waitMs > 0 ? 1 : 0);
-    Counter.builder("ottla.throttle.seconds").description("How long requests waited for a quota").tag("quota", key)
+    Counter.builder("ottla.throttle.seconds").description("Total time that requests were delayed by a quota").tag("quota", key)
         .register(meters).increment(waitMs / 1000.0);
   }
 }

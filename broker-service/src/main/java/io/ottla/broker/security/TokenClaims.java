@@ -16,13 +16,19 @@ import org.springframework.security.oauth2.jwt.Jwt;
 final class TokenClaims {
   static final String INVALID = "The access token is not valid for this cluster, or has expired.";
   private static final Duration CLOCK_SKEW = Duration.ofSeconds(60);
-  /** Keycloak signs these with the same key as access tokens, and names the kind in the claim {@code typ}. */
+  /**
+   * The token types that Keycloak signs with the same key as access tokens, and identifies in the claim {@code typ}.
+   */
   private static final Set<String> OTHER_KINDS = Set.of("ID", "Refresh", "Offline", "Logout");
 
   private TokenClaims() {
   }
 
-  /** @throws RejectedCredentials with the claim that is wrong */
+  /**
+   * Validates the claims and returns the token's identity.
+   *
+   * @throws RejectedCredentials if a claim is invalid; the reason names the claim
+   */
   static Login login(Jwt token, Issuer issuer, Instant now) {
     String name = find(token.getClaims(), issuer.principalClaim()) instanceof String text ? text : "";
     String problem = problem(token, issuer, now);

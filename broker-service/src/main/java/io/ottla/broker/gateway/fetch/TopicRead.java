@@ -290,7 +290,7 @@ public final class TopicRead {
   }
 
   /** Returns a future that completes when any partition may have records beyond its position, or after the timeout. */
-  public CompletableFuture<Object> news(long maxWaitMs) {
+  public CompletableFuture<Object> newRecords(long maxWaitMs) {
     List<CompletableFuture<?>> ends = new ArrayList<>();
     askForNews(turns, maxWaitMs, ends);
     return router.anyOrPollsEnd(ends);

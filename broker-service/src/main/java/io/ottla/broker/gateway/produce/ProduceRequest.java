@@ -65,7 +65,7 @@ public final class ProduceRequest {
   public List<RecordResult> run(HeldMemory memory) {
     Collection<PartitionWrite> writes = place();
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
-    memory.addUpToAll(batches); // a very large request takes the whole budget and runs alone
+    memory.addUpToAll(batches); // capped, so that even the largest request can run when it is alone
     try {
       writes.forEach(this::sendNext);
     } finally {

@@ -14,14 +14,14 @@ import org.pcollections.TreePMap;
  * rate. Thread-safe.
  */
 public final class Quotas {
-  /** Bytes per second of requests that write. */
+  /** The quota on the bytes per second of produce requests. */
   public static final String PRODUCE = "producer_byte_rate";
-  /** Bytes per second of answers to requests that read. */
+  /** The quota on the bytes per second of fetch and poll responses. */
   public static final String CONSUME = "consumer_byte_rate";
-  /** Requests per second. */
+  /** The quota on requests per second. */
   public static final String REQUESTS = "request_rate";
 
-  /** So many uses are remembered: there is no end of users that an issuer of tokens can name. */
+  /** The maximum number of buckets. A bound is needed because a token issuer can assert any number of users. */
   static final int MOST = 10_000;
 
   private record Use(String principal, String key) {}
@@ -29,9 +29,9 @@ public final class Quotas {
   private final Map<Use, TokenBucket> buckets = new ConcurrentHashMap<>();
 
   /**
-   * Uses an amount, unless the wait for it is longer than the caller would wait.
+   * Charges an amount to the caller's bucket, unless the required wait exceeds {@code maxWaitMs}.
    *
-   * @return milliseconds to wait before the use; more than {@code maxWaitMs} when nothing was taken
+   * @return the milliseconds to wait before proceeding; if this exceeds {@code maxWaitMs}, nothing was charged
    */
   public long use(SecurityImage limits, Caller caller, String key, double amount, long maxWaitMs, long nowMs) {
     Double perSecond = limit(limits, caller, key);
@@ -73,12 +73,12 @@ public final class Quotas {
     });
   }
 
-  /** How many uses are remembered. */
+  /** Returns the number of buckets. */
   int remembered() {
     return buckets.size();
   }
 
-  /** What a user may use per second, null when there is no limit. */
+  /** Returns the user's quota per second, or null if the user has no limit. */
   private static @Nullable Double limit(SecurityImage limits, Caller caller, String key) {
     if (limits.quotas().isEmpty()) {
       return null;

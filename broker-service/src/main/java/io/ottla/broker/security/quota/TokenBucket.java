@@ -17,9 +17,9 @@ final class TokenBucket {
   }
 
   /**
-   * Takes tokens, unless the debt takes longer to repay than the caller may wait.
+   * Takes tokens, unless repaying the current debt would take longer than {@code maxWaitMs}.
    *
-   * @return how long to wait before the use
+   * @return the milliseconds to wait before proceeding
    */
   long take(double amount, long maxWaitMs, double perSecond, long nowMs) {
     left = Math.min(perSecond, left + perSecond * (nowMs - atMs) / 1000);
