@@ -21,10 +21,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer of a group. It lives with the group's coordinator, so every call goes to whichever broker answers, again
- * and again until one does. Every request can be retried. A poll names the last response that arrived, so the broker
- * repeats the records of a lost one. If a broker is too old for that, the consumer is re-created and continues from the
- * committed offsets. Thread-safe, except for polls.
+ * A client for one consumer instance in a consumer group. The instance's state is kept by the group coordinator, so
+ * each request can go to any broker and is retried until one responds.
+ *
+ * <p>Every request is safe to retry. A poll includes the id of the last response that arrived, so the broker redelivers
+ * the records of a lost response. If a broker is too old to support this, the consumer is re-created and continues from
+ * the committed offsets.
+ *
+ * <p>Thread-safe, except that only one thread may poll.
  */
 final class GroupConsumer {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
@@ -39,26 +43,31 @@ final class GroupConsumer {
   private final String group;
   private final String instance;
   private final String name = "ottla-" + UUID.randomUUID();
-  /** The id of the last response; null before the first one, and if the broker was too old to send an id. */
+  /**
+   * The id of the last poll response. It is null before the first response, and if the broker was too old to send an
+   * id.
+   */
   private @Nullable String lastPollId;
 
   /**
    * The result of a poll.
    *
-   * @param answered false if the poll failed, so that the absence of records proves nothing
+   * @param answered false if the poll failed, in which case an empty page does not mean that there are no more records
    */
   record Page(JsonNode records, List<OffsetReset> resets, boolean answered) {}
 
   /**
-   * What it reads.
+   * The consumer's configuration.
    *
-   * @param fromBeginning where the group begins in a partition in which it has no offset: with the first record, or
-   *     with new ones
-   * @param patience how long no broker may answer before a call fails
+   * @param fromBeginning whether to start at the first record, instead of at the end, in a partition where the group
+   *     has no offset
+   * @param patience how long a request is retried before it fails
    */
   record Settings(String group, List<String> topics, boolean fromBeginning, Duration patience) {}
 
-  /** @param troubles hears why a call has to be repeated */
+  /**
+   * @param troubles receives the reason for each retry
+   */
   GroupConsumer(ClusterClient client, Settings settings, Consumer<String> troubles) {
     this.client = client;
     this.settings = settings;
@@ -67,14 +76,15 @@ final class GroupConsumer {
     this.instance = group + "/instances/" + name;
   }
 
-  /** Becomes a member of the group; one that it is already ends first. */
+  /** Joins the group and subscribes to the topics. If the consumer is already a member, it leaves the group first. */
   void join() throws InterruptedException {
     leave(settings.patience());
     lastPollId = null;
     Reply created = post(group, Json.object().put("name", name).put("format", "binary")
         .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest")
         .put("trimmed.offset.reset", "earliest").put("auto.commit.enable", false));
-    if (created.errorCode() != EXISTS_CODE) { // else by a call whose answer was lost
+    // If the instance exists, an earlier attempt created it and that response was lost.
+    if (created.errorCode() != EXISTS_CODE) {
       ClusterClient.checked(created);
     }
     ObjectNode subscription = Json.object();
@@ -82,7 +92,7 @@ final class GroupConsumer {
     ClusterClient.checked(post(instance + "/subscription", subscription));
   }
 
-  /** Returns the next records, or none after {@code waitMs}. */
+  /** Returns the next records, or an empty page if none arrive within {@code waitMs}. */
   Page poll(int maxBytes, long waitMs) throws InterruptedException {
     String receipt = lastPollId == null ? "" : "&last_poll_id=" + lastPollId;
     Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes + receipt, BINARY).once();
@@ -94,7 +104,8 @@ final class GroupConsumer {
     if (reply.isPresent() && !isOver(reply.get())) {
       Reply page = ClusterClient.checked(reply.get());
       Optional<String> id = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}"));
-      if (id.isPresent() || !retried) { // otherwise an older broker served the retry and has skipped the lost records
+      // Otherwise an older broker served the retry and skipped the lost records, so rejoin the group.
+      if (id.isPresent() || !retried) {
         lastPollId = id.orElse(null);
         return new Page(page.json(), OffsetReset.of(page), true);
       }
@@ -105,14 +116,18 @@ final class GroupConsumer {
     return new Page(Json.array(), List.of(), false);
   }
 
-  /** Whether an answer means that the consumer is gone, or not in a state to go on. */
+  /**
+   * Returns whether a response indicates that the consumer no longer exists or is in a state in which it cannot
+   * continue.
+   */
   private static boolean isOver(Reply reply) {
     return reply.status() == 404 || reply.status() == 409;
   }
 
   /**
-   * Commits where to read on. What is refused is not this consumer's any more: its topic was deleted, or another member
-   * has the partition and reads the records again.
+   * Commits the next offset to consume for each partition. A rejected offset is ignored, because the partition no
+   * longer belongs to this consumer: its topic was deleted, or another member now has the partition and consumes the
+   * records again.
    */
   void commit(Map<Partition, Long> offsets, Duration patience) throws InterruptedException {
     ObjectNode body = Json.object();
@@ -129,12 +144,15 @@ final class GroupConsumer {
     }
   }
 
-  /** Offsets that the group has committed. */
+  /** Returns the group's committed offsets. */
   JsonNode committed() throws InterruptedException {
     return get(group + "/offsets").path("offsets");
   }
 
-  /** The partitions that are this consumer's now. Asking keeps them: a consumer may not be silent for long. */
+  /**
+   * Returns the partitions currently assigned to this consumer. The request also acts as a heartbeat, which keeps the
+   * consumer's session from expiring.
+   */
   Set<Partition> assigned() throws InterruptedException {
     Set<Partition> assigned = new HashSet<>();
     get(instance + "/assignments").path("partitions")
@@ -142,7 +160,7 @@ final class GroupConsumer {
     return assigned;
   }
 
-  /** Ends the consumer: its partitions go to others at once. */
+  /** Deletes the consumer instance, so that its partitions are immediately reassigned to other members. */
   void leave(Duration patience) throws InterruptedException {
     Reply reply = repeat("DELETE", instance, Json.object(), patience);
     if (reply.status() != 404) {
@@ -166,8 +184,8 @@ final class GroupConsumer {
   }
 
   /**
-   * Asks one broker after the other until one answers; nothing when an answer was lost of a call that is not to be
-   * repeated.
+   * Sends a request to the brokers in rotation until one responds or {@code patience} has elapsed. Returns empty if the
+   * response was lost and the request is not {@code repeatable}.
    */
   private Optional<Reply> call(Call call, Duration limit, Duration patience, boolean repeatable)
       throws InterruptedException {

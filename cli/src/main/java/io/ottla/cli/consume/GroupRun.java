@@ -20,8 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of {@code consume --group}. A page is printed whole, then committed, then the next one is asked for, so the
- * group is always where the output is. A signal ends the run in the same way as its own end does, but in a hurry.
+ * Runs {@code consume --group}. It prints each page of records and commits its offsets before it polls for the next
+ * page, so the group's offsets match the output. After a signal, the run commits and leaves the group as it does at a
+ * normal end, but with shorter timeouts.
  */
 public final class GroupRun {
   private static final long POLL_MS = 10_000;
@@ -31,16 +32,16 @@ public final class GroupRun {
   private static final int LARGEST_PAGE = 1 << 20;
   private static final long SLOW_PAGE_MS = 500;
   private static final int FLUSHED_TOGETHER = 100;
-  /** Far less than a member may be silent. */
+  /** The heartbeat interval, which is much shorter than a group member's session timeout. */
   private static final long SIGN_OF_LIFE_MS = 5000;
-  /** Every minute. */
+  /** The number of heartbeat intervals between two broker discoveries, which is one minute. */
   private static final int TURNS_PER_LOOK = 12;
   private static final Duration FOR_EVER = Duration.ofDays(36_500);
   private static final Duration HURRY = Duration.ofSeconds(2);
   private final Console console;
   private final ClusterClient client;
   private final Request request;
-  /** How long no broker may answer before the run fails. */
+  /** How long requests are retried before the run fails. */
   private final Duration patience;
   private final RecordOutput output;
   private final GroupConsumer consumer;
@@ -49,21 +50,24 @@ public final class GroupRun {
   private final CountDownLatch read = new CountDownLatch(1);
   private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
-  /** Where to read on after what the output has taken, until that is committed. */
+  /**
+   * For each partition, the offset after the last record flushed to the output. An entry is removed once it is
+   * committed.
+   */
   private final Map<Partition, Long> written = new ConcurrentHashMap<>();
-  /** Where each partition ended at the start, until it is read so far. */
+  /** The end offset of each partition at the start of the run. An entry is removed once that offset is reached. */
   private final Map<Partition, Long> ends = new HashMap<>();
   private volatile boolean printing;
   private int pageBytes = FIRST_PAGE;
   private boolean foundNothing;
 
   /**
-   * What the user asked for.
+   * The options of a run.
    *
-   * @param fromBeginning whether a group without offsets begins with the first records
-   * @param follow whether it goes on at the end of what is there when it starts
-   * @param max    most records in total; negative for no limit
-   * @param values print values only, raw
+   * @param fromBeginning whether a group without offsets starts at the first records
+   * @param follow whether to keep waiting for new records after those that existed at the start
+   * @param max the maximum total number of records; negative for no limit
+   * @param values whether to print only the raw values
    */
   public record Request(String group, List<String> topics, boolean fromBeginning, boolean follow, long max,
       boolean values) {}
@@ -84,7 +88,10 @@ public final class GroupRun {
     }
   }
 
-  /** Reads until the ends noted at the start, the limit, a signal, or for ever; returns the exit status. */
+  /**
+   * Consumes until a signal arrives, the record limit is reached or, without {@code --follow}, the end offsets from the
+   * start of the run are reached. Returns the exit code.
+   */
   public int run() throws InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::endAtSignal, "signal"));
     Thread reader = Thread.ofVirtual().name("reader").start(() -> {
@@ -98,7 +105,8 @@ public final class GroupRun {
       output.end();
       reader.interrupt();
       keeper.interrupt();
-      read.await(HURRY.toMillis(), TimeUnit.MILLISECONDS); // the output may be stuck
+      // Limit the wait, because the reader may be blocked on the output.
+      read.await(HURRY.toMillis(), TimeUnit.MILLISECONDS);
       guard(() -> leave(hurried ? HURRY : client.timeout()));
     } finally {
       left.countDown();
@@ -109,7 +117,10 @@ public final class GroupRun {
     return ExitCode.OK;
   }
 
-  /** The process ends when this returns: after a signal with its exit status, else the run has left already. */
+  /**
+   * The shutdown hook. After a signal, it gives the run a limited time to leave the group, and the process then exits
+   * with the signal's exit status. At a normal exit, the run has already left the group.
+   */
   private void endAtSignal() {
     signalled.set(true);
     try {
@@ -140,7 +151,7 @@ public final class GroupRun {
     try {
       commit(within);
     } catch (CommandFailure e) {
-      throw new CommandFailure(e.exitCode(), "not committed, so the last records will come again: " + e.text(),
+      throw new CommandFailure(e.exitCode(), "the offset commit failed, so the last records will be consumed again: " + e.text(),
           e.hint());
     }
     consumer.leave(within);
@@ -167,14 +178,20 @@ public final class GroupRun {
     }
   }
 
-  /** The new position is committed, so that the next run does not report the same records again. */
+  /**
+   * Reports an offset reset to the user. The new position is included in the next commit, so that the next run does not
+   * report the same reset again.
+   */
   private void report(OffsetReset reset) {
     console.say(reset.describe());
     written.put(reset.partition(), reset.to());
     ends.computeIfPresent(reset.partition(), (partition, end) -> reset.to() >= end ? null : end);
   }
 
-  /** Prints a page as far as it is wanted, and notes what the output has taken. Whether anything was wanted. */
+  /**
+   * Prints the records of a page that are within the run's limits, and records the offsets that were flushed to the
+   * output. Returns whether any record was printed.
+   */
   private boolean print(JsonNode page) {
     long startNs = System.nanoTime();
     Map<Partition, Long> printed = new HashMap<>();
@@ -198,7 +215,8 @@ public final class GroupRun {
       }
     }
     flush(printed);
-    // What is printed cannot go to another member, so a slow reader gets little at a time.
+    // Use smaller pages if the output is slow, because a partition cannot move to another member while its records are
+    // being printed.
     boolean slow = System.nanoTime() - startNs > TimeUnit.MILLISECONDS.toNanos(SLOW_PAGE_MS);
     pageBytes = slow ? Math.max(SMALLEST_PAGE, pageBytes / 2) : Math.min(LARGEST_PAGE, pageBytes * 2);
     return count > 0;
@@ -215,7 +233,10 @@ public final class GroupRun {
 
   // ---- committing
 
-  /** One commit after the other, or an older one could win. */
+  /**
+   * Commits the offsets of the flushed records. Commits are serialized, because otherwise an older commit could
+   * overwrite a newer one.
+   */
   private synchronized void commit(Duration within) throws InterruptedException {
     Map<Partition, Long> news = Map.copyOf(written);
     if (!news.isEmpty()) {
@@ -225,8 +246,8 @@ public final class GroupRun {
   }
 
   /**
-   * The reader of the output may take longer for a page than a member of a group may be silent; and brokers come and
-   * go.
+   * Sends heartbeats while a page is being printed, because a slow reader of the output may block the run for longer
+   * than the session timeout. Also discovers new brokers periodically.
    */
   private void keepAlive() throws InterruptedException {
     for (int turn = 0; !output.isOver(); turn++) {
@@ -245,14 +266,15 @@ public final class GroupRun {
     try {
       client.learnBrokers();
     } catch (CommandFailure | InterruptedException e) {
-      // Those that are known have to do.
+      // Continue with the brokers that are already known.
     }
   }
 
-  // ---- the end of what was there
+  // ---- detecting the end of the existing records
 
   /**
-   * A partition whose committed offset is outside its log is polled even if it is empty, so that the reset is reported.
+   * Records the end offset of each partition that has to be polled. A partition whose committed offset is outside its
+   * log is polled even if it is empty, so that the offset reset is reported.
    */
   private void noteEnds() throws InterruptedException {
     Map<Partition, Long> committed = new HashMap<>();
@@ -273,9 +295,11 @@ public final class GroupRun {
   }
 
   /**
-   * Whether nothing is left for this consumer. Other members read their partitions themselves. The last records before
-   * an end may be gone, or may be for others; so two polls that find nothing say the same, if there were leaders to ask
-   * between them.
+   * Returns whether this consumer has no records left to read. Partitions assigned to other members are ignored.
+   *
+   * <p>An end offset may never be reached, because the records just before it may have been deleted or delivered to
+   * other members. Two consecutive empty polls therefore also count as the end, provided that the remaining partitions
+   * had leaders between the two polls.
    */
   private boolean isAtEnd(boolean emptyPage) throws InterruptedException {
     Set<Partition> assigned = consumer.assigned();

@@ -11,15 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * One record as a line of JSON that loses nothing: keys and values that are JSON stand as they are (to the digit),
- * other UTF-8 text as a string with {@code *_encoding: "text"}, anything else as base64 with
- * {@code *_encoding: "base64"}.
+ * Formats a record as one line of JSON without loss of information. A key or value that is JSON is copied verbatim,
+ * including the digits of its numbers. Other UTF-8 text becomes a string with {@code *_encoding: "text"}, and anything
+ * else becomes Base64 with {@code *_encoding: "base64"}.
  */
 final class RecordLine {
   private RecordLine() {
   }
 
-  /** The line for a record in the REST API's binary format. */
+  /** Returns the line for a record that was fetched in the REST API's binary format. */
   static String of(JsonNode fetched) {
     StringWriter line = new StringWriter();
     try (JsonGenerator json = Json.mapper().createGenerator(line)) {

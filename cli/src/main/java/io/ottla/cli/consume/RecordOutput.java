@@ -10,11 +10,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Prints the records of a run until it is over: after as many as are wanted, or when the output has no reader any more.
+ * Prints consumed records to standard output. It ends the run when the record limit is reached or the process that
+ * reads the output has closed it.
  */
 final class RecordOutput {
   private static final int TURN_MS = 20;
-  /** How often it is checked whether the reader of the output is still there: every half second. */
+  /** The number of wait intervals between two checks for a closed output, which is half a second. */
   private static final int TURNS_PER_LOOK = 25;
   private final Console console;
   private final boolean values;
@@ -22,8 +23,8 @@ final class RecordOutput {
   private final AtomicBoolean over = new AtomicBoolean();
 
   /**
-   * @param max    most records in total; negative for no limit
-   * @param values print values only, raw
+   * @param max the maximum total number of records; negative for no limit
+   * @param values whether to print only the raw values
    */
   RecordOutput(Console console, long max, boolean values) {
     this.console = console;
@@ -31,7 +32,10 @@ final class RecordOutput {
     this.left = new AtomicLong(max < 0 ? Long.MAX_VALUE : max);
   }
 
-  /** Prints a record that came in the REST API's binary format, unless the run is over. One thread at a time. */
+  /**
+   * Prints a record that was fetched in the REST API's binary format. Returns false without printing if the run has
+   * ended. Only one thread may call this method at a time.
+   */
   boolean print(JsonNode fetched) {
     if (over.get())
       return false;
@@ -47,7 +51,7 @@ final class RecordOutput {
     return true;
   }
 
-  /** Hands on what was printed; false when there is nobody to take it, which ends the run. */
+  /** Flushes the printed records. If the output has been closed, ends the run and returns false. */
   boolean flush() {
     if (console.outputClosed()) {
       end();
@@ -64,7 +68,7 @@ final class RecordOutput {
     return over.get();
   }
 
-  /** Waits for that, but no longer than {@code wanted}, nor than the output has a reader. */
+  /** Waits until {@code done} reaches zero, {@code wanted} returns false, or the output is closed by its reader. */
   void await(CountDownLatch done, BooleanSupplier wanted) throws InterruptedException {
     for (int turn = 1; done.getCount() > 0 && wanted.getAsBoolean(); turn++) {
       done.await(TURN_MS, TimeUnit.MILLISECONDS);

@@ -1,4 +1,4 @@
-/** From partitions to lines on standard output. */
+/** The {@code consume} command, which prints the records of partitions as lines on standard output. */
 @NullMarked
 package io.ottla.cli.consume;
 

@@ -63,7 +63,10 @@ public final class GroupsCommand extends CommandGroup {
       return ExitCode.OK;
     }
 
-    /** Returns empty if the group has been deleted. A failure for one group does not hide the other groups. */
+    /**
+     * Returns a group's row, or empty if the group has been deleted. A failure is reported and yields a row with
+     * unknown values, so that the other groups are still listed.
+     */
     private Optional<Row> row(Groups groups, JsonNode group) {
       String name = group.path("consumer_group_id").asText();
       String state = state(group);
@@ -201,7 +204,7 @@ public final class GroupsCommand extends CommandGroup {
     public Integer call() {
       if (!yes) {
         Confirmation.require(console(), group, "not deleting " + group,
-            "This removes group " + group + " and its offsets for good: the next reader begins anew.");
+            "This permanently deletes group " + group + " and its offsets. The next consumer starts without offsets.");
       }
       new Groups(client()).delete(group);
       console().print("deleted " + group);
@@ -212,9 +215,9 @@ public final class GroupsCommand extends CommandGroup {
   /**
    * The total lag of a group.
    *
-   * @param known   the sum over the partitions whose lag is known
-   * @param unknown how many others have records: the group has no commit or start position there, or they have no
-   *     leader
+   * @param known the sum of the lags of the partitions whose lag is known
+   * @param unknown the number of other partitions that may have records; their lag is unknown because the group has no
+   *     commit or start position there, or because they have no leader
    */
   record Lag(long known, int partitions, int unknown) {
     static final Lag UNKNOWN = new Lag(0, 0, 0);

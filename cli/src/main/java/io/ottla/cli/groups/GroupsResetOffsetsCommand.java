@@ -68,7 +68,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     private boolean all;
   }
 
-  /** The previous offset is null if the group has not committed one. */
+  /** The offset change for one partition. {@code before} is null if the group has not committed an offset there. */
   private record Change(Partition partition, @Nullable Long before, long after) {}
 
   @Override
@@ -86,8 +86,8 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     print(changes);
     if (!execute) {
       boolean read = groups.find(group).filter(found -> !found.path("state").asText().equals("EMPTY")).isPresent();
-      console().say("nothing was changed; --execute does it"
-          + (read ? ", once the members of " + group + " have stopped" : ""));
+      console().say("nothing was changed; add --execute to reset the offsets"
+          + (read ? " after the members of " + group + " have stopped" : ""));
     }
     return ExitCode.OK;
   }
@@ -97,7 +97,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     for (Partition partition : partitions(topics, committed, started)) {
       Long before = committed.get(partition);
       if (before == null && target.shift != null) {
-        console().say(partition + ": the group has no offset there that could be shifted");
+        console().say(partition + ": skipped, because the group has no committed offset to shift");
       } else {
         Offsets range = topics.offsets(partition.topic(), partition.number());
         long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.end());
@@ -127,7 +127,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
           .forEach(topic -> chosen.addAll(partitions(topics, topic)));
       if (chosen.isEmpty()) {
         throw new CommandFailure(ExitCode.NOT_FOUND, "group " + group + " has no offsets",
-            "--topic gives it some; `ottla groups list` shows the groups there are");
+            "use --topic to set offsets for the group; `ottla groups list` shows the existing groups");
       }
     }
     for (String text : scope.topics) {

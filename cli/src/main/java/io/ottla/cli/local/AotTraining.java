@@ -28,10 +28,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Makes each application's AOT cache, once per build, from a small cluster that really runs: elected, replicated,
- * written to, read from and stopped. So the cache holds the classes and profiles of serving, not only those of
- * starting. Without a cache nodes start too, more slowly; a training that fails is therefore reported and not repeated,
- * but fails nothing.
+ * Creates the JVM's ahead-of-time (AOT) cache for each application, once per build. The training run starts a small
+ * real cluster that elects leaders, replicates, serves produce and consume requests, and stops. The cache therefore
+ * covers the classes and profiles of request handling as well as those of startup.
+ *
+ * <p>Nodes also start without a cache, only more slowly. A failed training run is therefore reported, but it is not
+ * retried and does not fail the command.
  */
 public final class AotTraining {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
@@ -44,7 +46,9 @@ public final class AotTraining {
   private final NodeCommandLine commandLine;
   private final Consumer<String> talk;
 
-  /** @param talk told what takes so long */
+  /**
+   * @param talk receives progress messages and warnings for the user
+   */
   public AotTraining(Distribution distribution, NodeCommandLine commandLine, Consumer<String> talk) {
     this.distribution = distribution;
     this.commandLine = commandLine;
@@ -52,8 +56,8 @@ public final class AotTraining {
   }
 
   /**
-   * Sees to it that each of these has its cache, if it can have one. One training at a time; a second waits and finds
-   * it done.
+   * Creates the missing AOT caches of these applications, if possible. A file lock allows only one training run at a
+   * time; a concurrent caller waits and then finds the caches already created.
    */
   public void train(Set<App> apps) throws InterruptedException {
     if (untrained(apps).isEmpty())
@@ -91,7 +95,7 @@ public final class AotTraining {
     Thread training = Thread.currentThread();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(cluster, training), "aot-training-interrupted"));
     try {
-      // One node of each kind records; the others are its peers.
+      // One node of each application records a cache; the other nodes only act as its peers.
       Map<App, NodeSpec> recorders = new EnumMap<>(App.class);
       spec.nodes().forEach(node -> recorders.putIfAbsent(node.app(), node));
       String problem = "";
@@ -100,7 +104,7 @@ public final class AotTraining {
       } catch (CommandFailure failure) {
         problem = failure.text();
       }
-      // What was recorded up to a failure is a cache all the same.
+      // Publish the caches even after a failure, because a partial recording is still a valid cache.
       for (App app : recorders.keySet()) {
         publish(required(packaged, app), problem);
       }
@@ -110,11 +114,11 @@ public final class AotTraining {
   }
 
   /**
-   * Ctrl-C: nodes outlive the command that starts them, but nobody would ever stop these. After a training there are
-   * none left.
+   * The shutdown hook that kills the training cluster after Ctrl-C. Nodes outlive the command that starts them, and no
+   * other command would stop these nodes. After a completed training run, there is nothing left to kill.
    */
   private static void abandon(LocalCluster cluster, Thread training) {
-    training.interrupt(); // else it would note that the training failed
+    training.interrupt(); // Otherwise the training thread would mark the training as failed.
     cluster.spec().nodes().forEach(node -> kill(cluster, node));
     deleteQuietly(cluster.directory().root());
   }
@@ -136,20 +140,21 @@ public final class AotTraining {
       ClusterClient client = new ClusterClient(spec.clientUrls(), CALL_LIMIT);
       new TrainingCalls(client).run(spec.brokers().size());
       exercise(cluster, client);
-      // The first broker records, so failovers are met there.
+      // Send the failover requests to the first broker, because that broker records the cache.
       ClusterClient recorder = new ClusterClient(spec.clientUrls().subList(0, 1), CALL_LIMIT);
       if (spec.controllers().size() > 2)
         failOver(cluster, spec.controllers().get(1), recorder);
       if (spec.brokers().size() > 1)
         new TrainingCalls(recorder).produceAcross(() -> kill(cluster, spec.brokers().getLast()));
     } finally {
-      // The cache is written as the JVM ends, which takes far longer than stopping does.
+      // Use a long timeout: the JVM writes the cache on exit, which takes much longer than a normal shutdown.
       cluster.stop(spec.nodes(), DUMP_LIMIT, LocalCluster.Listener.SILENT);
     }
   }
 
   /**
-   * What waits while a controller fails over: a new leader and its first decisions. Each controller leads for a while.
+   * Exercises the code that determines controller failover time: a new leader takes over and processes its first
+   * metadata changes. Each controller leads for one round.
    */
   private static void exercise(LocalCluster cluster, ClusterClient client) throws InterruptedException {
     Topics topics = new Topics(client);
@@ -175,7 +180,8 @@ public final class AotTraining {
   }
 
   /**
-   * A leader that is gone without a word: noticed, and followed by the one that records, which is the first in rank.
+   * Exercises the failover after a crash of the active controller. The recording controller detects the crash and
+   * becomes the next leader, because it is first in the order of candidates.
    */
   private static void failOver(LocalCluster cluster, NodeSpec victim, ClusterClient client)
       throws InterruptedException {
@@ -193,12 +199,12 @@ public final class AotTraining {
       if (Files.exists(draft(files))) {
         Files.move(draft(files), files.cachePath(), StandardCopyOption.ATOMIC_MOVE);
         if (!problem.isEmpty()) {
-          talk.accept("the AOT cache for " + files.jar().getFileName() + " lacks something: " + problem);
+          talk.accept("the AOT cache for " + files.jar().getFileName() + " is incomplete: " + problem);
         }
       } else {
         String reason = problem.isEmpty() ? "the JVM wrote none" : problem;
         Files.writeString(failureMark(files), reason + "\n");
-        talk.accept("no AOT cache for " + files.jar().getFileName() + ", it will start more slowly: " + reason);
+        talk.accept("no AOT cache for " + files.jar().getFileName() + ", so it will start more slowly: " + reason);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -242,7 +248,7 @@ public final class AotTraining {
     try {
       Distribution.deleteTree(place);
     } catch (IOException e) {
-      // It is in the system's temporary directory and will be cleaned with it.
+      // Ignore the error: the files are in the system's temporary directory, which is cleaned up eventually.
     }
   }
 }

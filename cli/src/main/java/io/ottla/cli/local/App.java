@@ -2,11 +2,11 @@ package io.ottla.cli.local;
 
 import java.util.List;
 
-/** The three applications a node can run, by the roles it takes. */
+/** The three applications that a node can run, one for each combination of roles. */
 public enum App {
   CONTROLLER("controller-service"),
   BROKER("broker-service"),
-  /** Both roles in one process. */
+  /** A controller and a broker in one process. */
   COMBINED("standalone");
 
   private final String module;
@@ -15,12 +15,12 @@ public enum App {
     this.module = module;
   }
 
-  /** The Maven module whose {@code -exec} jar this is. */
+  /** Returns the Maven module that builds this application's {@code -exec} jar. */
   public String module() {
     return module;
   }
 
-  /** The values of {@code process.roles}. */
+  /** Returns the values of {@code process.roles}. */
   public List<String> roles() {
     return switch (this) {
       case CONTROLLER -> List.of("controller");

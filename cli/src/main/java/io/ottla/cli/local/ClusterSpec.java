@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A local cluster as it was laid out when it was first started; kept in the data directory's {@code cluster.json}.
- * Ports and ids never change afterwards, because the quorum's members know each other by them.
+ * The layout of a local cluster, which is chosen at the first start and stored in the data directory's
+ * {@code cluster.json}. Ports and node ids never change afterwards, because the quorum members use them to identify
+ * each other.
  *
- * @param basePort  the port the layout was derived from, 0 for the default layout
- * @param settings  extra {@code key=value} settings given to every node
+ * @param basePort the port from which all ports are derived, or 0 for the default ports
+ * @param settings additional {@code key=value} settings for every node
  */
 public record ClusterSpec(int version, int basePort, Map<String, String> settings, List<NodeSpec> nodes) {
   public static final int VERSION = 1;
@@ -28,9 +29,9 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
   }
 
   /**
-   * Lays out {@code controllers} + {@code brokers} nodes. The default layout (base port 0) puts brokers' clients on
-   * 8081.. and controllers on 9081..; a base port P packs everything into P..P+99, so that clusters 100 ports apart
-   * stand side by side.
+   * Returns a layout with separate controller and broker nodes. With base port 0, the brokers' client ports start at
+   * 8081 and the controllers' internal ports at 9081. With base port P, all ports are between P and P+99, so clusters
+   * whose base ports are 100 apart can run concurrently.
    */
   public static ClusterSpec cluster(int controllers, int brokers, int basePort, Map<String, String> settings) {
     requireCount("controllers", controllers);
@@ -47,7 +48,7 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return new ClusterSpec(VERSION, basePort, settings, nodes);
   }
 
-  /** Lays out one combined node, clients on 8080 or on the base port itself. */
+  /** Returns a layout with one combined node. Its client port is the base port, or 8080 if the base port is 0. */
   public static ClusterSpec combined(int basePort, Map<String, String> settings) {
     PortPlan ports = PortPlan.of(basePort);
     return new ClusterSpec(VERSION, basePort, settings, List.of(
@@ -68,15 +69,15 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return nodes.stream().filter(node -> node.app().isBroker()).toList();
   }
 
-  /** The client URLs of all brokers. */
+  /** Returns the client URLs of all brokers. */
   @JsonIgnore
   public List<URI> clientUrls() {
     return brokers().stream().map(node -> URI.create(clientUrl(node))).toList();
   }
 
   /**
-   * Where clients reach a node, with TLS if the settings give their listener a certificate; an empty string on a
-   * controller.
+   * Returns a node's client URL, or an empty string for a controller. The scheme is https if the settings enable TLS on
+   * the client listener.
    */
   public String clientUrl(NodeSpec node) {
     boolean tls = !settings.getOrDefault("ssl.bundle.client", "").isBlank()
@@ -85,28 +86,28 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     return tls ? node.clientUrl().replaceFirst("^http:", "https:") : node.clientUrl();
   }
 
-  /** {@code controller.quorum.initial.voters}: {@code 1@127.0.0.1:9081,…}. */
+  /** Returns the value of {@code controller.quorum.initial.voters}, such as {@code 1@127.0.0.1:9081,…}. */
   @JsonIgnore
   public String voters() {
     return String.join(",", controllers().stream()
         .map(node -> node.id() + "@" + NodeSpec.HOST + ":" + node.internalPort()).toList());
   }
 
-  /** The same layout with these settings laid over the stored ones. */
+  /** Returns a copy in which the given settings are added to the stored settings or override them. */
   public ClusterSpec withSettings(Map<String, String> changed) {
     Map<String, String> merged = new java.util.TreeMap<>(settings);
     merged.putAll(changed);
     return new ClusterSpec(version, basePort, merged, nodes);
   }
 
-  /** The same layout without these settings. */
+  /** Returns a copy without the given settings. */
   public ClusterSpec withoutSettings(Collection<String> names) {
     Map<String, String> kept = new java.util.TreeMap<>(settings);
     names.forEach(kept::remove);
     return new ClusterSpec(version, basePort, kept, nodes);
   }
 
-  /** Whether these are the other's nodes, and nothing more than further brokers. */
+  /** Returns whether this layout has the same nodes as the other layout, apart from any additional brokers. */
   public boolean extendsBrokersOf(ClusterSpec other) {
     return nodes.containsAll(other.nodes) && controllers().equals(other.controllers());
   }
@@ -117,7 +118,7 @@ public record ClusterSpec(int version, int basePort, Map<String, String> setting
     }
   }
 
-  /** The port before the first of each kind. */
+  /** The port ranges of a layout. Each component is the port just before the first port of its range. */
   private record PortPlan(int client, int controllerInternal, int brokerInternal, int controllerManagement,
       int brokerManagement) {
     private static final int STEP = MAX_NODES_PER_ROLE + 1;

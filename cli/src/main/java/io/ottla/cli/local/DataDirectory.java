@@ -27,8 +27,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where one local cluster keeps everything: {@code cluster.json}, {@code node-ID/} with a node's data, {@code logs/},
- * {@code run/} (pid files) and {@code secrets/}. Two clusters never share one.
+ * The directory of one local cluster. It contains {@code cluster.json}, a {@code node-ID/} directory with each node's
+ * data, {@code logs/}, {@code run/} (PID files) and {@code secrets/}. Two clusters never share a directory.
  */
 public record DataDirectory(Path root) {
   private static final String STATE_FILE = "cluster.json";
@@ -42,7 +42,10 @@ public record DataDirectory(Path root) {
     return root.resolve("node-" + node.id());
   }
 
-  /** What a node's process and its libraries unpack; the node empties a directory of this name whenever it starts. */
+  /**
+   * Returns the directory for the temporary files of a node's process and its libraries. The node empties a directory
+   * of this name at every start.
+   */
   public Path temporaryFiles(NodeSpec node) {
     return nodeData(node).resolve("ottla-tmp");
   }
@@ -55,7 +58,10 @@ public record DataDirectory(Path root) {
     return root.resolve("run").resolve("node-" + node.id() + ".pid");
   }
 
-  /** By the role of those who know it, the secrets of this cluster: controllers' and brokers', or none. */
+  /**
+   * Returns the cluster's secret files by role, {@code controller} and {@code broker}. The map is empty if the cluster
+   * has no secrets.
+   */
   public Map<String, Path> secretFiles() {
     Map<String, Path> files = new LinkedHashMap<>();
     for (String role : List.of("controller", "broker")) {
@@ -67,12 +73,12 @@ public record DataDirectory(Path root) {
     return files;
   }
 
-  /** Contents of these files. */
+  /** Reads the secrets from the cluster's secret files. */
   public NodeSecrets secrets() {
     return SecretFile.nodeSecrets(secretFiles().values());
   }
 
-  /** Makes the secrets of a new cluster, readable for nobody else. */
+  /** Creates the secret files of a new cluster. Only their owner can read them. */
   public void createSecrets() {
     try {
       Path place = Files.createDirectories(root.resolve("secrets"));
@@ -86,11 +92,11 @@ public record DataDirectory(Path root) {
       }
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot write to " + root + ": " + e.getMessage(),
-          "`--data-dir DIR` chooses another place");
+          "choose another directory with `--data-dir DIR`");
     }
   }
 
-  /** The layout stored here, if a cluster was ever started here. */
+  /** Returns the stored layout, or empty if no cluster was ever started in this directory. */
   public Optional<ClusterSpec> load() {
     Path file = root.resolve(STATE_FILE);
     if (!Files.exists(file))
@@ -99,7 +105,7 @@ public record DataDirectory(Path root) {
       ClusterSpec spec = Json.mapper().readValue(file.toFile(), ClusterSpec.class);
       if (spec.version() != ClusterSpec.VERSION) {
         throw new CommandFailure(ExitCode.FAILED,
-            file + " has version " + spec.version() + ", this ottla knows version " + ClusterSpec.VERSION);
+            file + " has version " + spec.version() + ", but this release of ottla supports only version " + ClusterSpec.VERSION);
       }
       return Optional.of(spec);
     } catch (IOException e) {
@@ -107,13 +113,13 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /** The layout stored here; fails with "not found" when there is none. */
+  /** Returns the stored layout. Fails with "not found" if there is none. */
   public ClusterSpec require() {
     return load().orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster in " + root,
-        "`ottla up` starts one, `--data-dir DIR` names another place"));
+        "start one with `ottla up`, or specify its directory with `--data-dir DIR`"));
   }
 
-  /** Stores the layout; a reader sees the old or the new one, never half of it. */
+  /** Stores the layout atomically: a concurrent reader sees either the old or the new layout. */
   public void store(ClusterSpec spec) {
     try {
       Files.createDirectories(root.resolve("logs"));
@@ -123,11 +129,14 @@ public record DataDirectory(Path root) {
       Files.move(draft, root.resolve(STATE_FILE), StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot write to " + root + ": " + e.getMessage(),
-          "`--data-dir DIR` chooses another place");
+          "choose another directory with `--data-dir DIR`");
     }
   }
 
-  /** Does the work while no other {@code up}, {@code down} or {@code node} command works on this directory. */
+  /**
+   * Runs the work while holding the directory's file lock. Fails if another {@code up}, {@code down} or {@code node}
+   * command holds the lock.
+   */
   public void exclusively(Work work) throws InterruptedException {
     try {
       Files.createDirectories(root);
@@ -140,12 +149,12 @@ public record DataDirectory(Path root) {
         work.run();
       }
     } catch (IOException e) {
-      throw new CommandFailure(ExitCode.FAILED, "cannot work in " + root + ": " + e.getMessage(),
-          "`--data-dir DIR` chooses another place");
+      throw new CommandFailure(ExitCode.FAILED, "cannot use the directory " + root + ": " + e.getMessage(),
+          "choose another directory with `--data-dir DIR`");
     }
   }
 
-  /** What {@link #exclusively(Work)} does. */
+  /** The action that {@link #exclusively(Work)} runs. */
   public interface Work {
     void run() throws InterruptedException;
   }
@@ -158,13 +167,16 @@ public record DataDirectory(Path root) {
     }
   }
 
-  /** Removes the whole directory. Refuses one that holds no cluster, so that a mistyped path costs nothing. */
+  /**
+   * Deletes the whole directory. Fails if the directory contains no cluster, so that a mistyped path cannot delete
+   * other data.
+   */
   public void wipe() {
     if (!Files.exists(root.resolve(STATE_FILE))) {
       throw new CommandFailure(ExitCode.NOT_FOUND, "no local cluster in " + root + ", nothing removed");
     }
     try {
-      // The state file goes last: a wipe that was cut short can be run again.
+      // Delete the state file last, so that an interrupted wipe can be run again.
       Files.walkFileTree(root, new Deleting(root.resolve(STATE_FILE)));
       Files.deleteIfExists(root.resolve(STATE_FILE));
       Files.deleteIfExists(root);

@@ -19,9 +19,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The applications as they are run: each executable jar unpacked once (a nested jar cannot use the JVM's caches), and
- * the AOT cache that lets it start in a fraction of the time. A new build goes to a new directory, so that nodes that
- * still run keep theirs. An archive has its applications unpacked already.
+ * Manages the runnable form of each application: its unpacked jar, and the AOT cache that greatly shortens its startup.
+ * Each executable jar is unpacked once, because nested jars cannot use the JVM's caches. Each build is unpacked into a
+ * new directory, so that running nodes keep their files. In a distribution archive, the applications are already
+ * unpacked.
  */
 public final class Distribution {
   private static final String CACHE_NAME = "ottla.aot";
@@ -35,23 +36,23 @@ public final class Distribution {
   }
 
   /**
-   * One application, ready to start.
+   * An unpacked application that is ready to start.
    *
-   * @param cachePath where its AOT cache is or would be
-   * @param isTrained whether it starts with that cache
+   * @param cachePath the path of its AOT cache, which may not exist
+   * @param isTrained whether the application starts with that cache
    */
   public record Packaged(Path jar, Path cachePath, boolean isTrained) {
     public Optional<Path> aotCache() {
       return isTrained ? Optional.of(cachePath) : Optional.empty();
     }
 
-    /** The same without its cache, as a training starts it. */
+    /** Returns a copy that starts without the AOT cache, as required for a training run. */
     public Packaged untrained() {
       return new Packaged(jar, cachePath, false);
     }
   }
 
-  /** The application of the present build, unpacked if it was not yet. */
+  /** Returns the application of the current build, and unpacks it first if necessary. */
   public Packaged unpacked(App app) {
     boolean isArchive = installation.isArchive();
     Path source = isArchive ? installation.application(app) : executableJar(app);
@@ -76,7 +77,7 @@ public final class Distribution {
     }
   }
 
-  /** The file whose lock a training holds. */
+  /** Returns the file that is locked during an AOT training run. */
   Path trainingLock() {
     return dist().resolve("training.lock");
   }
@@ -89,7 +90,8 @@ public final class Distribution {
     Path target = installation.home().resolve(app.module()).resolve("target");
     if (Files.isDirectory(target)) {
       try (Stream<Path> files = Files.list(target)) {
-        // Jars of other versions may be here too. Executable jars have a fixed date, so the plain jars are compared.
+        // Jars of other versions may also be present, so pick the newest. Executable jars have a fixed modification
+        // time, so compare the times of the corresponding plain jars.
         Optional<Path> jar = files.filter(file -> file.getFileName().toString().endsWith("-exec.jar"))
             .max(Comparator
                 .comparingLong(file -> modified(Path.of(file.toString().replaceFirst("-exec\\.jar$", ".jar")))));
@@ -101,13 +103,16 @@ public final class Distribution {
     }
     if (!Files.isDirectory(installation.home().resolve(app.module()))) {
       throw new CommandFailure(ExitCode.FAILED,
-          "this is the command line alone, without the services that it would start",
+          "this installation contains only the command-line tool, so it cannot start nodes",
           "unpack the whole archive, or use `--server URL` with a cluster that runs elsewhere");
     }
-    throw new CommandFailure(ExitCode.FAILED, "no executable jar in " + target, "`mvn -DskipTests package` builds it");
+    throw new CommandFailure(ExitCode.FAILED, "no executable jar in " + target, "build it with `mvn -DskipTests package`");
   }
 
-  /** Others may do the same at this moment: the first is taken. */
+  /**
+   * Unpacks a jar into a temporary directory and renames that directory atomically. If several processes do this
+   * concurrently, the first rename wins.
+   */
   private void unpack(Path source, Path target) {
     Path draft = target.resolveSibling(target.getFileName() + "." + ProcessHandle.current().pid() + ".new");
     try {
@@ -127,7 +132,7 @@ public final class Distribution {
     }
   }
 
-  /** Removes earlier builds of the application that no process runs from. */
+  /** Deletes earlier builds of the application that no running process uses. */
   private void prune(App app, Path current) {
     List<String> inUse = ProcessHandle.allProcesses().map(process -> process.info().commandLine().orElse("")).toList();
     try (Stream<Path> builds = Files.list(dist())) {
@@ -143,12 +148,13 @@ public final class Distribution {
   }
 
   /**
-   * A name for the jar's content, not for its date: builds are reproducible, and a rebuild of the same sources must not
-   * cost a new training. Hashing a jar takes a moment, so the result is kept beside the jar's size and change time.
+   * Returns an id for the jar that is derived from its content rather than its date. Builds are reproducible, and
+   * rebuilding the same sources must not trigger a new AOT training run. Hashing takes a moment, so the result is
+   * cached in a file together with the jar's size and change time.
    */
   private String stamp(App app, Path jar) {
     try {
-      // Not the modification date: to be reproducible, builds set it to always the same.
+      // Use the change time, because reproducible builds always set the same modification time.
       String seen = Files.size(jar) + " " + Files.getAttribute(jar, "unix:ctime") + " ";
       Path memory = dist().resolve(app.module() + ".stamp");
       String remembered = Files.exists(memory) ? Files.readString(memory).strip() : "";
@@ -164,9 +170,9 @@ public final class Distribution {
   }
 
   /**
-   * A name for an archive's application. Every archive has the same modification dates, and the JVM validates an AOT
-   * cache only by sizes and those dates, so the name also covers each file's inode and change time, which differ
-   * whenever an archive is unpacked.
+   * Returns an id for an application in a distribution archive. All archives have the same modification times, and the
+   * JVM validates an AOT cache only by file sizes and those times. The id therefore also covers each file's inode and
+   * change time, which differ each time an archive is unpacked.
    */
   static String stamp(Path jar) {
     try (Stream<Path> files = Files.walk(jar.getParent())) {

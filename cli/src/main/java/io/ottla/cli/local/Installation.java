@@ -6,15 +6,18 @@ import java.nio.file.Path;
 import java.security.CodeSource;
 
 /**
- * Where this ottla lives: a checkout, whose applications Maven has built, or an unpacked archive, which has them in
- * {@code apps}. An archive may belong to another user and is replaced by the next version, so what {@code up} and
- * {@code dev} make is kept in the user's home then.
+ * The location of this Ottla installation: either a source checkout whose applications Maven has built, or an unpacked
+ * distribution archive with the applications in {@code apps}. An archive may belong to another user and is replaced on
+ * upgrade, so for an archive, {@code up} and {@code dev} keep their files in the user's home directory.
  */
 public record Installation(Path home) {
   private static final String APPS = "apps";
   private static final String STATE = ".ottla";
 
-  /** The archive or the checkout that a jar of the command line lies in; the user's home when it lies alone. */
+  /**
+   * Returns the archive or checkout that contains the given class's jar, or the user's home directory if the jar is in
+   * neither.
+   */
   public static Installation around(Class<?> started) {
     CodeSource source = started.getProtectionDomain().getCodeSource();
     if (source != null) {
@@ -40,17 +43,20 @@ public record Installation(Path home) {
     return Files.isDirectory(home.resolve(App.COMBINED.module())) && Files.isRegularFile(home.resolve("pom.xml"));
   }
 
-  /** An archive's application, unpacked already. */
+  /** Returns the jar of an application in an archive, where it is already unpacked. */
   Path application(App app) {
     return home.resolve(APPS).resolve(app.module() + ".jar");
   }
 
-  /** Where clusters and caches are kept. */
+  /** Returns the directory that holds local clusters and caches. */
   public Path state() {
     return (isArchive() ? userHome() : home).resolve(STATE);
   }
 
-  /** As the shell sees it: the JVM asks the system's list of users instead. */
+  /**
+   * Returns the user's home directory. Prefers {@code $HOME}, as the shell does, because the JVM takes
+   * {@code user.home} from the system's user database.
+   */
   private static Path userHome() {
     String home = System.getenv("HOME");
     return Path.of(home == null || home.isEmpty() ? System.getProperty("user.home") : home);

@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** The processes of one cluster on this machine: started, watched until they serve, stopped. One thread uses it. */
+/**
+ * Manages the processes of one cluster on this machine: starts them, waits until they are ready, and stops them. Not
+ * thread-safe.
+ */
 public final class LocalCluster {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
   private static final long POLL_MS = 100;
@@ -33,26 +36,26 @@ public final class LocalCluster {
     this.spec = spec;
   }
 
-  /** Told what happens while nodes start and stop. */
+  /** Receives events while nodes start and stop. */
   public interface Listener {
     Listener SILENT = new Listener() {};
 
     default void started(NodeSpec node, long pid) {
     }
 
-    /** The node's state as seen from outside changed. */
+    /** Called when the observed state of a node has changed. */
     default void changed(NodeSpec node, NodeState state) {
     }
 
     default void stopped(NodeSpec node) {
     }
 
-    /** The node did not stop when asked and was killed. */
+    /** Called when a node was killed because it did not stop within the grace period. */
     default void killed(NodeSpec node, Duration waited) {
     }
   }
 
-  /** How to start one node: the full command for it. */
+  /** Builds the complete command line that starts a node. */
   public interface Starter {
     List<String> command(NodeSpec node, String marker);
   }
@@ -69,7 +72,7 @@ public final class LocalCluster {
     return new NodeProcess(directory, node);
   }
 
-  /** Every node as it is seen now. */
+  /** Probes all nodes and returns their current states. */
   public List<Seen> look() throws InterruptedException {
     List<Seen> seen = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
@@ -78,17 +81,17 @@ public final class LocalCluster {
     return seen;
   }
 
-  /** Whether at least one node is running. */
+  /** Returns whether at least one node is running. */
   public boolean isRunning() {
     return stopped().size() < spec.nodes().size();
   }
 
-  /** The nodes that have no process. */
+  /** Returns the nodes that have no running process. */
   public List<NodeSpec> stopped() {
     return spec.nodes().stream().filter(node -> process(node).running().isEmpty()).toList();
   }
 
-  /** Starts these nodes, none of which runs, after checking that all their ports are free. */
+  /** Checks that all ports of these nodes are free, and starts the nodes. None of them may be running. */
   public void start(List<NodeSpec> nodes, Starter starter, Listener listener) {
     Ports.requireFree(nodes);
     for (NodeSpec node : nodes) {
@@ -99,8 +102,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Waits until these nodes are ready and every broker that tells this command sees every broker: then the cluster
-   * takes a produce.
+   * Waits until these nodes are ready and each of their brokers lists all of their brokers, after which the cluster
+   * accepts produce requests. A broker that this command is not allowed to query only has to be ready.
    */
   public void awaitReady(List<NodeSpec> nodes, Duration limit, Listener listener) throws InterruptedException {
     long deadline = System.nanoTime() + limit.toNanos();
@@ -134,7 +137,10 @@ public final class LocalCluster {
     return true;
   }
 
-  /** A broker may want a login, or have a certificate that is not trusted here; that it is ready is enough then. */
+  /**
+   * Returns whether a broker lists all wanted brokers. Also returns true if the broker cannot be queried because it
+   * requires authentication or has an untrusted certificate; its readiness then suffices.
+   */
   private boolean sees(NodeSpec node, Set<Integer> wanted) throws InterruptedException {
     URI url = URI.create(spec.clientUrl(node));
     Result result = transport.exchange(url, Call.get("/brokers", "*/*"), PROBE_TIMEOUT);
@@ -150,7 +156,7 @@ public final class LocalCluster {
   }
 
   private CommandFailure died(NodeSpec node) {
-    return new CommandFailure(ExitCode.FAILED, node.title() + " ended while starting; the end of its log:\n"
+    return new CommandFailure(ExitCode.FAILED, node.title() + " exited during startup; the end of its log:\n"
         + indented(process(node).logTail(LOG_TAIL_LINES)), "the whole log: " + directory.logFile(node));
   }
 
@@ -160,7 +166,7 @@ public final class LocalCluster {
     if (missing.isEmpty()) {
       return new CommandFailure(ExitCode.UNREACHABLE,
           "all nodes are ready, but after " + limit.toSeconds() + " s the brokers do not all see each other",
-          "`ottla quorum status` and the logs in " + directory.root().resolve("logs") + " say more");
+          "for details, see `ottla quorum status` and the logs in " + directory.root().resolve("logs"));
     }
     NodeSpec first = missing.getFirst();
     String names = missing.stream().map(node -> node.title() + " (" + word.apply(node) + ")")
@@ -168,7 +174,7 @@ public final class LocalCluster {
     return new CommandFailure(ExitCode.UNREACHABLE,
         "not ready after " + limit.toSeconds() + " s: " + names + "; the end of " + first.title() + "'s log:\n"
             + indented(process(first).logTail(LOG_TAIL_LINES)),
-        "the processes still run: `ottla status` shows them, `ottla down` stops them; the whole log: "
+        "the processes are still running: `ottla status` shows them, `ottla down` stops them; the whole log: "
             + directory.logFile(first));
   }
 
@@ -178,8 +184,8 @@ public final class LocalCluster {
   }
 
   /**
-   * Stops these nodes: all at once asked, each given {@code grace}, then killed. Brokers go before controllers, because
-   * a broker hands its leaderships over through them.
+   * Stops these nodes gracefully, and kills any node that is still running after {@code grace}. All brokers are stopped
+   * concurrently, and then all controllers, because a broker needs the controllers to transfer its leaderships.
    */
   public void stop(List<NodeSpec> nodes, Duration grace, Listener listener) throws InterruptedException {
     for (Set<App> apps : List.of(EnumSet.of(App.BROKER, App.COMBINED), EnumSet.of(App.CONTROLLER))) {

@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The command that starts a node: the JVM with flags sized for several nodes on one machine, the packaged application,
- * its settings.
+ * Builds the command line that starts a node: the JVM with flags sized for several nodes on one machine, the packaged
+ * application, and the node's settings.
  */
 public final class NodeCommandLine {
   /**
-   * The optimising compiler shares the processors with the load: with less inlining it is through sooner. The JVM would
-   * also keep from it for minutes all that was not hot in the short training of the AOT cache. Not every system and
-   * version knows each of these flags.
+   * JIT flags for brokers. The optimizing compiler (C2) competes with the workload for CPU time, and finishes sooner
+   * with less inlining. By default, the JVM would also delay for minutes the C2 compilation of all code that was not
+   * hot in the short AOT training run. Some platforms and JDK versions do not recognize all of these flags.
    */
   private static final List<String> BROKER_FLAGS = List.of("-XX:+IgnoreUnrecognizedVMOptions",
       "-XX:InlineSmallCode=500",
@@ -24,17 +24,17 @@ public final class NodeCommandLine {
       "-XX:+UseTransparentHugePages");
 
   /**
-   * For failovers. Profiles from the AOT cache only make the quick compiler busy when code is first used, and a new
-   * leader uses much at once. The kernel frees the memory of a killed process before it closes its connections, and
-   * huge pages are freed sooner.
+   * Flags that shorten controller failover. Replaying the AOT cache's profiles only keeps the C1 compiler busy when
+   * code is first used, and a new leader runs a lot of code for the first time. Huge pages help because the kernel
+   * frees a killed process's memory before it closes the connections, and frees huge pages faster.
    */
   private static final List<String> CONTROLLER_FLAGS = List.of("-XX:TieredStopAtLevel=1",
       "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining",
       "-XX:+UseTransparentHugePages");
 
   /**
-   * JDK 25 loads machine code from an AOT cache without checking the CPU, and a home directory may be shared between
-   * machines.
+   * Flags that keep machine code out of the AOT cache. JDK 25 loads such code without checking the CPU, and a home
+   * directory may be shared between machines.
    */
   private static final List<String> PORTABLE_AOT_FLAGS = List.of("-XX:-AOTAdapterCaching", "-XX:-AOTStubCaching");
 
@@ -45,10 +45,10 @@ public final class NodeCommandLine {
   }
 
   /**
-   * The whole command.
+   * Returns the complete command line.
    *
-   * @param marker the argument by which the process is recognised later
-   * @param extraFlags further JVM flags, laid after the usual ones so that they win
+   * @param marker the argument that later identifies the process as this node
+   * @param extraFlags additional JVM flags, which follow the default flags and therefore override them
    */
   public List<String> of(DataDirectory directory, ClusterSpec spec, NodeSpec node, Packaged packaged, String marker,
       List<String> extraFlags) {
@@ -63,12 +63,15 @@ public final class NodeCommandLine {
   }
 
   /**
-   * Six JVMs share a laptop here, so each is kept small: the serial collector and one heap sized for the role.
-   * {@code ExitOnOutOfMemoryError}, because a node that lost a thread to it must not stay half alive. Controllers,
-   * which decide little, go without the optimising compiler, which costs most of a start; brokers do not: holding it
-   * back cost over a quarter of their one-record throughput after a minute of load. Trimming gives back what the
-   * compilers have used. Netty still needs {@code sun.misc.Unsafe}; allowing it keeps four lines of warnings out of
-   * each log.
+   * Returns the JVM flags for an application. Six JVMs may share a laptop, so each uses the serial garbage collector
+   * and a small heap that is sized for its role.
+   * <ul>
+   * <li>{@code ExitOnOutOfMemoryError} prevents a node from running on after it has lost a thread to that error.
+   * <li>Controllers do little work and run without the optimizing compiler, which accounts for most of the startup
+   * cost. Brokers keep it: restricting it cost over a quarter of their single-record throughput after a minute of load.
+   * <li>Native heap trimming returns the memory that the compilers have used to the operating system.
+   * <li>Netty still needs {@code sun.misc.Unsafe}. Allowing it keeps four lines of warnings out of each log.
+   * </ul>
    */
   static List<String> jvmFlags(App app) {
     String heap = switch (app) {

@@ -7,7 +7,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Looks at a node from outside: its process and its readiness probe. */
+/** Determines a node's state from its process and its readiness endpoint. */
 public final class NodeProbe {
   private final HttpTransport transport = new HttpTransport();
   private final Duration timeout;
@@ -16,7 +16,7 @@ public final class NodeProbe {
     this.timeout = timeout;
   }
 
-  /** What was seen of one node. */
+  /** The observed state of one node, and its process if it is running. */
   public record Seen(NodeSpec node, NodeState state, Optional<ProcessHandle> process) {}
 
   public Seen look(NodeProcess process) throws InterruptedException {

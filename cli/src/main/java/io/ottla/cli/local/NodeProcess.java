@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * The operating system's side of one node: started detached from this command, found again by its pid file, told apart
- * from a stranger that inherited its pid by the marker in its command line.
+ * The operating system process of one node. It is started detached from this command and found again through its PID
+ * file. A marker argument on its command line distinguishes it from an unrelated process that has reused the PID.
  */
 public final class NodeProcess {
   private static final long LOG_TAIL_BYTES = 64 << 10;
@@ -42,19 +42,22 @@ public final class NodeProcess {
     return node;
   }
 
-  /** The JVM argument by which a process is known to be this node, and no other cluster's. */
+  /** Returns the JVM argument that identifies a process as this node of this cluster. */
   public String marker() {
     return "-Dottla.node=" + directory.nodeData(node);
   }
 
-  /** The running process, or empty: no pid file, no such process, or a stranger under a reused pid. */
+  /**
+   * Returns the running process. The result is empty if there is no PID file, the process has exited, or an unrelated
+   * process has reused the PID.
+   */
   public Optional<ProcessHandle> running() {
     return pid().flatMap(ProcessHandle::of).filter(ProcessHandle::isAlive).filter(this::isThisNode);
   }
 
   /**
-   * The settings on the command line of the running process; empty if the node is stopped or its arguments cannot be
-   * read.
+   * Returns the settings on the command line of the running process, or empty if the node is stopped or its arguments
+   * cannot be read.
    */
   Optional<Map<String, String>> settings() {
     return running().flatMap(NodeProcess::arguments).map(arguments -> {
@@ -72,7 +75,7 @@ public final class NodeProcess {
     });
   }
 
-  /** Prefers {@code /proc}, because the JDK truncates long command lines on Linux. */
+  /** Returns a process's arguments. Prefers {@code /proc}, because the JDK truncates long command lines on Linux. */
   private static Optional<List<String>> arguments(ProcessHandle process) {
     String text = text(PROC.resolve(process.pid() + "/cmdline"));
     return text.isEmpty() ? process.info().arguments().map(List::of) : Optional.of(List.of(text.split("\0")));
@@ -89,7 +92,7 @@ public final class NodeProcess {
   private boolean isThisNode(ProcessHandle process) {
     Path commandLine = PROC.resolve(process.pid() + "/cmdline");
     if (Files.exists(commandLine)) {
-      // Between fork and exec it is empty for an instant.
+      // Retry, because the command line is briefly empty between fork and exec.
       for (int look = 0; look < EXEC_LOOKS && process.isAlive(); look++) {
         String text = text(commandLine);
         if (!text.isEmpty())
@@ -109,7 +112,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Starts the command as this node, in a session of its own so that a Ctrl-C here does not reach it. */
+  /** Starts the node's process in a new session, so that Ctrl-C in this terminal does not reach it. */
   public ProcessHandle start(List<String> command) {
     try {
       Files.createDirectories(directory.temporaryFiles(node));
@@ -120,9 +123,9 @@ public final class NodeProcess {
         detached.add("/usr/bin/setsid");
       detached.addAll(command);
       ProcessBuilder builder = new ProcessBuilder(detached).directory(directory.root().toFile());
-      // Nodes read OTTLA_* as settings; those of this command (OTTLA_SERVER and the like) are none of theirs.
+      // Nodes read OTTLA_* variables as settings, so do not pass on this command's variables, such as OTTLA_SERVER.
       builder.environment().keySet().removeIf(name -> name.startsWith("OTTLA_"));
-      // Nodes sort the operating system's failures by its words.
+      // Fix the locale, because nodes classify operating system errors by their message text.
       builder.environment().put("LC_ALL", "C.UTF-8");
       Process process = builder.redirectInput(new File("/dev/null")).redirectErrorStream(true)
           .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.logFile(node).toFile())).start();
@@ -139,14 +142,17 @@ public final class NodeProcess {
     Files.move(draft, directory.pidFile(node), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Asks the process to stop. A suspended one is continued, else it could not hear it. */
+  /**
+   * Sends SIGTERM to the process. A suspended process is also resumed, because otherwise it could not handle the
+   * signal.
+   */
   public static void terminate(ProcessHandle process) {
     process.destroy();
     if (isSuspended(process))
       signal(process, "CONT");
   }
 
-  /** Waits until the process is gone; false when it is still there after {@code limit}. */
+  /** Waits for the process to exit. Returns false if it is still running after {@code limit}. */
   public static boolean awaitExit(ProcessHandle process, Duration limit) throws InterruptedException {
     try {
       process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
@@ -158,7 +164,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Forgets a process that is gone. */
+  /** Deletes the PID file after the process has exited. */
   public void clearPid() {
     try {
       Files.deleteIfExists(directory.pidFile(node));
@@ -167,21 +173,21 @@ public final class NodeProcess {
     }
   }
 
-  /** Whether the process stands still under SIGSTOP. */
+  /** Returns whether the process is suspended by SIGSTOP. */
   public static boolean isSuspended(ProcessHandle process) {
     try {
       String stat = Files.readString(PROC.resolve(process.pid() + "/stat"));
-      // The state letter follows the command in brackets, which itself may hold anything.
+      // The state letter follows the command name, which is in parentheses and may contain any character.
       return stat.charAt(stat.lastIndexOf(')') + 2) == 'T';
     } catch (IOException | IndexOutOfBoundsException e) {
       return false;
     }
   }
 
-  /** Sends a signal that Java has no method for: {@code STOP} or {@code CONT}. */
+  /** Sends a signal for which Java has no API: {@code STOP} or {@code CONT}. */
   public static void signal(ProcessHandle process, String name) {
     try {
-      // The shell's own: in most places it is there when the program of that name is not.
+      // Use the shell's built-in kill, which is usually available even where the kill program is not installed.
       new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start().waitFor();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -190,13 +196,13 @@ public final class NodeProcess {
     }
   }
 
-  /** The last lines of the node's log. */
+  /** Returns the last lines of the node's log. */
   public List<String> logTail(int lines) {
     try (FileChannel channel = FileChannel.open(directory.logFile(node), StandardOpenOption.READ)) {
       long start = Math.max(0, channel.size() - LOG_TAIL_BYTES);
       ByteBuffer bytes = ByteBuffer.allocate((int) (channel.size() - start));
       while (bytes.hasRemaining() && channel.read(bytes, start + bytes.position()) > 0) {
-        // Until the end, or what was its end when it was measured.
+        // Read up to the size that the file had when the buffer was allocated, or to the end of the file.
       }
       List<String> all = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).lines().toList();
       return all.subList(Math.max(0, all.size() - lines), all.size());

@@ -3,14 +3,14 @@ package io.ottla.cli.local;
 import java.util.List;
 
 /**
- * One node of a local cluster: its id, its application and its ports, all on loopback.
+ * One node of a local cluster: its id, its application and its ports, which are all on the loopback interface.
  *
- * @param clientPort the REST port, 0 on a node that serves no clients
+ * @param clientPort the port of the REST API, or 0 for a node that serves no clients
  */
 public record NodeSpec(int id, App app, int clientPort, int internalPort, int managementPort) {
   public static final String HOST = "127.0.0.1";
 
-  /** The client URL, or an empty string on a controller. */
+  /** Returns the client URL, or an empty string for a controller. */
   public String clientUrl() {
     return clientPort == 0 ? "" : url(clientPort);
   }
@@ -23,12 +23,12 @@ public record NodeSpec(int id, App app, int clientPort, int internalPort, int ma
     return url(managementPort);
   }
 
-  /** What a person calls it: {@code broker 101}. */
+  /** Returns the node's name in messages, such as {@code broker 101}. */
   public String title() {
     return (app == App.COMBINED ? "node" : app.name().toLowerCase(java.util.Locale.ROOT)) + " " + id;
   }
 
-  /** Every port this node binds. */
+  /** Returns all ports that this node binds. */
   public List<Integer> ports() {
     return clientPort == 0 ? List.of(internalPort, managementPort) : List.of(clientPort, internalPort, managementPort);
   }

@@ -2,20 +2,20 @@ package io.ottla.cli.local;
 
 import java.util.Locale;
 
-/** What a node is seen to be doing from outside. */
+/** The state of a node, as observed from its process and its readiness probe. */
 public enum NodeState {
-  /** Its readiness probe answers yes. */
+  /** The readiness probe succeeds. */
   READY,
-  /** It answers, but must not be sent requests: starting, recovering, fenced or draining. */
+  /** The node responds but must not receive requests, because it is starting, recovering, fenced or draining. */
   NOT_READY,
-  /** The process lives but its management port does not listen yet. */
+  /** The process is running, but is not yet listening on its management port. */
   STARTING,
-  /** The process lives but does not answer: suspended or stuck. */
+  /** The process is running but does not respond, because it is suspended or stuck. */
   UNRESPONSIVE,
-  /** There is no process. */
+  /** The node has no running process. */
   STOPPED;
 
-  /** As shown and as written in JSON. */
+  /** Returns the state's name in tables and in JSON output. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

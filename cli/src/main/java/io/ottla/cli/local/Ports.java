@@ -8,32 +8,32 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
 
-/** Whether the ports a cluster wants are free. */
+/** Checks whether the ports that a local cluster needs are free. */
 public final class Ports {
   private Ports() {
   }
 
-  /** Fails with "conflict" at the first port that is taken, before anything is started. */
+  /** Fails with "conflict" if any of the nodes' ports is in use. Call this method before any node is started. */
   public static void requireFree(List<NodeSpec> nodes) {
     for (NodeSpec node : nodes) {
       for (int port : node.ports()) {
         if (!isFree(port)) {
           throw new CommandFailure(ExitCode.CONFLICT, "port " + port + ", which " + node.title() + " needs, is in use",
-              "`ss -ltnp | grep :" + port + "` shows by whom; `--base-port P` with a new `--data-dir` avoids it");
+              "`ss -ltnp | grep :" + port + "` shows which process uses it; to use other ports, specify `--base-port P` with a new `--data-dir`");
         }
       }
     }
   }
 
-  /** Whether every one of the nodes' ports is free. */
+  /** Returns whether all ports of the nodes are free. */
   public static boolean allFree(List<NodeSpec> nodes) {
     return nodes.stream().flatMap(node -> node.ports().stream()).allMatch(Ports::isFree);
   }
 
-  /** Whether nothing on this machine listens there. */
+  /** Returns whether no process listens on this loopback port. */
   public static boolean isFree(int port) {
     try (ServerSocket socket = new ServerSocket()) {
-      // As the servers do: a port whose last connections are still in TIME_WAIT is free.
+      // Set SO_REUSEADDR as the servers do, so that a port with only TIME_WAIT connections counts as free.
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.ofLiteral(NodeSpec.HOST), port));
       return true;

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Compares the settings that a node's process was started with to the settings that its cluster remembers. They differ
- * after {@code up --set} until the node is restarted.
+ * Compares the settings that a node's process was started with to the cluster's stored settings. They differ after
+ * {@code up --set} until the node is restarted.
  */
 public final class RunningSettings {
   private final LocalCluster cluster;
@@ -24,7 +24,7 @@ public final class RunningSettings {
     this.started = cluster.process(node).settings();
   }
 
-  /** The names of the settings that a restart would change; empty if the node is stopped. */
+  /** Returns the names of the settings that a restart would change. The list is empty if the node is stopped. */
   public List<String> pending() {
     if (started.isEmpty()) {
       return List.of();
@@ -36,7 +36,7 @@ public final class RunningSettings {
     return new ArrayList<>(names);
   }
 
-  /** The {@code --set} settings that the process has, or the remembered ones if the node is stopped. */
+  /** Returns the {@code --set} settings of the running process, or the stored ones if the node is stopped. */
   public NavigableMap<String, String> effective() {
     if (started.isEmpty()) {
       return new TreeMap<>(cluster.spec().settings());
@@ -47,7 +47,7 @@ public final class RunningSettings {
     return settings;
   }
 
-  /** As {@link #effective}, with the values of passwords and secrets masked. */
+  /** Returns the same settings as {@link #effective}, with the values of passwords and secrets masked. */
   public NavigableMap<String, String> printable() {
     NavigableMap<String, String> settings = effective();
     settings.replaceAll(
@@ -56,7 +56,7 @@ public final class RunningSettings {
     return settings;
   }
 
-  /** The URL at which clients reach the node now. */
+  /** Returns the URL at which clients currently reach the node. */
   public String clientUrl() {
     ClusterSpec spec = cluster.spec();
     return new ClusterSpec(spec.version(), spec.basePort(), effective(), spec.nodes()).clientUrl(node);

@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * What clients ask brokers for while an AOT cache is made: create, produce singly and in batches, read, read as a
- * group, list, outlive a broker.
+ * The client workload of an AOT training run. It creates and lists topics, produces single records and batches,
+ * consumes with and without a group, and keeps producing while a broker fails.
  */
 final class TrainingCalls {
   private static final String TOPIC = "training";
   private static final String FAILOVER_TOPIC = "training-loss";
   private static final int ROUNDS = 300;
   private static final int RECORDS_AROUND_LOSS = 20;
-  /** Their coordinators are then on every broker. */
+  /** Enough consumer groups that every broker coordinates at least one of them. */
   private static final int GROUPS = 8;
   private static final int POLLS = 20;
   private static final String V2 = ClusterClient.V2;
@@ -54,7 +54,10 @@ final class TrainingCalls {
     topics.delete(TOPIC);
   }
 
-  /** Writes through one of two brokers while the other is lost: it sends batches again, and begins to lead. */
+  /**
+   * Produces through one of two brokers while {@code loss} kills the other. The surviving broker has to retry batches
+   * and take over as leader.
+   */
   void produceAcross(Runnable loss) throws InterruptedException {
     new Topics(client).create(new NewTopic(FAILOVER_TOPIC, OptionalInt.of(4), OptionalInt.of(2),
         Map.of("min.insync.replicas", "1")));
@@ -66,7 +69,9 @@ final class TrainingCalls {
     }
   }
 
-  /** A consumer's life, at any broker; it waits for records as well as finding them. */
+  /**
+   * Runs a consumer through its whole lifecycle, on varying brokers. Some polls find records, and others have to wait.
+   */
   private void consume(String group) throws InterruptedException {
     String consumer = group + "/instances/reader";
     send("POST", group, "{\"name\":\"reader\",\"format\":\"json\",\"auto.offset.reset\":\"earliest\"}", V2, 0);
@@ -95,11 +100,14 @@ final class TrainingCalls {
     call(new Call(method, path, "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), turn);
   }
 
-  /** A refusal would train nothing of what was asked for. */
+  /**
+   * Sends a request and fails on a 4xx response, because a rejected request does not exercise the code that is to be
+   * trained.
+   */
   private void call(Call call, int turn) throws InterruptedException {
     if (client.attempt(call, turn, client.timeout()) instanceof Result.Answered(Reply reply) && reply.status() >= 400
         && reply.status() < 500) {
-      throw new CommandFailure(ExitCode.FAILED, call.method() + " " + call.path() + " was refused: " + reply.text());
+      throw new CommandFailure(ExitCode.FAILED, call.method() + " " + call.path() + " was rejected: " + reply.text());
     }
   }
 }

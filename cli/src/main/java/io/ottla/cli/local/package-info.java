@@ -1,4 +1,4 @@
-/** Clusters on this machine: ports, processes, pid files, the state file, packaged applications. */
+/** Manages clusters on this machine: their ports, processes, PID files, state file and packaged applications. */
 @NullMarked
 package io.ottla.cli.local;
 

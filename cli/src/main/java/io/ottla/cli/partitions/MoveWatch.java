@@ -38,7 +38,7 @@ public final class MoveWatch {
             + Partition.of(moving.getFirst()) + ": " + moving.getFirst().path("status").asText());
   }
 
-  /** Polls until a result satisfies the condition, and returns that result. */
+  /** Polls until a result satisfies {@code done}, and returns that result. */
   public <T> T until(Supplier<T> look, Function<T, Boolean> done, Function<T, String> line)
       throws InterruptedException {
     long answeredMs = nowMs();
@@ -56,7 +56,7 @@ public final class MoveWatch {
           progress.clear();
           throw away;
         }
-        progress.update(() -> "waiting for an answer: " + away.getMessage());
+        progress.update(() -> "waiting for a response: " + away.getMessage());
       }
       console.flush();
       Thread.sleep(POLL_MS);

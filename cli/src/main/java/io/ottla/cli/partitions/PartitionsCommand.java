@@ -59,7 +59,7 @@ public final class PartitionsCommand extends CommandGroup {
         wanted.addAll(read(file));
       }
       if (wanted.isEmpty()) {
-        throw new CommandFailure(ExitCode.USAGE, "nothing to move: name partitions, or a file with --plan");
+        throw new CommandFailure(ExitCode.USAGE, "nothing to reassign: specify partitions, or a file with --plan");
       }
       Maintenance maintenance = new Maintenance(client());
       JsonNode answer = maintenance.reassign(wanted);
@@ -79,7 +79,7 @@ public final class PartitionsCommand extends CommandGroup {
     private static Move move(String text) {
       int equals = text.lastIndexOf('=');
       if (equals < 0) {
-        throw new IllegalArgumentException("not a move: " + text + " (write TOPIC:PARTITION=BROKER,BROKER)");
+        throw new IllegalArgumentException("invalid reassignment: " + text + " (expected TOPIC:PARTITION=BROKER,BROKER)");
       }
       try {
         List<Integer> brokers = Arrays.stream(text.substring(equals + 1).split(",", -1)).map(Integer::valueOf).toList();
@@ -155,13 +155,13 @@ public final class PartitionsCommand extends CommandGroup {
     @Override
     public Integer call() {
       if (all == !partitions.isEmpty()) {
-        throw new CommandFailure(ExitCode.USAGE, "name the partitions to leave where they were, or give --all");
+        throw new CommandFailure(ExitCode.USAGE, "specify either the partitions whose reassignment to cancel or --all");
       }
       Maintenance maintenance = new Maintenance(client());
       List<Partition> chosen = all ? partitionsIn(maintenance.reassignments(Optional.empty()))
           : partitions.stream().map(Partition::parse).toList();
       if (chosen.isEmpty()) {
-        console().say("no partition is moving");
+        console().say("no reassignment is in progress");
         return ExitCode.OK;
       }
       JsonNode answer = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
@@ -208,17 +208,17 @@ public final class PartitionsCommand extends CommandGroup {
             + one.path("leader_id").asInt() + (one.path("is_unclean").asBoolean() ? ", records may be lost" : ""));
       }
       if (answer.path("elected").isEmpty() && answer.path("failures").isEmpty()) {
-        console().say("every partition is led as it should be");
+        console().say("no partition needs a leader election");
       }
       return exitCode;
     }
 
     private void confirm(Optional<String> topic) {
       String name = topic.orElseThrow(() -> new CommandFailure(ExitCode.USAGE,
-          "an unclean election may lose records: name the topic it is for"));
+          "an unclean election may lose records: specify the topic"));
       if (!yes) {
-        Confirmation.require(console(), name, "no unclean election in " + name,
-            "Records of " + name + " that were acknowledged may be lost for good.");
+        Confirmation.require(console(), name, "not running an unclean election in " + name,
+            "Acknowledged records of " + name + " may be lost permanently.");
       }
     }
   }
@@ -227,7 +227,7 @@ public final class PartitionsCommand extends CommandGroup {
     return elements.valueStream().map(Partition::of).toList();
   }
 
-  /** Prints the failures in a response for several partitions, and returns the exit code. */
+  /** Prints the per-partition failures in a response, and returns the exit code. */
   private static int report(Console console, JsonNode answer, String done) {
     for (JsonNode failure : answer.path("failures")) {
       console.say(Partition.of(failure) + ": " + failure.path("message").asText() + " (error_code "

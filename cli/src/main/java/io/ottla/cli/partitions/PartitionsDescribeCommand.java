@@ -57,8 +57,8 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
     ReplicaReports reports = ask();
     if (reports.partitions().isEmpty()) {
       throw reports.anyAnswer()
-          ? new CommandFailure(ExitCode.NOT_FOUND, "no broker that answers has a replica of " + topic)
-          : new CommandFailure(ExitCode.UNREACHABLE, "no broker answers: " + reports.problems());
+          ? new CommandFailure(ExitCode.NOT_FOUND, "no responding broker has a replica of " + topic)
+          : new CommandFailure(ExitCode.UNREACHABLE, "no broker responds: " + reports.problems());
     }
     if (json) {
       printJson(reports);
@@ -89,14 +89,14 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
       return brokers.stream().map(ServerOptions::url).toList();
     }
     return context().localClusters(dataDirectory).filter(LocalCluster::isRunning).findFirst()
-        .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster runs here",
-            "`ottla up` starts one, `--broker HOST:PORT` names a broker's internal listener"))
+        .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster is running",
+            "start one with `ottla up`, or specify the brokers' internal listeners with `--broker HOST:PORT`"))
         .spec().brokers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();
   }
 
   private void print(ReplicaReports reports) {
     Console console = console();
-    reports.problems().forEach(problem -> console.say("no answer from " + problem));
+    reports.problems().forEach(problem -> console.say("no response from " + problem));
     int different = reports.count(Agreement.DIFFERENT);
     int apart = reports.count(Agreement.APART);
     console.print(topic + ": " + (different > 0

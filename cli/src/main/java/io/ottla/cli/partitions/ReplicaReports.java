@@ -20,7 +20,7 @@ final class ReplicaReports {
   record Replica(int broker, String role, int leaderEpoch, long logStart, long highWatermark, long durable, long logEnd,
       String digest) {}
 
-  /** How the replicas of a partition compare. */
+  /** The result of comparing the replicas of a partition. */
   enum Agreement {
     /** The offsets are equal and, with --digests, so are the contents. */
     EQUAL,
@@ -64,7 +64,10 @@ final class ReplicaReports {
     return Collections.unmodifiableSortedMap(partitions);
   }
 
-  /** Contents differ if any two replicas with the same range have different digests. */
+  /**
+   * Compares the replicas of a partition. Their contents differ if any two replicas with the same offset range have
+   * different digests.
+   */
   Agreement agreement(int partition) {
     List<Replica> replicas = partitions.getOrDefault(partition, List.of());
     if (digests && distinct(replicas, one -> List.of(one.logStart(), one.highWatermark(), one.digest())) > distinct(
@@ -80,7 +83,7 @@ final class ReplicaReports {
     return replicas.stream().map(by).distinct().count();
   }
 
-  /** The number of partitions with this result. */
+  /** Returns the number of partitions with this comparison result. */
   int count(Agreement wanted) {
     return (int) partitions.keySet().stream().filter(partition -> agreement(partition) == wanted).count();
   }

@@ -1,18 +1,25 @@
 package io.ottla.cli.produce;
 
-/** A place in the input that cannot be made into a record. Unless it is fatal, reading can continue after it. */
+/**
+ * Thrown when a part of the input cannot be converted to a record. Unless the error is fatal, reading can continue
+ * after it.
+ */
 final class BadLine extends Exception {
   private static final long serialVersionUID = 1L;
   private final long line;
   private final String remedy;
   private final boolean fatal;
 
-  /** @param line where it is, from 1 */
+  /**
+   * @param line the 1-based number of the invalid line
+   */
   BadLine(long line, String reason) {
     this(line, reason, "");
   }
 
-  /** @param remedy what the user can do; empty when the reason says it */
+  /**
+   * @param remedy a suggestion for the user, or an empty string if the reason is sufficient
+   */
   BadLine(long line, String reason, String remedy) {
     this(line, reason, remedy, false);
   }
@@ -25,7 +32,8 @@ final class BadLine extends Exception {
   }
 
   /**
-   * A line that {@code --skip-rejected} must not skip, because the following lines depend on it, such as a CSV header.
+   * Returns an error that {@code --skip-rejected} must not skip, because the following lines depend on this line. An
+   * example is an invalid CSV header.
    */
   static BadLine fatal(long line, String reason, String remedy) {
     return new BadLine(line, reason, remedy, true);

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes CSV rows that are probably not what their position suggests. A match only ever rejects a row, and an
- * option overrides it.
+ * Heuristics that detect misplaced CSV rows, such as data in place of the header, or units or totals among the data. A
+ * match only causes the row to be rejected, and a command-line option can override it.
  */
 final class CsvHeuristics {
-  /** A number, an amount, a date, a time, a Boolean, an email address, a URL or a UUID. */
+  /** Matches a number, an amount, a date, a time, a Boolean, an email address, a URL or a UUID. */
   private static final Pattern DATA = Pattern.compile(
       "[-+\\u2212(]?\\p{Sc}?\\h?[.,]?\\d[\\d.,"
           + ":/'\\h+TZ-]*(e[-+]?\\d+)?[%)\\p{Sc}]?|true|false|[^@\\s]+@[^@\\s]+\\.\\p{L}+"
@@ -23,17 +23,17 @@ final class CsvHeuristics {
   private CsvHeuristics() {
   }
 
-  /** The first cell that is a value rather than a column name. */
+  /** Returns the first cell that looks like a value rather than a column name. */
   static Optional<String> dataCell(List<String> cells) {
     return cells.stream().filter(cell -> cell.length() <= LONGEST_CHECKED && DATA.matcher(cell).matches()).findFirst();
   }
 
-  /** Whether every cell with content is a unit in brackets, as in {@code [kg]} or {@code (EUR)}. */
+  /** Returns whether every non-empty cell is a unit in brackets, such as {@code [kg]} or {@code (EUR)}. */
   static boolean isUnits(List<String> cells) {
     return cells.stream().map(String::strip).allMatch(cell -> cell.isEmpty() || UNIT.matcher(cell).matches());
   }
 
-  /** Whether the first cell with content labels the row as totals. */
+  /** Returns whether the first non-empty cell is a label such as "Total". */
   static boolean isTotals(List<String> cells) {
     return cells.stream().filter(cell -> !cell.isBlank()).findFirst()
         .filter(cell -> TOTAL.matcher(cell.strip()).matches()).isPresent();

@@ -14,12 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table under their header: each is a JSON object with every cell as text, just as it stands there
- * ({@code 007}, {@code 1,5}), or one plain cell. Empty rows are none, and so are columns without name and content.
+ * Converts the CSV rows below a header to records. A record's value is either one selected cell, or a JSON object that
+ * has every cell as an unchanged string ({@code 007}, {@code 1,5}). Empty rows are skipped, and so are columns that
+ * have neither a name nor content.
  */
 final class CsvRecords implements RecordSource {
   private static final String TITLE =
-      "the first line that is not empty has to be the header; cut off what stands above, e.g. with `tail -n +3`";
+      "the first non-empty line must be the header; remove the lines above the header, e.g. with `tail -n +3`";
   private static final String NOT_DATA = "remove the row or add --skip-rejected; if the row is data, add --all-rows";
   private final CsvRows rows;
   private final String keyColumn;
@@ -32,7 +33,9 @@ final class CsvRecords implements RecordSource {
   private @Nullable Row lookahead;
   private CsvRows.@Nullable BadRow lookaheadFailure;
 
-  /** @param keyColumn empty for records without key */
+  /**
+   * @param keyColumn the column that contains the key, or an empty string for records without a key
+   */
   CsvRecords(CsvRows rows, String keyColumn, CsvOptions options, KeyBytes keys, Consumer<String> notes) {
     this.rows = rows;
     this.keyColumn = keyColumn;
@@ -136,7 +139,10 @@ final class CsvRecords implements RecordSource {
     return names.line() == 0 ? "--columns must name every column of the file" : TITLE;
   }
 
-  /** Rejects the rows that spreadsheets have above and below their data. */
+  /**
+   * Rejects the non-data rows that spreadsheets often contain: a repeated header, a row of units, or a final row of
+   * totals.
+   */
   private void requireData(Row names, Row row) throws IOException, BadLine {
     boolean first = firstRow;
     firstRow = false;

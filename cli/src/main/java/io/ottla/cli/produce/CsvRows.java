@@ -27,14 +27,16 @@ final class CsvRows {
   private final boolean blankAfterSeparator;
   private @Nullable Iterator<Row> parser;
 
-  /** @param line the line on which the row starts, from 1 */
+  /**
+   * @param line the 1-based number of the line on which the row starts
+   */
   record Row(long line, List<String> cells) {
     boolean isBlank() {
       return cells.stream().allMatch(String::isBlank);
     }
   }
 
-  /** A row that is not valid CSV. */
+  /** Thrown for a row that is not valid CSV. */
   static final class BadRow extends IOException {
     private static final long serialVersionUID = 1L;
     private final long line;
@@ -70,13 +72,13 @@ final class CsvRows {
     try {
       return parser.hasNext() ? parser.next() : null;
     } catch (CsvParseException | UncheckedIOException e) {
-      parser = null; // discards the rest of the line
+      parser = null; // Dropping the parser discards the rest of the line.
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
         if (cause instanceof IOException failure)
           throw failure;
       }
       throw new BadRow(lines.lineNumber(),
-          "after the closing quote of a cell comes more text; a quote inside a cell is doubled");
+          "a cell has text after its closing quote; a quote inside a cell must be doubled");
     }
   }
 
@@ -106,27 +108,30 @@ final class CsvRows {
       }
     };
 
-    /** The parser needs a second line for a row only while a quoted cell is open. */
+    /**
+     * Appends the next input line to the row's text, and returns false at the end of the input. The parser requests a
+     * second line for a row only while a quoted cell is open.
+     */
     private boolean readLine() throws IOException {
       boolean inQuotes = !text.isEmpty();
       if (inQuotes)
         requireLeadingQuote();
       byte[] line = lines.next();
       if (line == null && inQuotes)
-        throw new BadRow(cellLine, "the quote that begins a cell in this line is never closed");
+        throw new BadRow(cellLine, "the opening quote of a cell in this line is never closed");
       if (line == null)
         return false;
       bytes += line.length + 1;
       if (bytes > MAX_ROW_BYTES)
-        throw inQuotes ? new BadRow(cellLine, "the quote that begins a cell in this line is not closed within 64 MiB")
-            : new IOException("the row that begins in line " + rowLine + " is longer than 64 MiB");
+        throw inQuotes ? new BadRow(cellLine, "the opening quote of a cell in this line is not closed within 64 MiB")
+            : new IOException("the row that starts in line " + rowLine + " is longer than 64 MiB");
       text.append(new String(line, StandardCharsets.UTF_8)).append('\n');
       return true;
     }
 
     private void requireLeadingQuote() {
       if (text.charAt(cellStart) != '"')
-        throw new UncheckedIOException(new BadRow(cellLine, "a blank stands before the quote that begins a cell"));
+        throw new UncheckedIOException(new BadRow(cellLine, "there is whitespace before the opening quote of a cell"));
     }
 
     @Override

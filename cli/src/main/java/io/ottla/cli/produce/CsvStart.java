@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * How a table separates its cells, told by its first line: {@code sep=;} as Excel writes it, else the most frequent of
- * comma, semicolon, tab and bar.
+ * The CSV dialect, detected from the start of the input. The separator is given by a first line such as {@code sep=;},
+ * which Excel uses. Otherwise it is the most frequent of comma, semicolon, tab and vertical bar in the first line that
+ * contains any of them.
  *
- * @param blankAfter whether a blank follows each separator and belongs to it
+ * @param blankAfter whether each separator is followed by a space that is part of the separator
  */
 record CsvStart(char separator, boolean blankAfter) {
   private static final List<Character> SEPARATORS = List.of(',', ';', '\t', '|');
@@ -27,7 +28,8 @@ record CsvStart(char separator, boolean blankAfter) {
     String first = lines.getFirst();
     if (first.matches("(?i)\"?sep=.\"?"))
       return new CsvStart(first.replace("\"", "").charAt(4), false);
-    // A first line without any is a title, which the rows below show, or a table of one column.
+    // Skip lines without a separator. Such a first line is either a title above the table or the header of a
+    // single-column table.
     for (String line : lines) {
       String outside = line.replaceAll("\"[^\"]*\"", "\"\"");
       char best = ',';
@@ -51,10 +53,10 @@ record CsvStart(char separator, boolean blankAfter) {
   }
 
   /**
-   * Says so when text that is about to be written line by line looks like a table, and refuses it when lines would cut
-   * its rows.
+   * Warns if input that will be produced line by line looks like CSV. Rejects the input if a cell spans several lines,
+   * because its row would be split across records.
    *
-   * @param whole whether nothing comes after this head
+   * @param whole whether {@code head} is the entire input
    */
   static void warn(byte[] head, boolean whole, Consumer<String> notes) throws IOException, BadLine {
     CsvStart start = of(head);
@@ -76,14 +78,13 @@ record CsvStart(char separator, boolean blankAfter) {
         cut = cut == 0 && row.cells().stream().anyMatch(cell -> cell.indexOf('\n') >= 0) ? row.line() : cut;
       }
       if (cut > 0)
-        throw new BadLine(cut, "this looks like a table in CSV, with a cell that goes over several lines",
-            "--input csv makes a JSON object of each row, --input text a record of each line");
+        throw new BadLine(cut, "the input looks like CSV with a cell that spans several lines",
+            "use --input csv for one JSON object per row, or --input text for one record per line");
       if (count > 0)
         notes.accept(
-            "the input looks like a table in CSV; each line is written as text, --input csv makes a JSON object of "
-                + "each row");
+            "the input looks like CSV, but each line is written as text; use --input csv for one JSON object per row");
     } catch (CsvRows.BadRow e) {
-      // no table, or one that is cut off
+      // The input is not CSV, or the head ends in the middle of a row.
     }
   }
 

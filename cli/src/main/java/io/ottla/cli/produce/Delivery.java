@@ -3,27 +3,27 @@ package io.ottla.cli.produce;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What became of one batch that was sent once. */
+/** The result of one attempt to send a batch. */
 sealed interface Delivery {
-  /** The server answered record by record, in the order sent. */
+  /** The server returned a result for each record, in the order in which the records were sent. */
   record Answered(List<Entry> entries) implements Delivery {}
 
-  /** Nothing of it was written, and the same request may succeed later. */
+  /** No record was written, and a retry of the same request may succeed. */
   record NotWritten(String reason) implements Delivery {}
 
-  /** It may or may not have been written. */
+  /** The batch may or may not have been written. */
   record Unknown(String reason) implements Delivery {}
 
-  /** Nothing of it was written, and sending it again cannot help. */
+  /** No record was written, and the error is not retriable. */
   record Refused(int exitCode, String reason) implements Delivery {}
 
-  /** Nothing of it was written because the request is too large; smaller requests may succeed. */
+  /** No record was written because the request is too large. Smaller requests may succeed. */
   record TooLarge() implements Delivery {}
 
-  /** One record's fate. */
+  /** The result for one record. */
   record Entry(Fate fate, int partition, long offset, @Nullable String reason) {}
 
-  /** The three things an answer can say of a record, plus refusal for good. */
+  /** The outcome for one record: written, not written but retriable, unknown, or permanently rejected. */
   enum Fate {
     WRITTEN,
     NOT_WRITTEN,

@@ -1,17 +1,20 @@
 package io.ottla.cli.produce;
 
-/** What the input is. */
+/** The format of the input of {@code produce}. */
 public enum InputFormat {
-  /** Told by how it begins: records as {@code consume} prints them, JSON objects or arrays, else text. */
+  /**
+   * Detects the format from the start of the input: the output of {@code consume}, JSON objects or arrays, or else
+   * text.
+   */
   AUTO,
-  /** Each line is a value. */
+  /** Each line is one record value. */
   TEXT,
-  /** JSON values, one a line or each over several lines. */
+  /** A sequence of JSON values, each on one line or spanning several lines. */
   JSON,
-  /** One JSON array, each element of which is a value. */
+  /** One JSON array, in which each element is one record value. */
   ARRAY,
-  /** A table with a header; each row is a JSON object. */
+  /** CSV with a header. Each row becomes a JSON object. */
   CSV,
-  /** Records as {@code consume} prints them. */
+  /** Records in the output format of {@code consume}. */
   RECORD
 }

@@ -8,10 +8,10 @@ import java.io.SequenceInputStream;
 import java.util.Arrays;
 
 /**
- * How the input begins: the first 8 MiB of a file; of a pipe the first 64 KiB, or less when no more arrives, so that
- * what is written into it now and then is passed on at once.
+ * The first bytes of the input, which are used to detect its format. For a file, these are the first 8 MiB. For a pipe,
+ * they are the first 64 KiB, or fewer if the writer pauses, so that sporadic input is produced without delay.
  *
- * @param whole whether these are all bytes there are
+ * @param whole whether these bytes are the entire input
  */
 record InputHead(byte[] bytes, boolean whole) {
   private static final int FILE_BYTES = 8 << 20;
@@ -37,15 +37,15 @@ record InputHead(byte[] bytes, boolean whole) {
     return new InputHead(buffer, false);
   }
 
-  /** What was read and what is still to come. */
+  /** Returns a stream of these bytes followed by the rest of the input. */
   InputStream andRest(InputStream in) {
     InputStream start = new ByteArrayInputStream(bytes);
     return whole ? start : new SequenceInputStream(start, in);
   }
 
   /**
-   * Programs write in pieces; the next one is mostly on its way. The end counts as nothing more, which costs the
-   * patience once.
+   * Waits briefly for more input and returns whether any arrived. Programs write in chunks, so the next chunk usually
+   * follows soon. The end of the input looks like a pause, which costs one such wait.
    */
   private static boolean arrives(InputStream in) throws IOException, InterruptedException {
     for (int waited = 0; in.available() == 0; waited++) {

@@ -5,15 +5,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the user says about the input; the rest is told by how it begins.
+ * The user's options for parsing the input. Anything that is not specified is detected from the start of the input.
  *
- * @param encoding     the encoding, or null
- * @param anyBytes     whether lines are taken as they are, text or not
- * @param lineEnds     what ends a line of text
- * @param keyField     dotted path or column, empty for none
- * @param keySeparator for text lines, empty for none
- * @param keys         how keys become bytes, or null for what the format suggests
- * @param fromBackup   whether the input is a backup, whose numeric timestamps are always milliseconds
+ * @param encoding the character encoding, or null to detect it
+ * @param anyBytes whether lines are sent unchanged, even if they are not valid text
+ * @param lineEnds which characters end a line of text
+ * @param keyField the dotted JSON path or the CSV column of the key, or an empty string for none
+ * @param keySeparator the separator between key and value in text lines, or an empty string for none
+ * @param keys how keys are serialized, or null for the input format's default
+ * @param fromBackup whether the input is a backup, whose numeric timestamps are always milliseconds
  */
 public record InputOptions(InputFormat format, @Nullable Charset encoding, boolean anyBytes, LineEnds lineEnds,
     String keyField, String keySeparator, @Nullable KeyBytes keys, CsvOptions csv, boolean keepPartitions,
@@ -22,13 +22,13 @@ public record InputOptions(InputFormat format, @Nullable Charset encoding, boole
   public static final InputOptions BACKUP = new InputOptions(InputFormat.RECORD, StandardCharsets.UTF_8, false,
       LineEnds.LF, "", "", null, CsvOptions.NONE, true, true);
 
-  /** What ends a line of text. */
+  /** The characters that end a line of text. */
   public enum LineEnds {
-    /** Line feeds, or carriage returns when there are no line feeds. */
+    /** Line feeds, or carriage returns if the input has no line feeds. */
     AUTO,
-    /** Line feeds, with a carriage return before them or not. */
+    /** Line feeds, optionally preceded by a carriage return. */
     LF,
-    /** Carriage returns too. */
+    /** Line feeds and carriage returns. */
     ANY
   }
 

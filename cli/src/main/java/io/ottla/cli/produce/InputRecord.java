@@ -4,18 +4,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record to be produced, and the input line it came from.
+ * A record to produce, and the input line that it came from.
  *
- * @param line      1-based
- * @param partition chosen by the input, or null for the cluster's choice
- * @param timestamp epoch milliseconds, or null for the cluster's clock
+ * @param line the 1-based line number
+ * @param partition the target partition, or null to let the broker choose
+ * @param timestamp the time in epoch milliseconds, or null to use the broker's clock
  */
 record InputRecord(long line, byte @Nullable [] key, byte @Nullable [] value, @Nullable Integer partition,
     @Nullable Long timestamp, List<Header> headers) {
-  /** Headers may repeat and keep their order. */
+  /** A record header. Header keys may repeat, and headers keep their order. */
   record Header(String key, byte @Nullable [] value) {}
 
-  /** Roughly what it weighs in memory and in a request. */
+  /** Returns the approximate size of the record in memory and in a request. */
   int bytes() {
     int size = 64 + length(key) + length(value);
     for (Header header : headers) {

@@ -9,8 +9,8 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of one JSON array, each of which is a value. They are read as they come: the array need not fit into
- * memory.
+ * Reads one JSON array and returns each element as a record value. The elements are streamed, so the array does not
+ * have to fit into memory.
  */
 final class JsonElements implements RecordSource {
   private final LineSource lines;
@@ -37,7 +37,7 @@ final class JsonElements implements RecordSource {
     while (ready.isEmpty()) {
       byte[] line = lines.next();
       if (line == null && !ended)
-        throw new BadLine(Math.max(1, lines.number()), "the input ends before its JSON array does");
+        throw new BadLine(Math.max(1, lines.number()), "the input ends before the JSON array is closed");
       if (line == null)
         return null;
       for (byte b : line) {
@@ -63,7 +63,7 @@ final class JsonElements implements RecordSource {
       return;
     if (depth == 0) {
       if (b != '[' || ended)
-        throw new BadLine(lines.number(), ended ? "more follows after the JSON array" : "it begins no JSON array");
+        throw new BadLine(lines.number(), ended ? "there is more text after the JSON array" : "it does not start a JSON array");
       depth = 1;
       return;
     }
@@ -84,7 +84,7 @@ final class JsonElements implements RecordSource {
   private void finish(boolean last) throws BadLine {
     boolean none = element.size() == 0;
     if (none && !(last && firstLine == 0))
-      throw new BadLine(lines.number(), "an element is missing beside the comma");
+      throw new BadLine(lines.number(), "an element is missing before or after the comma");
     if (!none)
       ready.add(new Element(firstLine, element.toByteArray()));
     element.reset();

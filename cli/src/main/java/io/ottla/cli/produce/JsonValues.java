@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON values, one a line. Each is stored byte for byte as it stands (numbers are never written anew); one that goes
- * over several lines is stored on one, without the blanks between its tokens.
+ * Reads a sequence of JSON values, normally one per line. Each value is stored byte for byte, so numbers are never
+ * reformatted. A value that spans several lines is stored on one line, without the whitespace between its tokens.
  */
 final class JsonValues implements RecordSource {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -27,7 +27,9 @@ final class JsonValues implements RecordSource {
   private final List<String> keyPath;
   private final KeyBytes keys;
 
-  /** @param keyField dotted path of the key's field; empty for records without key */
+  /**
+   * @param keyField the dotted path of the key field, or an empty string for records without a key
+   */
   JsonValues(LineSource lines, String keyField, KeyBytes keys) {
     this.lines = lines;
     this.keyPath = keyField.isEmpty() ? List.of() : List.of(keyField.split("\\."));
@@ -60,7 +62,7 @@ final class JsonValues implements RecordSource {
     }
   }
 
-  /** One value as a record; its text is kept as it is. */
+  /** Validates one JSON value, extracts its key, and returns a record with the unchanged text as its value. */
   static InputRecord value(long line, byte[] text, List<String> keyPath, KeyBytes keys) throws IOException, BadLine {
     try (JsonParser parser = PARSERS.createParser(text)) {
       parser.nextToken();
@@ -70,7 +72,7 @@ final class JsonValues implements RecordSource {
         parser.finishToken();
       }
       if (parser.nextToken() != null)
-        throw new BadLine(line, "it is not JSON: more follows after the value");
+        throw new BadLine(line, "it is not JSON: there is more text after the value");
       return new InputRecord(line, key, text, null, null, List.of());
     }
   }
@@ -85,12 +87,15 @@ final class JsonValues implements RecordSource {
     if (reason.contains("comment")) {
       return new BadLine(line, "it is not JSON: JSON has no comments", "remove the comment");
     }
-    // The rest of Jackson's message names its own settings, which the user cannot change.
+    // Drop the rest of Jackson's message, which refers to parser settings that the user cannot change.
     return new BadLine(line,
         "it is not JSON: " + reason.replaceFirst("(:| \\(|, from) ?(enable |consider enabling )?`.*", ""));
   }
 
-  /** The key in the value that the parser stands on; afterwards it stands on the value's last token. */
+  /**
+   * Extracts the key from the JSON value at the parser's current token. Afterwards, the parser is at the last token of
+   * that value.
+   */
   private static byte @Nullable [] key(long line, JsonParser parser, List<String> path, int depth, KeyBytes keys)
       throws IOException, BadLine {
     if (depth == path.size())
@@ -118,7 +123,8 @@ final class JsonValues implements RecordSource {
   }
 
   /**
-   * The whole value that begins with this line and ends in a later one. A line that cannot go on with it is given back.
+   * Reads the rest of a value that spans several lines, and returns the whole value. A line that is not a valid
+   * continuation is pushed back to the line source.
    */
   private byte[] goOn(long first, byte[] start) throws IOException, BadLine {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
@@ -131,23 +137,23 @@ final class JsonValues implements RecordSource {
           if (whole.size() > 0)
             lines.giveBack(text);
           throw new BadLine(first,
-              "the JSON value that begins in it is not ended, and line " + lines.number() + " does not go on with it");
+              "the JSON value that starts in this line is incomplete, and line " + lines.number() + " does not continue it");
         }
         whole.writeBytes(ended);
         if (parser.getParsingContext().inRoot())
           return compact(whole.toByteArray());
         if (whole.size() > MAX_VALUE_BYTES)
-          throw new BadLine(first, "the JSON value that begins in it is longer than 64 MiB");
+          throw new BadLine(first, "the JSON value that starts in this line is longer than 64 MiB");
       }
     }
-    throw new BadLine(first, "the JSON value that begins in it is not ended");
+    throw new BadLine(first, "the JSON value that starts in this line is incomplete");
   }
 
   private static boolean isAccepted(JsonParser parser, ByteArrayFeeder feeder, byte[] text) throws IOException {
     try {
       feeder.feedInput(text, 0, text.length);
       while (parser.nextToken() != JsonToken.NOT_AVAILABLE) {
-        // only whether the tokens fit together is of interest
+        // Discard the tokens; only the syntax is checked here.
       }
       return true;
     } catch (JsonProcessingException e) {
@@ -167,7 +173,7 @@ final class JsonValues implements RecordSource {
     return from == 0 && to == text.length ? text : Arrays.copyOfRange(text, from, to);
   }
 
-  /** JSON without the blanks between its tokens, else unchanged. */
+  /** Removes the whitespace between JSON tokens and changes nothing else. */
   static byte[] compact(byte[] json) {
     byte[] kept = new byte[json.length];
     int length = 0;

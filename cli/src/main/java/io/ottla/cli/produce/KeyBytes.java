@@ -10,14 +10,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** How a key becomes bytes, and thereby which partition it has: as in one of the REST API's formats. */
+/**
+ * How a key is serialized to bytes, which determines its partition. Each constant matches one of the REST API's
+ * formats.
+ */
 public enum KeyBytes {
-  /** As in the JSON format: a string has quotes. */
+  /** As in the REST API's JSON format: a string key includes its quotes. */
   JSON,
-  /** As in the text format: a string is its characters. */
+  /** As in the REST API's text format: a string key has no quotes. */
   TEXT;
 
-  /** The bytes of a key that is a value in JSON; the parser stands on it. */
+  /** Serializes the JSON value at the parser's current token as a key. */
   byte[] of(JsonParser parser) throws IOException {
     if (this == JSON || parser.currentToken() != JsonToken.VALUE_STRING)
       return JsonKey.read(parser);
@@ -25,7 +28,7 @@ public enum KeyBytes {
     return text == null ? JsonKey.read(parser) : text;
   }
 
-  /** The bytes of a key that is text. */
+  /** Serializes a plain-text key. */
   byte[] of(byte[] text) {
     if (this == TEXT)
       return text;

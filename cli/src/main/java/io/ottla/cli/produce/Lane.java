@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records that must stay in order: one batch of a lane is in flight at a time, the next is made of whatever has come
- * meanwhile. The reader puts, the lane's own thread takes.
+ * A queue of records that must stay in order. At most one batch per lane is in flight, and the next batch consists of
+ * the records that have arrived in the meantime. The reader thread adds records, and the lane's own thread takes them.
  */
 final class Lane {
   private static final long LINGER_MS = 3;
@@ -27,14 +27,14 @@ final class Lane {
     queue.add(input);
   }
 
-  /** No more records will come. */
+  /** Signals that no more records will be added. */
   void close() {
     closed = true;
   }
 
   /**
-   * The next batch, in input order; empty once the lane is closed and drained. Waits for the first record, lingers for
-   * more.
+   * Returns the next batch in input order, or an empty list once the lane is closed and drained. Blocks until there is
+   * a first record, and then lingers briefly for more.
    */
   List<InputRecord> nextBatch() throws InterruptedException {
     List<InputRecord> batch = new ArrayList<>();

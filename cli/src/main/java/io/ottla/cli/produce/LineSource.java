@@ -6,19 +6,21 @@ import io.ottla.formats.text.UnreadableText;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Lines of text, checked to be UTF-8, with one to look back at. */
+/** A line reader that validates UTF-8 and supports pushing back one line. */
 final class LineSource {
   private final Lines lines;
   private final boolean anyBytes;
   private byte @Nullable [] back;
 
-  /** @param anyBytes whether lines may be something else than UTF-8 */
+  /**
+   * @param anyBytes whether to accept lines that are not valid UTF-8
+   */
   LineSource(Lines lines, boolean anyBytes) {
     this.lines = lines;
     this.anyBytes = anyBytes;
   }
 
-  /** The next line without its end, or null at the end. */
+  /** Returns the next line without its line ending, or null at the end of the input. */
   byte @Nullable [] next() throws IOException, BadLine {
     byte[] line = back;
     back = null;
@@ -30,12 +32,12 @@ final class LineSource {
     return line;
   }
 
-  /** Number of the line that was returned last. */
+  /** Returns the number of the line that was returned last. */
   long number() {
     return lines.lineNumber();
   }
 
-  /** Gives the last line back: it is returned once more. */
+  /** Pushes the last line back, so that {@link #next} returns it again. */
   void giveBack(byte[] line) {
     back = line;
   }
@@ -48,7 +50,7 @@ final class LineSource {
     }
   }
 
-  /** Whether a line has nothing but blanks. */
+  /** Returns whether a line contains only whitespace. */
   static boolean isBlank(byte[] line) {
     for (byte b : line) {
       if (b != ' ' && b != '\t' && b != '\r')

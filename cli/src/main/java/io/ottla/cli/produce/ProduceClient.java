@@ -19,16 +19,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends batches in the binary format, which keeps every byte, and sorts the answers. Safe for use by many threads.
+ * Sends produce requests in the REST API's binary format, which preserves every byte, and classifies the responses.
+ * Thread-safe.
  *
- * <p>{@code error_code} 503xx says that nothing was written. 50003 may be a timeout after the append, so it counts as
- * unknown unless the entry says otherwise in {@code outcome}.
+ * <p>An {@code error_code} of 503xx means that nothing was written. Code 50003 may be a timeout after the append, so
+ * the outcome counts as unknown unless the record's {@code outcome} field specifies otherwise.
  */
 final class ProduceClient {
   private static final String BINARY = "application/vnd.kafka.binary.v2+json";
   private static final int AMBIGUOUS = 50003;
   private static final int TOO_LARGE = 413;
-  /** The client waits a little longer than the server, so that the server's own verdict arrives. */
+  /** Added to the client's timeout, so that the server times out first and its own response arrives. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
   private final ClusterClient client;
   private final String path;
@@ -39,7 +40,7 @@ final class ProduceClient {
         + client.timeout().toMillis();
   }
 
-  /** Sends the batch once, to one server: {@code turn} rotates through them. */
+  /** Sends the batch once, to one server. A caller rotates through the servers by incrementing {@code turn}. */
   Delivery send(List<InputRecord> batch, int turn) throws InterruptedException {
     Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(batch));
     return switch (client.attempt(call, turn, client.timeout().plus(MARGIN))) {
@@ -50,7 +51,7 @@ final class ProduceClient {
   }
 
   private static Delivery verdict(Reply reply, int count) {
-    // an error that names each record says more than its status
+    // If an error response has per-record results, use them, because they are more precise than the status.
     if (reply.ok() || reply.errorNames("offsets"))
       return entries(reply, count);
     CommandFailure failure = ClusterClient.failure(reply);
@@ -69,7 +70,7 @@ final class ProduceClient {
       entries.add(entry(offset));
     }
     if (entries.size() != count) {
-      return new Delivery.Unknown(count + " records sent, but the answer names " + entries.size());
+      return new Delivery.Unknown(count + " records were sent, but the response has " + entries.size() + " results");
     }
     return new Delivery.Answered(entries);
   }
@@ -86,7 +87,7 @@ final class ProduceClient {
     return new Entry(fate, -1, -1, reason);
   }
 
-  /** What an error says about the write. */
+  /** Classifies an error by whether the record may have been written and whether it can be retried. */
   static Fate fate(int errorCode, int status, String outcome) {
     if ("refused".equalsIgnoreCase(outcome))
       return status >= 500 ? Fate.NOT_WRITTEN : Fate.REJECTED;

@@ -120,7 +120,7 @@ public final class ProduceCommand extends ClientCommand {
   private @Nullable Charset charset() {
     return encoding.isEmpty() ? null
         : TextEncoding.named(encoding).orElseThrow(() -> new CommandFailure(ExitCode.USAGE,
-            "no encoding is named " + encoding,
-            "e.g. utf-8, utf-16, windows-1252, macroman; binary takes lines as they are"));
+            "unknown encoding: " + encoding,
+            "use an encoding such as utf-8, utf-16, windows-1252 or macroman, or binary to send lines unchanged"));
   }
 }

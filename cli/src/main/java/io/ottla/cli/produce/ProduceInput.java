@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From the bytes on standard input to records. How the input begins decides what it is; what is wrong or ambiguous
- * there is refused before the first record is sent.
+ * Converts the bytes on standard input to records. The format is detected from the start of the input. If that part is
+ * invalid or ambiguous, the input is rejected before the first record is sent.
  */
 final class ProduceInput {
   private final InputOptions options;
@@ -22,8 +22,8 @@ final class ProduceInput {
   private final Consumer<String> notes;
 
   /**
-   * @param skipRejected whether bad lines are passed over
-   * @param notes        told what the user may not expect
+   * @param skipRejected whether invalid lines are skipped
+   * @param notes receives notices about interpretations of the input that the user may not expect
    */
   ProduceInput(InputOptions options, boolean skipRejected, Consumer<String> notes) {
     this.options = options;
@@ -31,7 +31,7 @@ final class ProduceInput {
     this.notes = notes;
   }
 
-  /** The records of the stream; reading goes on as they are asked for. */
+  /** Returns a source of the stream's records. The rest of the stream is read lazily, as records are requested. */
   RecordSource open(InputStream in) throws IOException, InterruptedException, BadLine {
     InputHead start = InputHead.read(in);
     if (options.anyBytes())
@@ -49,19 +49,22 @@ final class ProduceInput {
     }
   }
 
-  /** What to do about text in another encoding. */
+  /** Returns a suggestion for input that is in an unexpected encoding. */
   static String remedy(UnreadableText failure) {
     String likely = failure.likelyEncoding();
-    return likely == null ? "--encoding binary takes every line as it is"
-        : "--encoding " + likely + " reads it so; `iconv -f " + likely.replace("x-MacRoman", "MACINTOSH")
-            + " -t UTF-8` converts it";
+    return likely == null ? "use --encoding binary to send every line unchanged"
+        : "use --encoding " + likely + ", or convert the input with `iconv -f " + likely.replace("x-MacRoman", "MACINTOSH")
+            + " -t UTF-8`";
   }
 
   private static InputFormat textOr(InputFormat format) {
     return format == InputFormat.AUTO ? InputFormat.TEXT : format;
   }
 
-  /** The head as UTF-8, up to the last line end when more comes. */
+  /**
+   * Decodes the start of the input to UTF-8. If more input follows, the result is truncated after the last complete
+   * line.
+   */
   private static byte[] text(TextEncoding encoding, InputHead start) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream(start.bytes().length);
     try (InputStream decoded = encoding.utf8(new ByteArrayInputStream(start.bytes()))) {
@@ -69,7 +72,7 @@ final class ProduceInput {
     } catch (UnreadableText e) {
       if (start.whole())
         throw e;
-      // a character that is cut off; a wrong one shows when the stream comes to it
+      // The head may end in the middle of a character. A real encoding error is detected when the stream is read.
     }
     byte[] all = text.toByteArray();
     int end = all.length;
@@ -88,9 +91,9 @@ final class ProduceInput {
     InputFormat format = recognition.format();
     if (format == InputFormat.RECORD) {
       notes.accept(
-          "the input is what `ottla consume` prints: keys, values, headers and timestamps are written as they were");
+          "the input is the output of `ottla consume`: keys, values, headers and timestamps are preserved");
     } else if (format == InputFormat.JSON && recognition.isOnlyAnArrayOfObjects()) {
-      notes.accept("the input is one JSON array and becomes one record; --input array makes a record of each element");
+      notes.accept("the input is one JSON array and becomes one record; use --input array for one record per element");
     } else if (format == InputFormat.TEXT) {
       CsvStart.warn(head, whole, notes);
     }
@@ -109,12 +112,15 @@ final class ProduceInput {
     }
     if (single >= 0 && lineFeeds)
       throw new BadLine(Recognition.lineNumber(head, single),
-          "it has a carriage return without line feed, other lines end with line feeds",
-          "--line-ends any makes it a line end, --line-ends lf a part of the text");
+          "it has a carriage return without a line feed, but other lines end with line feeds",
+          "use --line-ends any to treat it as a line ending, or --line-ends lf to keep it in the text");
     return single >= 0;
   }
 
-  /** Reads the head once without sending anything. What fails because more is still to come is left to the real run. */
+  /**
+   * Validates the start of the input by parsing it without sending anything. An error that may be caused by the
+   * truncation of {@code head} is ignored here; the real run detects it if it is genuine.
+   */
   private void tryOut(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
       throws IOException, BadLine {
     Attempt attempt = new Attempt(head);

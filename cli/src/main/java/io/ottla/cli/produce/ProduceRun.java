@@ -14,7 +14,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One run of {@code produce}: a thread reads lines, lanes send them, this thread draws progress and sums up. */
+/**
+ * Runs {@code produce}. A reader thread parses the input, the {@link Producer}'s lanes send the records, and the
+ * calling thread shows the progress and prints the summary.
+ */
 public final class ProduceRun {
   private static final long REDRAW_MS = 50;
   private static final Duration FINISH_AFTER_INTERRUPT = Duration.ofSeconds(10);
@@ -27,20 +30,22 @@ public final class ProduceRun {
   private volatile String remedy = "";
 
   /**
-   * What the user asked for.
+   * The options of a run.
    *
-   * @param acks         {@code all}, {@code 1} or {@code 0}
-   * @param printOffsets whether each acknowledged line's place goes to standard output
+   * @param acks {@code all}, {@code 1} or {@code 0}
+   * @param printOffsets whether to print the partition and offset of each acknowledged line to standard output
    */
   public record Request(String topic, InputOptions input, @Nullable Integer partition, String acks, int inFlight,
       int batchRecords, int batchBytes, Duration retryFor, boolean retryUnknown, boolean skipRejected,
       boolean printOffsets, boolean json) {}
 
-  /** @param partitions how many partitions the topic has */
+  /**
+   * @param partitions the topic's partition count
+   */
   public ProduceRun(Console console, ClusterClient client, Request request, int partitions) {
     this.console = console;
     this.request = request;
-    // With one partition there is one order, and everything must keep it.
+    // If all records go to one partition, use a single lane to preserve their total order.
     int lanes = request.partition() != null || partitions == 1 ? 1 : request.inFlight();
     Producer.Options options = new Producer.Options(lanes, request.batchRecords(), request.batchBytes(),
         request.retryFor(), request.retryUnknown(), request.skipRejected());
@@ -48,7 +53,7 @@ public final class ProduceRun {
         this::acknowledged);
   }
 
-  /** Runs to the end of the input, or to the first failure that stops it; returns the exit status. */
+  /** Produces until the input ends or a fatal error occurs, and returns the exit code. */
   public int run() throws InterruptedException {
     long startNs = System.nanoTime();
     Thread hook = Thread.ofPlatform().unstarted(this::finishAfterInterrupt);
@@ -68,7 +73,10 @@ public final class ProduceRun {
     return exitCode;
   }
 
-  /** Ctrl-C: what was read is still sent and the summary printed, before the process ends. */
+  /**
+   * The shutdown hook for Ctrl-C. It delays the exit for a limited time, so that the records already read are sent and
+   * the summary is printed.
+   */
   private void finishAfterInterrupt() {
     producer.stopReading();
     inputProblem = "interrupted";
@@ -85,7 +93,7 @@ public final class ProduceRun {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process is ending already, and the hook has waited for this.
+      // The JVM is already shutting down, and the hook has been waiting for this run to finish.
     }
   }
 
@@ -167,8 +175,7 @@ public final class ProduceRun {
     }
     if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
       console.say(
-          "       whether the rest was written is unknown; --retry-unknown sends it again (records may then appear "
-              + "twice)");
+          "       it is unknown whether the remaining records were written; add --retry-unknown to retry such records (this may create duplicates)");
     }
     return exitCode;
   }
@@ -186,12 +193,12 @@ public final class ProduceRun {
     return bytes < 10 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
   }
 
-  /** Fails unless the request makes sense on its own. */
+  /** Validates the combination of options, without contacting the cluster. */
   public static void check(Request request) {
     InputOptions input = request.input();
     if (!input.keyField().isEmpty() && !input.keySeparator().isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE,
-          "--key-field is for JSON and tables, --key-separator for text lines: choose one");
+          "--key-field is for JSON and CSV, --key-separator for text lines: choose one");
     }
     if (!input.csv().equals(CsvOptions.NONE) && input.format() != InputFormat.CSV) {
       throw new CommandFailure(ExitCode.USAGE, "--value-column, --columns, --header and --all-rows need --input csv");

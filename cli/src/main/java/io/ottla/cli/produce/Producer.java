@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several batches in flight, yet every key in order: a record goes to the lane its key hashes to, and a lane sends one
- * batch after the other. Records without key fill the lanes in turn. One thread puts records in; each lane has a
- * virtual thread.
+ * A batching producer that has several batches in flight but preserves the order of each key. A record goes to the
+ * {@link Lane} that its key hashes to, and each lane sends one batch at a time. Records without a key are distributed
+ * round-robin. One thread adds records, and each lane has its own virtual thread.
  */
 final class Producer implements AutoCloseable {
   private static final int IN_MEMORY_KIB = 32 << 10;
@@ -36,10 +36,10 @@ final class Producer implements AutoCloseable {
   private int keyless;
 
   /**
-   * @param lanes        how many batches may be in flight
-   * @param retryFor     how long a batch that was certainly not written is tried again
-   * @param retryUnknown whether a batch with unknown outcome is sent again, which may duplicate it
-   * @param skipRejected whether the run goes on after a record was refused for good
+   * @param lanes the maximum number of batches in flight
+   * @param retryFor how long to retry a batch that was definitely not written
+   * @param retryUnknown whether to retry a batch whose outcome is unknown, which may duplicate its records
+   * @param skipRejected whether to continue after a record is permanently rejected
    */
   record Options(int lanes, int batchRecords, int batchBytes, Duration retryFor, boolean retryUnknown,
       boolean skipRejected) {}
@@ -56,7 +56,10 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /** Takes one record; waits while too much is in memory. False when the run has stopped and nothing more is taken. */
+  /**
+   * Enqueues a record, and blocks while the memory limit is reached. Returns false if the run has stopped and the
+   * record was not accepted.
+   */
   boolean put(InputRecord input) throws InterruptedException {
     memoryKib.acquire(kib(input));
     if (stopped.get())
@@ -66,7 +69,7 @@ final class Producer implements AutoCloseable {
     return true;
   }
 
-  /** Sends what is left and waits for the answers. */
+  /** Sends the remaining records and waits for the responses. */
   @Override
   public void close() {
     lanes.forEach(Lane::close);
@@ -84,7 +87,7 @@ final class Producer implements AutoCloseable {
       Thread.currentThread().interrupt();
   }
 
-  /** Takes no more input; what is in memory is still sent. */
+  /** Stops accepting input. Records that are already queued are still sent. */
   void stopReading() {
     stopped.set(true);
     memoryKib.release(IN_MEMORY_KIB);
@@ -94,7 +97,7 @@ final class Producer implements AutoCloseable {
     return retrying.get();
   }
 
-  /** The worst thing that happened, as an exit status. */
+  /** Returns the exit code for the most severe failure so far. */
   int exitCode() {
     return exitCode.get();
   }
@@ -106,7 +109,7 @@ final class Producer implements AutoCloseable {
       return Math.floorMod(partition, lanes.size());
     if (key != null)
       return Math.floorMod(mixed(Arrays.hashCode(key)), lanes.size());
-    // In runs, so that the first lanes get whole batches instead of one record each.
+    // Assign consecutive records to the same lane, so that the first lanes get full batches instead of one record each.
     return Math.floorMod(keyless++ / KEYLESS_RUN, lanes.size());
   }
 
@@ -138,7 +141,7 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /** An answer that cannot be understood says nothing about what was written. */
+  /** Delivers a batch. If a response cannot be parsed, the batch's outcome counts as unknown and the run fails. */
   private void deliverOrFail(List<InputRecord> batch) throws InterruptedException {
     try {
       deliver(batch);
@@ -148,7 +151,10 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /** Whether the run is over: what is queued must not overtake what failed before it. */
+  /**
+   * Returns whether the run has failed. Queued records must then not be sent, because they would overtake the failed
+   * records.
+   */
   boolean failed() {
     int code = exitCode.get();
     return code != ExitCode.OK && code != ExitCode.PARTLY_DONE;
@@ -186,7 +192,7 @@ final class Producer implements AutoCloseable {
     }
   }
 
-  /** What is to be sent again and why; nothing when all is settled. */
+  /** The result of an attempt: the records to retry and the reason. The list is empty if no retry is needed. */
   private record Attempt(List<InputRecord> again, @Nullable String reason, boolean unknown) {
     static final Attempt DONE = new Attempt(List.of(), null, false);
   }

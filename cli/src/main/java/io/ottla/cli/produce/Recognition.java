@@ -10,8 +10,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Tells by how a text begins what it is. JSON is what begins with an object or an array; any other first line makes it
- * text, as a line of text may well be a number or have quotes.
+ * Detects the input format from the start of the input. The input is JSON only if it starts with an object or an array.
+ * Any other first line means text, because a line of text can also be a number or a quoted string.
  */
 final class Recognition {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
@@ -22,7 +22,9 @@ final class Recognition {
   private final int start;
   private final int lineEnd;
 
-  /** @param whole whether nothing comes after this head */
+  /**
+   * @param whole whether {@code head} is the entire input
+   */
   Recognition(byte[] head, boolean whole) {
     this.head = head;
     this.whole = whole;
@@ -30,7 +32,7 @@ final class Recognition {
     this.lineEnd = lineEnd(start);
   }
 
-  /** The format of a text about which the user says nothing. */
+  /** Returns the detected format. It is used if the user has not specified one. */
   InputFormat format() throws IOException, BadLine {
     if (start == head.length)
       return InputFormat.TEXT;
@@ -45,7 +47,10 @@ final class Recognition {
     };
   }
 
-  /** Whether the text is one line, which is an array of objects: a person may have meant the objects. */
+  /**
+   * Returns whether the input is a single line with an array of objects. The user may then have intended one record per
+   * object.
+   */
   boolean isOnlyAnArrayOfObjects() throws IOException {
     if (!whole || start == head.length || head[start] != '[' || behindBlanks(lineEnd) < head.length)
       return false;
@@ -61,15 +66,15 @@ final class Recognition {
     if (value(start, head.length) == Found.NONE)
       return InputFormat.TEXT;
     if (head[start] == '[')
-      throw new BadLine(number(start), "a JSON array begins in it that goes over several lines",
-          "--input array makes a record of each element, --input json one of the whole array");
+      throw new BadLine(number(start), "it starts a JSON array that spans several lines",
+          "use --input array for one record per element, or --input json for one record with the whole array");
     return InputFormat.JSON;
   }
 
   private enum Found {
-    /** The range is one value. */
+    /** The range contains exactly one JSON value. */
     WHOLE,
-    /** It begins with one that goes over its end, or that ends before it. */
+    /** The range starts with a JSON value that may continue beyond the range or end before the range does. */
     BEGUN,
     NONE
   }
@@ -78,7 +83,7 @@ final class Recognition {
     try (JsonParser parser = PARSERS.createParser(head, from, to - from)) {
       parser.nextToken();
       parser.skipChildren();
-      // More behind it on the same line makes it text, e.g. "[1] first".
+      // If more text follows the value on the same line, as in "[1] first", the line is plain text.
       return to == head.length && to != lineEnd ? Found.BEGUN : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
     } catch (JsonEOFException e) {
       return Found.BEGUN;
@@ -103,13 +108,16 @@ final class Recognition {
     return all && OF_SOME_RECORDS.containsAll(names);
   }
 
-  /** A comment or the fence of a code block above JSON: as text, every line below would lose its check and its key. */
+  /**
+   * Rejects JSON input that starts with a comment or a Markdown code fence. Such input would otherwise be treated as
+   * text, and the following lines would get no JSON validation and no key.
+   */
   private void refuseForeignFirstLine() throws IOException, BadLine {
     int next = behindBlanks(lineEnd);
     boolean foreign = begins("//") || begins("#") || begins("```");
     if (foreign && next < head.length && beginsJson(next) && value(next, lineEnd(next)) == Found.WHOLE)
-      throw new BadLine(number(start), "it is not JSON, and the lines below it are",
-          "remove it, or take every line as it is with --input text");
+      throw new BadLine(number(start), "it is not JSON, but the lines below it are",
+          "remove the line, or use --input text to send every line unchanged");
   }
 
   private boolean beginsJson(int at) {
@@ -144,7 +152,7 @@ final class Recognition {
     return lineNumber(head, at);
   }
 
-  /** Number of the line in which the byte stands. */
+  /** Returns the 1-based number of the line that contains the byte at the given index. */
   static long lineNumber(byte[] text, int at) {
     long line = 1;
     for (int i = 0; i < at; i++) {

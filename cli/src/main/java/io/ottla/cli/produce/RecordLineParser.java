@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * accepts, and any other field is rejected. JSON keys and values are copied byte for byte and never converted to trees.
  */
 public final class RecordLineParser {
-  /** Accepts at least every key and value that {@code consume} prints as JSON. */
+  /** The parser factory. Its limits accept at least every key and value that {@code consume} prints as JSON. */
   private static final JsonFactory PARSERS = JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(JsonLimits.MAX_DEPTH + 1)
           .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH).maxNameLength(JsonLimits.MAX_NAME_LENGTH)
@@ -52,8 +52,8 @@ public final class RecordLineParser {
   public record Summary(int partition, long offset, @Nullable Long timestamp, int bytes) {}
 
   /**
-   * A key or value before its encoding is known: its position in the line, and its text unless it is an object or
-   * array.
+   * A key or value whose encoding is not yet known. It holds the field's byte range in the line, and its text unless it
+   * is an object or an array.
    */
   private record Field(int from, int to, @Nullable String scalar) {}
 
@@ -65,7 +65,7 @@ public final class RecordLineParser {
     this.fromBackup = fromBackup;
   }
 
-  /** Validates one line of a backup. */
+  /** Validates one line of a backup, and returns the position and size of its record. */
   public static Summary summarize(long line, byte[] text) throws IOException {
     RecordLineParser parser = new RecordLineParser(line, text, true, true);
     try {
@@ -87,7 +87,7 @@ public final class RecordLineParser {
       }
       InputRecord parsed = fields(json);
       if (json.nextToken() != null) {
-        throw new BadLine(line, "it is not JSON: more follows after the value");
+        throw new BadLine(line, "it is not JSON: there is more text after the value");
       }
       return parsed;
     } catch (JsonProcessingException e) {

@@ -3,9 +3,12 @@ package io.ottla.cli.produce;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Where records come from, in the order of the input. One thread reads. */
+/** Supplies records in input order. Not thread-safe. */
 interface RecordSource {
-  /** The next record, or null at the end. After a bad line it goes on behind it. */
+  /**
+   * Returns the next record, or null at the end of the input. After a {@link BadLine} exception, the next call
+   * continues after the invalid line.
+   */
   @Nullable
   InputRecord next() throws IOException, BadLine;
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/** Counts what became of the input. Thread-safe. */
+/** Counts the input records by outcome. Thread-safe. */
 final class Tally {
   private static final int KEPT_PROBLEMS = 20;
   private final TreeSet<Long> open = new TreeSet<>();
@@ -16,7 +16,10 @@ final class Tally {
   private long unknown;
   private long notWritten;
 
-  /** A picture of the counts at one moment. {@code durableThrough}: every line up to this one is settled. */
+  /**
+   * A snapshot of the counts. {@code durableThrough} is the line up to which every line has been either acknowledged or
+   * permanently rejected.
+   */
   record Counts(long acknowledged, long bytes, long rejected, long unknown, long notWritten, long durableThrough,
       List<String> problems) {
     boolean complete() {
@@ -35,17 +38,20 @@ final class Tally {
     open.remove(input.line());
   }
 
-  /** A line that is no record, or a record refused for good. */
+  /** Counts a line that is not a valid record, or a record that the server rejected permanently. */
   synchronized void rejected(long line, String reason) {
     rejected++;
     open.remove(line);
     problem("line " + line + " rejected: " + reason);
   }
 
-  /** Lines whose outcome is unknown; they stay open, so that {@code durableThrough} stops before them. */
+  /**
+   * Counts records whose outcome is unknown. Their lines remain unresolved, so {@code durableThrough} does not advance
+   * past them.
+   */
   synchronized void unknown(List<InputRecord> batch, String reason) {
     unknown += batch.size();
-    problem(lines(batch) + " may or may not be written: " + reason);
+    problem(lines(batch) + " may or may not have been written: " + reason);
   }
 
   synchronized void notWritten(List<InputRecord> batch, String reason) {

@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line's bytes are the value, an empty line is an empty value. With a separator, what stands before its first
- * occurrence is the key, and empty lines at the end are none.
+ * Converts each line of text to a record whose value is the line's bytes; an empty line yields an empty value. If a key
+ * separator is set, the text before its first occurrence is the key, and empty lines at the end of the input are
+ * ignored.
  */
 final class TextLines implements RecordSource {
   private final LineSource lines;
@@ -18,7 +19,9 @@ final class TextLines implements RecordSource {
   private final Consumer<String> notes;
   private boolean reportedEmptyLine;
 
-  /** @param separator empty when lines have no key */
+  /**
+   * @param separator the key separator, or an empty string if lines have no key
+   */
   TextLines(LineSource lines, String separator, KeyBytes keys, Consumer<String> notes) {
     this.lines = lines;
     this.separator = separator.getBytes(StandardCharsets.UTF_8);
@@ -44,7 +47,7 @@ final class TextLines implements RecordSource {
       return behindEmptyLines(line);
     int at = indexOf(text);
     if (at < 0)
-      throw new BadLine(line, "the key separator is not in it");
+      throw new BadLine(line, "it does not contain the key separator");
     return new InputRecord(line, keys.of(Arrays.copyOf(text, at)),
         Arrays.copyOfRange(text, at + separator.length, text.length), null, null, List.of());
   }
@@ -57,7 +60,7 @@ final class TextLines implements RecordSource {
     if (text == null)
       return null;
     lines.giveBack(text);
-    throw new BadLine(firstEmpty, "it is empty, and the lines after it are not: the key separator is not in it");
+    throw new BadLine(firstEmpty, "it is empty and has no key separator; empty lines are allowed only at the end of the input");
   }
 
   private int indexOf(byte[] text) {

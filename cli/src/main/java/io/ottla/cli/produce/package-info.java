@@ -1,4 +1,4 @@
-/** From lines on standard input to acknowledged records, in order per key. */
+/** The {@code produce} command, which converts standard input to records and produces them in order per key. */
 @NullMarked
 package io.ottla.cli.produce;
 

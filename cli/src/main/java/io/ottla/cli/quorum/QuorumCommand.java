@@ -78,7 +78,10 @@ public final class QuorumCommand extends CommandGroup {
           "The controller must be running and following the quorum. The command waits until it has caught up."})
   static final class AddVoter extends VoterChange {
     private static final long RETRY_MS = 200;
-    /** A controller whose disk was replaced may still be starting; the directory that it had is a voter meanwhile. */
+    /**
+     * How long to wait for a new metadata directory to appear. A controller whose disk was replaced may still be
+     * starting, and until then only its old directory is known, as a voter.
+     */
     private static final long APPEARS_MS = 20_000;
     @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "60",
         description = "How long to wait for the controller to appear and catch up (default: ${DEFAULT-VALUE}).")
@@ -98,7 +101,8 @@ public final class QuorumCommand extends CommandGroup {
           reply = active.post("/raft/v1/voters/add", voter());
           reason = message(reply);
         } catch (ServerUnreachable | OutcomeUnknown elected) {
-          // An election is in progress or interrupted the request. A retry is safe: a directory is added only once.
+          // An election is in progress or has interrupted the request. A retry is safe, because a directory is added
+          // only once.
           if (isLast(deadlineMs)) {
             progress.clear();
             throw answerLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
@@ -117,12 +121,15 @@ public final class QuorumCommand extends CommandGroup {
       }
     }
 
-    /** Whether there is no time for another attempt. */
+    /** Returns whether there is no time left for another attempt. */
     private static boolean isLast(long deadlineMs) {
       return nowMs() + RETRY_MS >= deadlineMs;
     }
 
-    /** An error response says nothing about an earlier request whose response was lost. */
+    /**
+     * Reports the final response. If an earlier response was lost, an error now does not prove that the earlier request
+     * failed.
+     */
     private int conclude(Reply reply, boolean answerLost) {
       if (reply.ok() || !answerLost) {
         return report(reply, QuorumCommand::voters);
@@ -131,18 +138,18 @@ public final class QuorumCommand extends CommandGroup {
         throw doubtful(message(reply));
       }
       if (directory == null) {
-        throw lostBefore(message(reply), "this may be the directory meant, or one that it replaces");
+        throw lostBefore(message(reply), "this voter may be the intended directory, or the directory that it replaces");
       }
-      console().say("controller " + nodeId + " votes");
+      console().say("controller " + nodeId + " is a voter");
       return ExitCode.OK;
     }
 
     private static OutcomeUnknown doubtful(String message) {
-      return lostBefore(message, "the controller may or may not vote");
+      return lostBefore(message, "the controller may or may not be a voter");
     }
 
     private static OutcomeUnknown lostBefore(String message, String doubt) {
-      return new OutcomeUnknown(message + ". An answer was lost before: " + doubt + "; `ottla quorum status` tells");
+      return new OutcomeUnknown(message + ". An earlier response was lost: " + doubt + "; check with `ottla quorum status`");
     }
 
     private static String message(Reply reply) {
@@ -153,7 +160,10 @@ public final class QuorumCommand extends CommandGroup {
       return !reply.ok() && message(reply).contains("no other directory of it has shown itself");
     }
 
-    /** Whether the controller has not appeared or not caught up yet. */
+    /**
+     * Returns whether the request failed because the controller has not appeared or caught up yet, so that a retry may
+     * succeed.
+     */
     private static boolean mayCome(Reply reply) {
       return ActiveController.isBusy(reply)
           || (!reply.ok() && message(reply).contains("follows this leader as observer"));

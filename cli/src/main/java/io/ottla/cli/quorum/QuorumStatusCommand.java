@@ -38,7 +38,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
   @Option(names = "--json", description = "Print each controller's status as a JSON array.")
   private boolean json;
 
-  /** One controller's report, or why there is none. */
+  /** One controller's status report, or the reason why it could not be fetched. */
   private record Answer(URI controller, @Nullable JsonNode report, String problem) {}
 
   @Override
@@ -52,7 +52,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     return leader(answers).isPresent() ? ExitCode.OK : ExitCode.UNREACHABLE;
   }
 
-  /** The report of the controller that leads, if one does. */
+  /** Returns the status report of the quorum's leader, or empty if no controller reports that it is the leader. */
   public static Optional<JsonNode> leader(HttpTransport transport, Collection<URI> controllers)
       throws InterruptedException {
     return leader(ask(transport, controllers));
@@ -77,7 +77,10 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     };
   }
 
-  /** Selects the highest term, because a partitioned former leader may still report itself as the leader. */
+  /**
+   * Returns the report of the leader with the highest term, because a partitioned former leader may still report itself
+   * as the leader.
+   */
   private static Optional<JsonNode> leader(List<Answer> answers) {
     return answers.stream().flatMap(answer -> Optional.ofNullable(answer.report()).stream())
         .filter(report -> report.path("role").asText().equalsIgnoreCase("leader"))
@@ -129,7 +132,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     leader.ifPresent(report -> printMembers(console, report));
   }
 
-  /** Voters and observers with their disks, as the leader knows them. */
+  /** Prints the voters and observers with their directory ids, as reported by the leader. */
   private static void printMembers(Console console, JsonNode leader) {
     if (leader.path("voters").isEmpty()) {
       return;

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param nodes {@code host:port} of the nodes to use it for, or empty for all nodes
  */
 public record NodeCertificate(SSLContext tls, boolean optional, Set<String> nodes) {
-  /** As the other, for all nodes. */
+  /** Builds a configuration that applies to all nodes. See {@link #of(UnaryOperator, Set)}. */
   public static @Nullable NodeCertificate of(UnaryOperator<String> settings) {
     return of(settings, Set.of());
   }
 
-  /** Builds the configuration from node settings (empty if unset). Returns null if nodes do not use TLS. */
+  /**
+   * Builds the configuration from node settings, for which {@code settings} returns an empty string if they are not
+   * set. Returns null if nodes do not use TLS.
+   */
   public static @Nullable NodeCertificate of(UnaryOperator<String> settings, Set<String> nodes) {
     String bundle = settings.apply("ssl.bundle.internal");
     if (bundle.isEmpty()) {

@@ -38,9 +38,9 @@ public final class Pem {
   }
 
   /**
-   * A context for a TLS client.
+   * Creates the context for a TLS client.
    *
-   * @param authorities the CAs to trust, or null for the JDK's
+   * @param authorities the CAs to trust, or null for the JDK's default CAs
    * @param certificate the client's certificate chain, or null for none
    * @param key the certificate's private key, or null if it is in the certificate's file
    */
@@ -91,7 +91,10 @@ public final class Pem {
     return managers.getKeyManagers();
   }
 
-  /** Without this check, a wrong key shows only as a failed handshake. */
+  /**
+   * Returns whether the private key matches the public key. Without this check, a wrong key would surface only as a
+   * failed handshake.
+   */
   private static boolean isPair(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
     String algorithm = SIGNATURES.get(certified.getAlgorithm());
     if (algorithm == null) {
@@ -120,8 +123,8 @@ public final class Pem {
   }
 
   /**
-   * The certificates of a text file in any Unicode encoding, each marker on a line of its own; a binary (DER) file
-   * unchanged.
+   * Reads a certificate or key file. PEM text in any Unicode encoding is converted to UTF-8, with each BEGIN and END
+   * marker on its own line. A binary (DER) file is returned unchanged.
    */
   private static byte[] read(Path file) throws IOException {
     byte[] bytes;

@@ -20,7 +20,7 @@ public final class SecretFile {
   private SecretFile() {
   }
 
-  /** The file's only line, without a byte order mark and without trailing whitespace. */
+  /** Returns the file's only line, without a byte order mark and without trailing whitespace. */
   public static String read(Path file) {
     String secret;
     try {
@@ -42,7 +42,7 @@ public final class SecretFile {
     return secret;
   }
 
-  /** The node secrets in these files. The CLI offers all of them, in this order, and the node selects one. */
+  /** Returns the node secrets in these files. The CLI offers all of them in this order, and the node selects one. */
   public static NodeSecrets nodeSecrets(Collection<Path> files) {
     List<NodeSecret> secrets = new ArrayList<>();
     for (Path file : files) {

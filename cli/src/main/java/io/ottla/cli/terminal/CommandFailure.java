@@ -1,7 +1,8 @@
 package io.ottla.cli.terminal;
 
 /**
- * A failure told to the user in one line: what failed and why, the exit status, and (on a second line) what to do next.
+ * An expected failure of a command, with its exit code. The message states in one line what failed and why. An optional
+ * hint, printed on a second line, suggests what to do next.
  */
 public class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -18,17 +19,17 @@ public class CommandFailure extends RuntimeException {
     this.hint = hint;
   }
 
-  /** The process's exit status, one of {@link ExitCode}. */
+  /** Returns the exit code of the process, one of the constants in {@link ExitCode}. */
   public int exitCode() {
     return exitCode;
   }
 
-  /** What the user can do about it; empty when nothing better is known than the message. */
+  /** Returns a suggestion for the user, or an empty string if there is none. */
   public String hint() {
     return hint;
   }
 
-  /** The message; failures are never null-messaged. */
+  /** Returns the message, which is never null. */
   public String text() {
     String message = getMessage();
     return message == null ? getClass().getSimpleName() : message;

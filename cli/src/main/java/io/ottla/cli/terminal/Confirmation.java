@@ -11,18 +11,18 @@ public final class Confirmation {
   }
 
   /**
-   * Returns when the name was typed.
+   * Prompts the user to type the name, and throws a {@link CommandFailure} unless the input matches.
    *
    * @param refusal the error message if standard input is not a terminal
-   * @param warning describes the consequences
+   * @param warning a description of the consequences
    */
   public static void require(Console console, String name, String refusal, String warning) {
     if (!console.terminals().in()) {
-      throw new CommandFailure(ExitCode.USAGE, refusal + ": nobody is there to ask", "--yes goes on without asking");
+      throw new CommandFailure(ExitCode.USAGE, refusal + ": confirmation is required, but standard input is not a terminal", "add --yes to skip the confirmation");
     }
-    console.say(warning + " Type " + name + " to go on:");
+    console.say(warning + " Type " + name + " to continue:");
     if (!name.equals(readLine(console))) {
-      throw new CommandFailure(ExitCode.FAILED, "that is not its name; nothing was changed");
+      throw new CommandFailure(ExitCode.FAILED, "the name does not match; nothing was changed");
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process's standard streams and what is known about them. Standard output carries data only; everything said to a
- * person goes to standard error. Colour and redrawn lines appear on terminals only.
+ * The standard streams of the process, and whether they are terminals. Standard output carries only data; all messages
+ * for the user go to standard error. Colours and redrawn lines are used only on terminals.
  */
 public final class Console {
   private final InputStream in;
@@ -20,15 +20,18 @@ public final class Console {
   private final PrintStream err;
   private final Terminals terminals;
   private final boolean colour;
-  /** Whether these are the process's own streams. */
+  /** Whether the streams are the real standard streams of this process. */
   private final boolean isProcess;
   private @Nullable ReaderWatch watch;
 
-  /** Which of the three standard streams is a terminal. */
+  /** Indicates which of the three standard streams are terminals. */
   public record Terminals(boolean in, boolean out, boolean err) {
     public static final Terminals NONE = new Terminals(false, false, false);
 
-    /** Parses the digits of the descriptors that are terminals, as the launcher script passes them: {@code "012"}. */
+    /**
+     * Parses the list of file descriptors that are terminals, which the launcher script passes as digits, such as
+     * {@code "012"}.
+     */
     public static Terminals parse(String descriptors) {
       return new Terminals(descriptors.contains("0"), descriptors.contains("1"), descriptors.contains("2"));
     }
@@ -48,7 +51,10 @@ public final class Console {
     this.isProcess = isProcess;
   }
 
-  /** The real streams of this process. Output is buffered: {@link #flush()} before exit. */
+  /**
+   * Returns a console for the real streams of this process. Output is buffered, so call {@link #flush()} before
+   * exiting.
+   */
   public static Console system(Map<String, String> environment, String terminalDescriptors) {
     Terminals terminals = Terminals.parse(terminalDescriptors);
     boolean colour = terminals.err() && !environment.containsKey("NO_COLOR")
@@ -78,13 +84,13 @@ public final class Console {
     return terminals;
   }
 
-  /** One line of data. */
+  /** Prints a line of data to standard output. */
   public void print(String line) {
     out.print(line);
     out.print('\n');
   }
 
-  /** One line said to the person watching. */
+  /** Prints a message for the user to standard error. */
   public void say(String line) {
     out.flush();
     err.print(line);
@@ -92,7 +98,7 @@ public final class Console {
     err.flush();
   }
 
-  /** The text in the given SGR colour, or unchanged where colour is off. */
+  /** Returns the text wrapped in the colour's ANSI escape codes, or unchanged if colour is disabled. */
   public String coloured(Colour tone, String text) {
     return colour ? "\u001b[" + tone.sgr + "m" + text + "\u001b[0m" : text;
   }
@@ -101,14 +107,16 @@ public final class Console {
     return colour;
   }
 
-  /** Whether the reader of standard output has gone away, as {@code head} does when it has enough. */
+  /**
+   * Flushes standard output and returns whether its reader has closed it, as {@code head} does when it has read enough.
+   */
   public boolean outputClosed() {
     return out.checkError();
   }
 
   /**
-   * As {@link #outputClosed()}, but finds out without anything to write. Costs some milliseconds the first time. One
-   * thread asks.
+   * Returns whether the reader of standard output has closed it. Unlike {@link #outputClosed()}, this also works while
+   * nothing is being written. The first call takes a few milliseconds. Only one thread may call this method.
    */
   public boolean readerGone() {
     if (!isProcess || terminals.out())
@@ -126,7 +134,7 @@ public final class Console {
     err.flush();
   }
 
-  /** The few tones used, by meaning. */
+  /** The text styles in use, named by their meaning. */
   public enum Colour {
     GOOD("32"),
     BAD("31"),

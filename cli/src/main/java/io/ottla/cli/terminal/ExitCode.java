@@ -1,26 +1,23 @@
 package io.ottla.cli.terminal;
 
-/**
- * What the process's exit status tells a script. The numbers are part of the command's contract and never change
- * meaning.
- */
+/** The exit codes of the CLI. Scripts depend on these numbers, so their meanings never change. */
 public final class ExitCode {
   public static final int OK = 0;
-  /** The server refused, or something else failed that has no number of its own. */
+  /** The server rejected the request, or another failure occurred that has no specific exit code. */
   public static final int FAILED = 1;
-  /** The command line is wrong; nothing was attempted. */
+  /** The command line is invalid; nothing was attempted. */
   public static final int USAGE = 2;
-  /** The topic, node or cluster named does not exist. */
+  /** The specified topic, node or cluster does not exist. */
   public static final int NOT_FOUND = 3;
-  /** It exists already, or conflicts with what exists. */
+  /** The resource already exists, or the operation conflicts with the current state. */
   public static final int CONFLICT = 4;
-  /** Authentication or rights. */
+  /** Authentication or authorization failed. */
   public static final int DENIED = 5;
-  /** No server could be reached, or the cluster has no leader for this; nothing was written. */
+  /** No server could be reached, or the cluster has no leader for the operation; nothing was written. */
   public static final int UNREACHABLE = 6;
-  /** The answer never came: it may or may not have taken effect. */
+  /** The outcome is unknown, typically because no response arrived: the operation may or may not have taken effect. */
   public static final int UNKNOWN_OUTCOME = 7;
-  /** Some of it was done; standard error says what was not. */
+  /** The operation succeeded partially; standard error reports the parts that failed. */
   public static final int PARTLY_DONE = 8;
 
   private ExitCode() {

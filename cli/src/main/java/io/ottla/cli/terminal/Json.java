@@ -13,7 +13,10 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 
-/** The one JSON mapper of the command: strict about duplicates and trailing text, exact about numbers. */
+/**
+ * The CLI's shared JSON mapper. It rejects duplicate keys and trailing text, and parses numbers without loss of
+ * precision.
+ */
 public final class Json {
   private static final ObjectMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
       .streamReadConstraints(StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build()).build())
@@ -41,12 +44,12 @@ public final class Json {
     return MAPPER.readTree(bytes);
   }
 
-  /** Compact, on one line. */
+  /** Serializes a value as compact JSON on one line. */
   public static String compact(Object value) {
     return write(MAPPER.writer(), value);
   }
 
-  /** Indented, for people and for state files. */
+  /** Serializes a value as indented JSON, for human readers and for state files. */
   public static String pretty(Object value) {
     return write(MAPPER.writerWithDefaultPrettyPrinter(), value);
   }

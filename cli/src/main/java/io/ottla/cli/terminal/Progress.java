@@ -3,8 +3,8 @@ package io.ottla.cli.terminal;
 import java.util.function.Supplier;
 
 /**
- * One line of progress on standard error: redrawn in place on a terminal, else one line every ten seconds. Not
- * thread-safe: one thread draws.
+ * A progress line on standard error. On a terminal it is redrawn in place; otherwise a new line is printed every ten
+ * seconds. Not thread-safe.
  */
 public final class Progress {
   private static final long REDRAW_MS = 200;
@@ -18,12 +18,12 @@ public final class Progress {
     this.lastMs = nowMs();
   }
 
-  /** A monotonic clock in milliseconds. */
+  /** Returns the time of a monotonic clock in milliseconds. */
   public static long nowMs() {
     return System.nanoTime() / 1_000_000;
   }
 
-  /** Draws the line if it is time to. */
+  /** Draws the line if enough time has passed since the last update. */
   public void update(Supplier<String> line) {
     long nowMs = nowMs();
     long pauseMs = console.terminals().err() ? REDRAW_MS : PLAIN_MS;
@@ -39,7 +39,7 @@ public final class Progress {
     }
   }
 
-  /** Wipes a line drawn in place, so that what is said next starts on a clean one. */
+  /** Erases a line that was drawn in place, so that the next message starts on an empty line. */
   public void clear() {
     if (drawn) {
       console.err().print("\r\u001b[K");

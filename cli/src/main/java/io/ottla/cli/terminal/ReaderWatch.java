@@ -9,8 +9,9 @@ import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sees that standard output has no reader any more, also while nothing is written to it: the JDK notices only when it
- * writes. Asks the system's {@code poll}, which is the same on Linux and macOS; where that fails, the next write tells.
+ * Detects that the reader of standard output has closed the pipe, even while nothing is being written; the JDK notices
+ * this only on a write. It uses the {@code poll} system call, which is the same on Linux and macOS. If that call fails,
+ * the closed pipe is detected by the next write.
  */
 final class ReaderWatch {
   private static final int STANDARD_OUTPUT = 1;
@@ -31,7 +32,7 @@ final class ReaderWatch {
     }
   }
 
-  /** Whether the other end of the pipe is closed. Does not wait. */
+  /** Returns whether the other end of the pipe is closed. Does not block. */
   boolean isReaderGone() {
     if (poll == null)
       return false;

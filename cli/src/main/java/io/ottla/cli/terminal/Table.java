@@ -3,7 +3,10 @@ package io.ottla.cli.terminal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows under a heading, columns padded to their widest cell. No lines or boxes, so that {@code awk} reads it too. */
+/**
+ * A text table whose columns are padded to their widest cell. It has no borders, so that tools such as {@code awk} can
+ * parse it.
+ */
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 
@@ -11,20 +14,20 @@ public final class Table {
     rows.add(List.of(heading));
   }
 
-  /** Adds one row; it has as many cells as the heading. */
+  /** Adds a row, which must have as many cells as the heading. */
   public Table row(Object... cells) {
     List<String> row = new ArrayList<>(cells.length);
     for (Object cell : cells) {
       row.add(String.valueOf(cell));
     }
     if (row.size() != rows.getFirst().size()) {
-      throw new IllegalArgumentException(row.size() + " cells under " + rows.getFirst().size() + " headings");
+      throw new IllegalArgumentException("the row has " + row.size() + " cells, but the table has " + rows.getFirst().size() + " columns");
     }
     rows.add(row);
     return this;
   }
 
-  /** The lines, heading first, without trailing blanks. */
+  /** Returns the formatted lines, heading first, without trailing spaces. */
   public List<String> lines() {
     int columns = rows.getFirst().size();
     int[] widths = new int[columns];

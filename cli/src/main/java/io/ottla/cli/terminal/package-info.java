@@ -1,4 +1,4 @@
-/** What the commands read from and write to: standard streams, tables, progress, exit codes. */
+/** The input and output of commands: standard streams, tables, progress lines and exit codes. */
 @NullMarked
 package io.ottla.cli.terminal;
 

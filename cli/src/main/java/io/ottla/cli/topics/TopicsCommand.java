@@ -63,7 +63,7 @@ public final class TopicsCommand extends CommandGroup {
       } catch (CommandFailure failure) {
         if (!ifNotExists || failure.exitCode() != ExitCode.CONFLICT)
           throw failure;
-        console().say("topic " + topic + " exists already");
+        console().say("topic " + topic + " already exists");
         return ExitCode.OK;
       }
       console().print(json ? Json.compact(made)
@@ -109,7 +109,7 @@ public final class TopicsCommand extends CommandGroup {
     @Option(names = "--json", description = "Print JSON.")
     private boolean json;
 
-    /** One partition as shown; offsets are missing while it has no leader. */
+    /** The displayed state of one partition. The offsets are absent while the partition has no leader. */
     private record Partition(int id, int leader, List<Integer> replicas, List<Integer> inSync,
         Optional<Offsets> offsets) {
       boolean healthy() {
@@ -211,10 +211,10 @@ public final class TopicsCommand extends CommandGroup {
     public Integer call() {
       boolean settings = !changes.isEmpty();
       if (!settings && partitions == null) {
-        throw new CommandFailure(ExitCode.USAGE, "nothing to change: give --partitions, --config or --reset");
+        throw new CommandFailure(ExitCode.USAGE, "nothing to change: specify --partitions, --config or --reset");
       }
       if (changes.isDryRun() && partitions != null) {
-        throw new CommandFailure(ExitCode.USAGE, "--dry-run is for settings only; leave --partitions out");
+        throw new CommandFailure(ExitCode.USAGE, "--dry-run applies only to settings and cannot be combined with --partitions");
       }
       Maintenance maintenance = new Maintenance(client());
       if (settings) {
@@ -234,7 +234,7 @@ public final class TopicsCommand extends CommandGroup {
         if (!settings) {
           throw failure;
         }
-        throw new CommandFailure(ExitCode.PARTLY_DONE, "the settings are changed, but not the partitions: "
+        throw new CommandFailure(ExitCode.PARTLY_DONE, "the settings were changed, but adding partitions failed: "
             + failure.text(), failure.hint());
       }
     }
@@ -293,7 +293,7 @@ public final class TopicsCommand extends CommandGroup {
     public Integer call() {
       if (!yes) {
         Confirmation.require(console(), topic, "not deleting " + topic,
-            "This removes " + topic + " and its records for good.");
+            "This permanently deletes " + topic + " and its records.");
       }
       new Topics(client()).delete(topic);
       console().print("deleted " + topic);
