@@ -94,7 +94,7 @@ class ClientAccessWiring {
     List<Listener> open = config.clientListeners().keySet().stream().filter(one -> !one.isLoopback()).toList();
     if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
       LOG.warn(
-          "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write and delete all data\" remedy=\"enable security (docs/guides/security.md), or bind the listeners to 127.0.0.1\"",
+          "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write and delete all data\" remedy=\"enable security (docs/reference/security.md), or bind the listeners to 127.0.0.1\"",
           open);
     }
   }

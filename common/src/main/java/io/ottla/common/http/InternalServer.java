@@ -67,7 +67,7 @@ public final class InternalServer implements AutoCloseable {
             "event=internal_listener_open address={}:{} remedy=\"any client that can reach this listener can take over the cluster: {}\"",
             host, server.port(), credentials.present()
                 ? "restart this node without secret.optional once all nodes have their secrets"
-                : "give all nodes secrets, see docs/guides/security.md");
+                : "give all nodes secrets, see docs/reference/security.md");
       }
       return server;
     } catch (IOException e) {
