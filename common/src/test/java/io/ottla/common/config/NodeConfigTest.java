@@ -131,7 +131,7 @@ class NodeConfigTest {
       "CLIENT://127.0.0.1:1|authorizer=acl super.users=User:a|needs authentication.mechanisms",
       "CLIENT://127.0.0.1:1|authorizer=acl authentication.mechanisms=basic|needs super.users",
       "CLIENT://127.0.0.1:1|super.users=admin|neither User:name",
-      "CLIENT://127.0.0.1:1|authentication.mechanisms=digest|not a way to log in"})
+      "CLIENT://127.0.0.1:1|authentication.mechanisms=digest|not an authentication mechanism"})
   void aListenerIsClosedInAWayThatHolds(String listener, String settings, String problem) {
     Map<String, String> all = with("listeners", listener + ",INTERNAL://h:2", "process.roles", "broker");
     for (String setting : settings.split(" ")) {

@@ -89,6 +89,6 @@ class SecurityRecordsTest {
   @Test
   void recordsOfSecurityNeedTheirLevel() {
     assertThatThrownBy(() -> next(MetadataImage.EMPTY, ALL.getFirst())).isInstanceOf(MetadataReplayException.class)
-        .hasMessageContaining("the level is still 1").hasMessageNotContaining("pbkdf2");
+        .hasMessageContaining("security records are not supported at metadata level 1").hasMessageNotContaining("pbkdf2");
   }
 }

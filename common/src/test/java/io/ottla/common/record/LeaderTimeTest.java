@@ -102,7 +102,7 @@ class LeaderTimeTest {
           assertThat(e.code()).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
           assertThat(e.records()).extracting(RefusedRecord::index).containsExactly(0, 4, 5);
           assertThat(e.records().getFirst().message()).isEqualTo("The record's timestamp 1699999998999 "
-              + "(2023-11-14T22:13:18.999Z) lies 1001 ms before the clock of the partition's leader "
+              + "(2023-11-14T22:13:18.999Z) is 1001 ms before the clock of the partition's leader "
               + "(2023-11-14T22:13:20Z); message.timestamp.before.max.ms allows 1000.");
           assertThat(e.records().get(1).message()).contains("11 ms after", "message.timestamp.after.max.ms allows 10");
         });

@@ -320,7 +320,7 @@ final class ControllerQuorumTest {
 
     start(1);
     await().atMost(PATIENCE).until(() -> status(1).map(QuorumStatusResponse::detail).orElse("")
-        .contains("waiting for an answer from 127.0.0.1:" + port(2) + ", 127.0.0.1:" + port(3)));
+        .contains("waiting for a response from 127.0.0.1:" + port(2) + ", 127.0.0.1:" + port(3)));
     assertThat(status(1).orElseThrow().clusterId()).as("alone it forms nothing").isNull();
     start(3);
     await().atMost(PATIENCE).until(() -> "OBSERVER".equals(status(1).map(QuorumStatusResponse::role).orElse(null)));
@@ -440,7 +440,7 @@ final class ControllerQuorumTest {
     Map<String, Object> proposal = Map.of("ballot", 1, "clusterId", "c",
         "voters", List.of(Map.of("nodeId", 1, "directoryId", new UUID(1, 1), "host", "127.0.0.1", "port", port(1))));
     PeerResponse answer = PeerClient.await(client(2).postJson("/raft/v1/formation/prepare", proposal, CALL));
-    assertThat(answer.json(PrepareAnswer.class).reason()).contains("another version");
+    assertThat(answer.json(PrepareAnswer.class).reason()).contains("a different version");
   }
 
   private @Nullable ErrorCode refusal(int node, CreateTopicRequest request) throws Exception {

@@ -71,15 +71,15 @@ class FeatureControlTest {
     register(2, OLD);
 
     assertThat(reason(update(2, false, CONTROLLER))).isEqualTo(
-        "The broker 2 supports metadata.level 1 to 1, not 2. Start it with the newer version, once more if "
-            + "controllers were older then, or remove it from the cluster.");
+        "The broker 2 supports metadata.level 1 to 1, not 2. Restart it with the newer version (again, if it "
+            + "was upgraded before the controllers), or remove it from the cluster.");
     assertThat(update(null, true, CONTROLLER).value().orElseThrow())
         .extracting(UpdateFeaturesResponse::level, UpdateFeaturesResponse::newest).containsExactly(1, 1);
 
     append(List.of(new UnregisterBroker(2, index)));
     register(2, MetadataLevel.FEATURES);
     assertThat(reason(update(2, false, CONTROLLER, new Node(3, "controller", null)))).contains("controller 3")
-        .contains("does not answer");
+        .contains("does not respond");
     assertThat(reason(update(2, false, CONTROLLER, new Node(3, "controller", MetadataLevel.BEFORE_LEVELS))))
         .contains("controller 3 supports metadata.level 1 to 1");
     assertThat(update(2, true, CONTROLLER).value().orElseThrow().level()).isEqualTo(2);

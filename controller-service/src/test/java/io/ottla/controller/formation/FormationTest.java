@@ -76,7 +76,7 @@ final class FormationTest {
   void aContactThatIsToFormAQuorumOfItsOwnIsToldToTheOperator() {
     Formation one = formation(1, List.of(ONE), List.of(THREE));
     peers.answers.put(THREE, unformed(3, List.of(new QuorumMember(3, "h3", 9090))));
-    assertThat(waiting(one)).contains("controller 3 at h3:9090", "other initial voters");
+    assertThat(waiting(one)).contains("controller 3 at h3:9090", "different initial voters");
     assertThat(disk.writes).isZero();
   }
 
@@ -99,7 +99,7 @@ final class FormationTest {
         null, null, MetadataLevel.BEFORE_LEVELS));
     assertThat(waiting(one))
         .isEqualTo(
-            "controller 2 supports metadata.level 1 to 1, and controller 1 1 to 2: begin a cluster with one version");
+            "controller 2 supports metadata.level 1 to 1, but controller 1 supports 1 to 2; bootstrap a cluster with the same software version on all controllers");
     assertThat(disk.writes).isZero();
   }
 
@@ -110,7 +110,7 @@ final class FormationTest {
     assertThatThrownBy(() -> two.onPrepare(proposal(1, two))).isInstanceOf(UncheckedIOException.class);
     disk.failing = false;
     assertThatThrownBy(() -> two.onPrepare(proposal(1, two))).isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("must end").hasRootCauseMessage("the device does not answer");
+        .hasMessageContaining("must stop").hasRootCauseMessage("the device does not answer");
     assertThatThrownBy(() -> two.onPrepare(proposal(2, two))).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> two.onCommit(proposal(2, two))).isInstanceOf(IllegalStateException.class);
     assertThat(disk.writes).as("writes tried").isOne();

@@ -174,7 +174,7 @@ final class ControllerTest {
     assertThat(fatal.get()).isInstanceOf(UncheckedIOException.class).hasMessageContaining("device");
     started.close();
     assertThat(codeOf(answer)).isEqualTo(ErrorCode.INDETERMINATE);
-    assertThatThrownBy(() -> started.register(register(12)).get()).hasMessageContaining("stopping");
+    assertThatThrownBy(() -> started.register(register(12)).get()).hasMessageContaining("shutting down");
   }
 
   @Test

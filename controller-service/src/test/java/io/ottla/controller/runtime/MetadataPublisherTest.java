@@ -63,7 +63,7 @@ final class MetadataPublisherTest {
     });
     publisher.close();
     assertThatThrownBy(() -> read.get(10, TimeUnit.SECONDS)).hasRootCauseInstanceOf(OttlaException.class)
-        .hasMessageContaining("ask another one");
+        .hasMessageContaining("retry at another controller");
   }
 
   /** M35, Q33: what a snapshot has replaced is not waited for, and not answered with something else. */

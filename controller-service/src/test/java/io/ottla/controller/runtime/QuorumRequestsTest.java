@@ -169,8 +169,8 @@ final class QuorumRequestsTest {
     assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).code()).isEqualTo(ErrorCode.BUSY);
 
     committed(controller);
-    assertThat(refusal(RaftPaths.REMOVE_VOTER, again).message()).contains("no controller 3 votes");
-    assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).message()).contains("not another voter");
+    assertThat(refusal(RaftPaths.REMOVE_VOTER, again).message()).contains("no controller 3 is a voter");
+    assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).message()).contains("not a voter, or is already the leader");
   }
 
   /** As when the answer to the request that added it was lost. */
@@ -213,6 +213,6 @@ final class QuorumRequestsTest {
     PeerResponse response = PeerClient.await(answer);
     assertThat(response.ok()).as("%s", response).isFalse();
     assertThat(response.error().code()).isEqualTo(ErrorCode.BUSY);
-    assertThat(response.error().message()).contains("controller 2 leads now");
+    assertThat(response.error().message()).contains("controller 2 became the leader");
   }
 }

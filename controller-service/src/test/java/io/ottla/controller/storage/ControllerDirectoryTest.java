@@ -125,7 +125,7 @@ final class ControllerDirectoryTest {
     }
     Files.delete(path.resolve("deep/metadata/quorum-state"));
     assertThatThrownBy(this::open).hasMessageStartingWith(path.resolve("deep/metadata/quorum-state").toString())
-        .hasMessageContainingAll("keep a copy of the directory, empty it", "start the node again", "observer",
+        .hasMessageContainingAll("back up the directory, empty it", "restart the node", "observer",
             "ottla quorum add-voter <id>", "ottla quorum remove-voter <id> --directory <old id>", "docs/guides/recovery.md");
   }
 

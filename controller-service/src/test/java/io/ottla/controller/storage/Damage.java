@@ -11,21 +11,21 @@ import java.nio.file.StandardOpenOption;
 /** What befalls a file while its node is down (F4). Needs nothing but the file, so any drill can use it. */
 public enum Damage {
   /** The file ends at the position. */
-  CUT_SHORT("cut short") {
+  CUT_SHORT("truncated") {
     @Override
     void change(FileChannel file, long position) throws IOException {
       file.truncate(position);
     }
   },
   /** {@link #ZEROS} bytes from the position on are zero. */
-  ZERO_RANGE("a range zeroed") {
+  ZERO_RANGE("range zeroed") {
     @Override
     void change(FileChannel file, long position) throws IOException {
       file.write(ByteBuffer.allocate((int) Math.min(ZEROS, file.size() - position)), position);
     }
   },
   /** One bit at the position is the other way round. */
-  FLIP_BIT("a bit flipped") {
+  FLIP_BIT("bit flipped") {
     @Override
     void change(FileChannel file, long position) throws IOException {
       ByteBuffer one = ByteBuffer.allocate(1);

@@ -105,32 +105,32 @@ final class DamageMatrixTest {
   private static List<Row> rows() {
     Outcome all = heals(40, 11, 60);
     Outcome older = heals(20, 11, 60);
-    Outcome inHint = refuses("had been forced to disk (durable hint 60)");
-    Outcome saidLater = refuses("index 55 had been forced to disk (entry ");
+    Outcome inHint = refuses("had been flushed to disk (the flush checkpoint is at index 60)");
+    Outcome saidLater = refuses("index 55 had been flushed to disk (as recorded in entry ");
     Outcome noLast = refuses("00000000000000000051.log is missing: it was the newest segment of the log");
     Outcome notLast = refuses("it is not the last segment");
     Outcome noDigest = refuses(
         "does not match its digest, and entries 21 to 30 are neither in the log nor in a snapshot");
-    Outcome noVote = refuses("is damaged; a voter that forgets its vote can vote twice");
-    Outcome noIdentity = refuses("is damaged: its checksum is wrong");
+    Outcome noVote = refuses("is corrupt; a voter that forgets its vote can vote twice");
+    Outcome noIdentity = refuses("is corrupt: its checksum is wrong");
     return List.of(
-        new Row("end of the log; the hint knows that it was forced", Before.BOTH_REACHED, 60, Segment.name(51),
+        new Row("last log entry; the flush checkpoint covers it", Before.BOTH_REACHED, 60, Segment.name(51),
             inFrameOf(60), List.of(inHint, inHint, inHint, noLast)),
-        new Row("end of the log; nothing tells that it was forced", Before.BOTH_REACHED, 50, Segment.name(51),
+        new Row("last log entry; no evidence that it was flushed", Before.BOTH_REACHED, 50, Segment.name(51),
             inFrameOf(60), List.of(heals(40, 11, 59), heals(40, 11, 59), heals(40, 11, 59), noLast)),
-        new Row("last segment before its end; the hint is older", Before.BOTH_REACHED, 50, Segment.name(51),
+        new Row("middle of the last segment, after the flush checkpoint", Before.BOTH_REACHED, 50, Segment.name(51),
             inFrameOf(55), List.of(heals(40, 11, 54), saidLater, saidLater, noLast)),
-        new Row("an older segment", Before.BOTH_REACHED, 60, Segment.name(41), inFrameOf(45), List.of(notLast, notLast,
+        new Row("older segment", Before.BOTH_REACHED, 60, Segment.name(41), inFrameOf(45), List.of(notLast, notLast,
             notLast, refuses("begins after a gap: the segment before it ends at entry 40"))),
-        new Row("the oldest segment; the newest snapshot has all of it", Before.BOTH_REACHED, 60, Segment.name(11),
+        new Row("oldest segment; the newest snapshot covers it", Before.BOTH_REACHED, 60, Segment.name(11),
             inFrameOf(15), List.of(notLast, notLast, notLast, heals(40, 21, 60))),
-        new Row("the oldest segment; no snapshot", Before.LOG_ONLY, 60, Segment.name(1), inFrameOf(5),
+        new Row("oldest segment; no snapshot exists", Before.LOG_ONLY, 60, Segment.name(1), inFrameOf(5),
             List.of(notLast, notLast, notLast, refuses("entries 1 to 10 are neither in the log nor in a snapshot"))),
         new Row("`quorum-state`", Before.BOTH_REACHED, 60, FileQuorumStateStore.NAME, -1,
             List.of(noVote, noVote, noVote, refuses("is missing, although the directory is formatted"))),
-        new Row("newest snapshot; the log reaches back to the older one", Before.BOTH_REACHED, 60,
+        new Row("newest snapshot; the log reaches back to the older snapshot", Before.BOTH_REACHED, 60,
             SnapshotName.of(NEWEST), -1, List.of(older, older, older, older)),
-        new Row("newest snapshot; the log begins after the older one", Before.NEWEST_REACHED, 60,
+        new Row("newest snapshot; the log starts after the older snapshot", Before.NEWEST_REACHED, 60,
             SnapshotName.of(NEWEST), -1,
             List.of(
                 refuses("does not end with a footer, and entries 21 to 30 are neither in the log nor in a snapshot"),
@@ -138,8 +138,8 @@ final class DamageMatrixTest {
                     + " snapshot"))),
         new Row("older snapshot", Before.BOTH_REACHED, 60, SnapshotName.of(OLDER), -1, List.of(all, all, all, all)),
         new Row("`meta.properties`", Before.BOTH_REACHED, 60, MetaProperties.NAME, -1, List.of(noIdentity, noIdentity,
-            noIdentity, refuses("is missing, although the directory holds term and vote"))),
-        new Row("`durable-hint`", Before.BOTH_REACHED, 60, RecoveryPoint.NAME, 3, List.of(all, all, all, all)));
+            noIdentity, refuses("is missing, although the directory holds a term and vote"))),
+        new Row("`durable-hint` (flush checkpoint)", Before.BOTH_REACHED, 60, RecoveryPoint.NAME, 3, List.of(all, all, all, all)));
   }
 
   static Stream<Arguments> cells() {
@@ -288,8 +288,8 @@ final class DamageMatrixTest {
   private static String words(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Heals(long snapshot, long firstIndex, long lastIndex) ->
-          "heals: snapshot " + snapshot + ", log " + firstIndex + " to " + lastIndex;
-      case Outcome.Refuses(String fragment) -> "**refuses**: … " + fragment.strip() + " …";
+          "recovers: snapshot " + snapshot + ", log " + firstIndex + " to " + lastIndex;
+      case Outcome.Refuses(String fragment) -> "**quarantined**: … " + fragment.strip() + " …";
     };
   }
 }

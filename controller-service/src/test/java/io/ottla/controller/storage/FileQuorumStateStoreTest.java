@@ -96,6 +96,6 @@ final class FileQuorumStateStoreTest {
     assertThatThrownBy(() -> store.store(OLD)).isInstanceOf(UncheckedIOException.class);
     directory.failForceAfter(100);
     assertThatThrownBy(() -> store.store(NEW)).isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("could not be stored earlier");
+        .hasMessageContaining("an earlier write of the term and vote failed");
   }
 }

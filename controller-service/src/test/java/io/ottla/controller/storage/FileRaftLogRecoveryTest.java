@@ -123,11 +123,11 @@ final class FileRaftLogRecoveryTest {
     int size = directory.content(FIRST).length;
     directory.corrupt(FIRST, bytes -> bytes[size - 1] ^= 1);
     assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageCorruptionException.class)
-        .hasMessageContaining("durable hint 3");
+        .hasMessageContaining("the flush checkpoint is at index 3");
     LossyDirectory shorter = created();
     shorter.put(RecoveryPoint.NAME, directory.content(RecoveryPoint.NAME));
     assertThatThrownBy(() -> open(shorter)).isInstanceOf(StorageCorruptionException.class)
-        .hasMessageContaining("entries up to 3 had been forced");
+        .hasMessageContaining("entries up to 3 had been flushed");
   }
 
   @Test
@@ -191,7 +191,7 @@ final class FileRaftLogRecoveryTest {
     RecoveryPoint.open(directory).beginTruncation(8, 1);
     directory.corrupt(FIRST, bytes -> bytes[SegmentHeader.BYTES + 200] ^= 1);
     assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageCorruptionException.class)
-        .hasMessageContaining("had been forced to disk (entry ");
+        .hasMessageContaining("had been flushed to disk (as recorded in entry ");
   }
 
   @Test
@@ -289,7 +289,7 @@ final class FileRaftLogRecoveryTest {
     directory.failForceAfter(0);
     assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("device error");
     directory.failForceAfter(100);
-    assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("failed earlier");
+    assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("an earlier write to the metadata log failed");
     assertThatThrownBy(() -> log.append(entries(3, 3, 1))).isInstanceOf(UncheckedIOException.class);
     assertThatThrownBy(() -> log.truncateFrom(1)).isInstanceOf(UncheckedIOException.class);
     assertThat(log.durableIndex()).isZero();

@@ -217,7 +217,7 @@ final class FileSnapshotStoreTest {
         .hasMessageContaining("device error");
     directory.failForceAfter(100);
     assertThatThrownBy(() -> write(store, FIVE, "{}\n")).isInstanceOf(UncheckedIOException.class)
-        .hasMessageContaining("failed earlier");
+        .hasMessageContaining("an earlier snapshot write failed");
     assertThatThrownBy(() -> store.receive(FIVE, 0, new byte[1])).isInstanceOf(UncheckedIOException.class);
     assertThatThrownBy(() -> store.prune(FIVE, Set.of())).isInstanceOf(UncheckedIOException.class);
     assertThat(store.newest()).isEmpty();

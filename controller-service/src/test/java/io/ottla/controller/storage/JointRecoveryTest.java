@@ -183,10 +183,10 @@ final class JointRecoveryTest {
     write(30);
     snapshot(20, 3);
     Segment.create(disk, Segment.name(41) + Segment.REPLACEMENT, new SegmentHeader(41, 5, 0));
-    assertRefused().hasMessageContaining(Segment.name(41) + ".reset was to replace the log by the snapshot 40:5");
+    assertRefused().hasMessageContaining(Segment.name(41) + ".reset marks an unfinished reset of the log to snapshot 40:5");
     disk.put(file(40, 5), written(40, 5));
     damage(file(40, 5));
-    assertRefused().hasMessageContaining("which is missing or damaged");
+    assertRefused().hasMessageContaining("which is missing or corrupt");
     damage(file(40, 5));
     assertState(open(disk), 40, 41, 40);
   }
@@ -218,7 +218,7 @@ final class JointRecoveryTest {
     open(disk).openLog();
     disk.delete(file(40, 5));
     disk.put(file(40, 4), written(40, 4));
-    assertRefused().hasMessageContaining("continues an entry of term 5, and the snapshot before it ends with term 4");
+    assertRefused().hasMessageContaining("follows an entry of term 5, but the preceding snapshot ends with term 4");
   }
 
   /** The bytes of a snapshot, as another node writes them. */
@@ -298,7 +298,7 @@ final class JointRecoveryTest {
     write(30);
     snapshot(28, 3);
     cutOffLastSegment();
-    assertRefused().hasMessageContaining("although entries up to 30 had been forced");
+    assertRefused().hasMessageContaining("although entries up to 30 had been flushed");
   }
 
   /** Between two frames, so that nothing in the log itself shows it. */
@@ -323,7 +323,7 @@ final class JointRecoveryTest {
     log.dropPrefix(5);
     disk.crash();
     cutOffLastSegment();
-    assertRefused().hasMessageContaining("although entries up to 30 had been forced");
+    assertRefused().hasMessageContaining("although entries up to 30 had been flushed");
   }
 
   @Test

@@ -56,7 +56,7 @@ class TopicConfigsTest {
       "message.max.bytes,max.message.bytes", "log.roll.hours,segment.ms", "log.segment.bytes,segment.bytes",
       "log.flush.interval.ms,flush.ms", "retention_ms,retention.ms", "Cleanup.Policy,cleanup.policy",
       "retentoin.ms,retention.ms", "min.insync.replica,min.insync.replicas", "log.cleanup.policy,cleanup.policy",
-      "num.partitions,a topic's partitions", "remote.storage.enable,leave it out"})
+      "num.partitions,partition count and replication factor", "remote.storage.enable,remove it"})
   void anUnknownNameIsRefusedWithTheOneThatIsMeant(String name, String meant) {
     assertThat(TopicConfigs.problem(name, "1")).hasValueSatisfying(problem -> assertThat(problem).contains(meant));
   }
