@@ -99,13 +99,13 @@ class BackupCommandsTest {
   void aBackupThatLacksUsersSaysSo() throws IOException {
     Outcome unknown = SERVER.run(new Cli(home), "backup", home.resolve("one").toString());
     assertThat(unknown.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
-    assertThat(unknown.err()).contains("left out: no controller is known").contains("OTTLA_CONTROLLERS");
+    assertThat(unknown.err()).contains("does not include users, API keys, ACLs and quotas: no controller is known").contains("OTTLA_CONTROLLERS");
     assertThat(Files.readString(home.resolve("one/cluster.json"))).doesNotContain("security");
 
     controllersTell("c2", security("", "", "", ""));
     Outcome others = run("backup", home.resolve("two").toString());
     assertThat(others.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
-    assertThat(others.err()).contains("the controllers are of cluster c2, and the brokers of c1");
+    assertThat(others.err()).contains("the controllers belong to cluster c2, but the brokers belong to cluster c1");
     SERVER.stubFor(get(urlPathEqualTo(CREDENTIALS)).willReturn(notFound()));
     assertThat(run("backup", home.resolve("old").toString()).err()).contains("of an older version");
     assertThat(run("backup", home.resolve("three").toString(), "--without-users").exitCode()).isEqualTo(ExitCode.OK);
@@ -133,8 +133,8 @@ class BackupCommandsTest {
         "restored 1 users, 1 API keys, 1 access control entries, 1 quotas", "these users are valid again: alice",
         "these API keys are valid again: k2");
     assertThat(outcome.err().lines()).containsExactly(
-        "user admin is there already, and keeps its password, API keys and rights",
-        "quotas: request_rate of alice is there already, and stays as it is");
+        "user admin already exists and keeps its password, API keys and permissions",
+        "quotas: request_rate of alice already exists and is left unchanged");
     assertThat(run("restore", place, "--only-users").lines()).hasSize(3);
     assertThat(run("restore", place, "--only-users", "--topic", "t").exitCode()).isEqualTo(ExitCode.USAGE);
   }
@@ -167,8 +167,8 @@ class BackupCommandsTest {
     Outcome outcome = run("restore", place, "--only-users");
     assertThat(outcome.lines()).containsExactly("restored 0 users, 0 API keys, 3 access control entries, 0 quotas");
     assertThat(outcome.err().lines()).containsExactly(
-        "user bob is there already, and keeps its password, API keys and rights",
-        "user carol is there already, and keeps its password, API keys and rights");
+        "user bob already exists and keeps its password, API keys and permissions",
+        "user carol already exists and keeps its password, API keys and permissions");
     String nobody = "\"host\":\"0.0.0.0\"";
     String made = bobs.replace("\"host\":\"*\"", nobody) + "," + denied + ","
         + carols.replace("\"t\"", "\"salaries\"").replace("\"host\":\"*\"", nobody);
@@ -187,11 +187,11 @@ class BackupCommandsTest {
     new GZIPOutputStream(Files.newOutputStream(Path.of(place, "topics", "t.ndjson.gz"))).close();
     controllersTell("c1", security("", "", "", ""));
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(
-        jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"Raise it: ottla features upgrade.\"}", 400)));
+        jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"To raise the level, run: ottla features upgrade.\"}", 400)));
     Outcome refused = run("restore", place);
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err())
-        .contains("no topic was restored, since users cannot be: Raise it: ottla features upgrade");
+        .contains("no topic was restored, because users and ACLs cannot be restored: To raise the level, run: ottla features upgrade");
     SERVER.verify(0, postRequestedFor(urlPathEqualTo(StubbedServer.CLUSTER + "/topics")));
 
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(okJson("{}")));

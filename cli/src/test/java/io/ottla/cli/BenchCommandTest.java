@@ -246,7 +246,7 @@ class BenchCommandTest {
   void aTopicThatIsMissingEndsTheRun() {
     Outcome outcome = bench("--topic", "other", "--json", home.resolve("figures.json").toString());
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(outcome.err()).startsWith("ottla: a produce failed, status 404");
+    assertThat(outcome.err()).startsWith("ottla: a produce request failed, status 404");
     assertThat(outcome.out()).isEmpty();
   }
 

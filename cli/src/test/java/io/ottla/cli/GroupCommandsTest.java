@@ -116,7 +116,7 @@ class GroupCommandsTest {
     assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.OK);
     assertThat(outcome.lines().stream().skip(1).map(line -> line.split(" +"))
         .map(cells -> cells[1] + ":" + cells[2] + ">" + cells[3])).containsExactly(changes.split(" "));
-    assertThat(outcome.err()).contains("nothing was changed").contains("once the members of g have stopped");
+    assertThat(outcome.err()).contains("nothing was changed").contains("after the members of g have stopped");
     SERVER.verify(0, putRequestedFor(anyUrl()));
   }
 
@@ -135,7 +135,7 @@ class GroupCommandsTest {
     Outcome refused = run("reset-offsets g --topic t --to-earliest --execute");
     assertThat(refused.exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(refused.out()).isEmpty();
-    assertThat(refused.err()).contains("group g has members that read; nothing was changed");
+    assertThat(refused.err()).contains("group g has active members; nothing was changed");
   }
 
   @ParameterizedTest

@@ -271,7 +271,7 @@ class MaintenanceCommandsTest {
     assertThat(run("partitions", "cancel", "t:0").out()).isEqualTo("1 partitions stay where they were\n");
     assertThat(run("partitions", "cancel", "--all").exitCode()).isEqualTo(ExitCode.OK);
     answers(get(urlPathEqualTo(MOVES)), okJson("{\"data\":[]}"));
-    assertThat(run("partitions", "cancel", "--all").err()).contains("no partition is moving");
+    assertThat(run("partitions", "cancel", "--all").err()).contains("no reassignment is in progress");
   }
 
   @Test
@@ -286,7 +286,7 @@ class MaintenanceCommandsTest {
     assertThat(conflict.exitCode()).isEqualTo(ExitCode.CONFLICT);
     assertThat(conflict.err()).contains("not in sync yet");
     answers(post(urlPathEqualTo(TOPIC + "/partitions/-/leader:elect")), okJson("{\"elected\":[],\"failures\":[]}"));
-    assertThat(run("partitions", "elect", "t").err()).contains("as it should be");
+    assertThat(run("partitions", "elect", "t").err()).contains("no partition needs a leader election");
   }
 
   @Test
@@ -323,7 +323,7 @@ class MaintenanceCommandsTest {
   private static String draining(int left, String blocked) {
     return "{\"broker_id\":3,\"state\":\"" + (left == 0 ? "DRAINED" : "DRAINING") + "\",\"replicas_left\":" + left
         + ",\"replicas_moving\":" + left + ",\"blocked\":[" + blocked + "],\"message\":\""
-        + (left == 0 ? "stop its process" : left + " replicas are to move") + "\"}";
+        + (left == 0 ? "stop its process" : left + " replicas remain to be reassigned") + "\"}";
   }
 
   @Test
@@ -346,7 +346,7 @@ class MaintenanceCommandsTest {
   @Test
   void withoutWaitingTheStateIsShown() throws IOException {
     answers(post(urlPathEqualTo(BROKERS + "/3/decommission")), jsonResponse(draining(4, ""), 202));
-    assertThat(run("brokers", "decommission", "3").out()).isEqualTo("4 replicas are to move\n");
+    assertThat(run("brokers", "decommission", "3").out()).isEqualTo("4 replicas remain to be reassigned\n");
     assertThat(json(run("brokers", "decommission", "3", "--json")).path("replicas_left").asInt()).isEqualTo(4);
   }
 

@@ -91,7 +91,7 @@ class OttlaTest {
     Outcome outcome = cli().run();
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.USAGE);
     assertThat(outcome.out()).isEmpty();
-    assertThat(outcome.err()).contains("which command?");
+    assertThat(outcome.err()).contains("missing command:");
   }
 
   @Test

@@ -96,7 +96,7 @@ class ServerAnswersTest {
     produceAnswers(aResponse().withFault(Fault.CONNECTION_RESET_BY_PEER));
     Outcome outcome = run("a\n", "produce", "t");
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
-    assertThat(outcome.err()).contains("line 1 may or may not be written").contains("--retry-unknown");
+    assertThat(outcome.err()).contains("line 1 may or may not have been written").contains("--retry-unknown");
     assertThat(produceRequests()).isEqualTo(1);
   }
 
@@ -301,10 +301,10 @@ class ServerAnswersTest {
   @Test
   void refusedChangeOfVotersFailsWithTheControllersReason() {
     SERVER.stubFor(post(urlPathEqualTo("/raft/v1/voters/remove")).willReturn(jsonResponse(
-        "{\"code\":\"INVALID_REQUEST\",\"message\":\"3 is no voter, or the only one\"}", 400)));
+        "{\"code\":\"INVALID_REQUEST\",\"message\":\"3 is not a voter, or is the only voter\"}", 400)));
     Outcome outcome = new Cli(home).run("quorum", "remove-voter", "3", "--controller", SERVER.baseUrl());
     assertThat(outcome.exitCode()).isEqualTo(ExitCode.FAILED);
-    assertThat(outcome.err()).contains("no voter, or the only one");
+    assertThat(outcome.err()).contains("not a voter, or is the only voter");
   }
 
   @Test
@@ -382,12 +382,12 @@ class ServerAnswersTest {
   void addVoterThatIsRefusedAfterALostAnswerIsUnknown() {
     for (ResponseDefinitionBuilder refusal : List.of(refused("BUSY", "not committed yet", 503),
         refused("INVALID_REQUEST", "no majority answers now", 400),
-        refused("NOT_CONTROLLER", "not the active one", 503))) {
+        refused("NOT_CONTROLLER", "not the active controller", 503))) {
       SERVER.resetAll();
       addVoterAnswers(LOST, refusal);
       Outcome outcome = addVoter("--timeout", SEVERAL_ATTEMPTS, "--directory", "00000000-0000-0000-0000-000000000004");
       assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
-      assertThat(outcome.err()).contains("An answer was lost before").contains("quorum status");
+      assertThat(outcome.err()).contains("An earlier response was lost").contains("quorum status");
     }
   }
 
@@ -422,7 +422,7 @@ class ServerAnswersTest {
   @Test
   void noActiveControllerIsUnreachable() {
     SERVER.stubFor(post(urlPathEqualTo("/raft/v1/transfer")).willReturn(
-        jsonResponse("{\"code\":\"NOT_CONTROLLER\",\"message\":\"not the active one\"}", 503)));
+        jsonResponse("{\"code\":\"NOT_CONTROLLER\",\"message\":\"not the active controller\"}", 503)));
     assertThat(new Cli(home).run("quorum", "transfer", "--controller", SERVER.baseUrl()).exitCode())
         .isEqualTo(ExitCode.UNREACHABLE);
   }
@@ -481,6 +481,6 @@ class ServerAnswersTest {
     Outcome outcome = run("", "consume", "t", "--partition", "0", "--offset", "2");
     assertThat(outcome.lines())
         .containsExactly("{\"topic\":\"t\",\"partition\":0,\"offset\":5,\"key\":null,\"value\":1}");
-    assertThat(outcome.err()).contains("offsets 2 to 4 are removed already");
+    assertThat(outcome.err()).contains("offsets 2 to 4 have been deleted");
   }
 }

@@ -165,7 +165,7 @@ class LoadLoopTest {
     answer = "[]";
 
     assertThatThrownBy(() -> LoadLoop.run(List.of(new DrainScript(endpoint(), "t", 0, ReadFormat.JSON, 5)),
-        Schedule.untilDone())).isInstanceOf(CommandFailure.class).hasMessageContaining("at 0 of 5");
+        Schedule.untilDone())).isInstanceOf(CommandFailure.class).hasMessageContaining("at offset 0 of 5");
   }
 
   @Test

@@ -162,7 +162,7 @@ class LocalClusterTest {
     use(Map.of("mode", "dies"));
     assertThatThrownBy(this::startAll).isInstanceOfSatisfying(CommandFailure.class, failure -> {
       assertThat(failure.exitCode()).isEqualTo(ExitCode.FAILED);
-      assertThat(failure.text()).contains("ended while starting").contains("the disk is on fire");
+      assertThat(failure.text()).contains("exited during startup").contains("the disk is on fire");
     });
   }
 

@@ -75,8 +75,8 @@ class CsvRowsTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '\'', value = {"a,\"b|1|never closed",
-      "a,\"b\"c|1|after the closing quote",
-      "a, \"b\"|1|a blank stands before the quote"})
+      "a,\"b\"c|1|text after its closing quote",
+      "a, \"b\"|1|whitespace before the opening quote"})
   void whatIsAmbiguousIsRefusedWithItsLine(String text, long line, String why) {
     assertThatThrownBy(() -> read(text, ',')).isInstanceOfSatisfying(BadRow.class,
         bad -> assertThat(bad.line()).isEqualTo(line)).hasMessageContaining(why);
@@ -87,8 +87,8 @@ class CsvRowsTest {
     byte[] text = "\"a\nb\"c,d\n1, \"2\n3,\"4\" \n5,\"6\n7".getBytes(StandardCharsets.UTF_8);
     CsvRows rows = new CsvRows(inPieces(text), ',', false);
 
-    assertBadRow(rows, 2, "after the closing quote");
-    assertBadRow(rows, 3, "a blank stands before the quote");
+    assertBadRow(rows, 2, "text after its closing quote");
+    assertBadRow(rows, 3, "whitespace before the opening quote");
     assertThat(rows.next()).isEqualTo(new Row(4, List.of("3", "4")));
     assertBadRow(rows, 5, "never closed");
     assertThat(rows.next()).isNull();

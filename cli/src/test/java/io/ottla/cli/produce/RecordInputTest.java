@@ -56,7 +56,7 @@ class RecordInputTest {
       {"value":1,"headers":"trace=abc"}                     | must be an array or an object
       {"value":1,"headers":[{"value":"eA=="}]}              | has no key
       {"value":1,"headers":[{"key":"a","value":"no way!"}]} | not valid base64
-      {"value":1} {"value":2}                               | more follows
+      {"value":1} {"value":2}                               | there is more text
       {"topic":"o"}                                         | neither a key nor a value
       """)
   void aLineThatWouldBeMisreadIsRejected(String line, String reason) {
