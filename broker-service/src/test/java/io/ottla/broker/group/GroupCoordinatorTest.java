@@ -82,7 +82,7 @@ class GroupCoordinatorTest extends GroupFixture {
       create("m" + i, false);
     }
     assertThat(reason(coordinator.members().create(GROUP, "more", new MemberSettings(false, new TreeMap<>()), now()),
-        ErrorCode.ILLEGAL_GROUP_STATE)).contains("at most");
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("reached the limit of");
   }
 
   @Test

@@ -116,7 +116,7 @@ class GroupMembersTest extends GroupFixture {
   void aMemberSubscribesOrChooses() {
     join("a", "orders");
     assertThat(reason(coordinator.members().subscribe(GROUP, "a", partitions(orders(1)), now()),
-        ErrorCode.ILLEGAL_GROUP_STATE)).contains("either subscribes");
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("cannot both subscribe");
     subscribe("a", new Subscription.None());
     assertThat(owned(subscribe("a", partitions(orders(1))))).containsExactly(id(1, 1));
   }

@@ -55,7 +55,7 @@ class GroupOffsetsTest extends GroupFixture {
     join("b", "orders");
     poll("a");
     assertThat(reason(coordinator.offsets().commitDelivered(GROUP, "a", OptionalLong.of(epoch), now()),
-        ErrorCode.ILLEGAL_GROUP_STATE)).contains("partitions have changed");
+        ErrorCode.ILLEGAL_GROUP_STATE)).contains("assignment has changed");
     accepted(coordinator.members().delete(GROUP, "a", now()));
     assertThat(join("a", "orders").epoch()).isGreaterThan(epoch);
   }
@@ -64,10 +64,10 @@ class GroupOffsetsTest extends GroupFixture {
   void withoutAMemberOnlyAnEmptyGroupIsCommittedTo() {
     accepted(commitForGroup(orders(0), 3));
     join("a", "orders");
-    assertThat(reason(commitForGroup(orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
+    assertThat(reason(commitForGroup(orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has active subscribers");
     create("alone", true);
     subscribe("alone", partitions(orders(0)));
-    assertThat(reason(commit("alone", orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
+    assertThat(reason(commit("alone", orders(0), 9), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has active subscribers");
     pass(3_500);
     accepted(commitForGroup(orders(0), 1));
     accepted(commit("alone", orders(0), 2));
@@ -150,7 +150,7 @@ class GroupOffsetsTest extends GroupFixture {
   void onlyAGroupThatNobodyReadsInIsDeleted() {
     join("a", "orders");
     accepted(commit("a", orders(0), 7));
-    assertThat(reason(coordinator.deleteGroup(GROUP), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has members");
+    assertThat(reason(coordinator.deleteGroup(GROUP), ErrorCode.ILLEGAL_GROUP_STATE)).contains("has active consumers");
     subscribe("a", new Subscription.None());
     accepted(coordinator.deleteGroup(GROUP));
     assertThat(refused(coordinator.deleteGroup(GROUP))).isEqualTo(ErrorCode.GROUP_ID_NOT_FOUND);

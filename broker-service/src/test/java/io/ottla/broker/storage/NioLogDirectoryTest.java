@@ -86,7 +86,7 @@ class NioLogDirectoryTest extends LogDirectoryContract {
     byte[] content = Files.readAllBytes(metadata);
     content[3] ^= 1;
     Files.write(metadata, content);
-    assertThatThrownBy(() -> NioLogDirectory.open(root, "cluster", 1, DIRECTORY_ID)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> NioLogDirectory.open(root, "cluster", 1, DIRECTORY_ID)).hasMessageContaining("corrupt");
 
     Files.delete(metadata);
     assertThatThrownBy(() -> NioLogDirectory.open(root, "cluster", 1, DIRECTORY_ID)).hasMessageContaining("missing");

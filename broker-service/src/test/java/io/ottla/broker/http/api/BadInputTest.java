@@ -68,8 +68,8 @@ class BadInputTest {
       "{\"records\":[{\"value\":None}]} | 'None' is not expected",
       "{\"records\":\u00a0[]} | the invisible character U+00A0 is not expected",
       "{\u201crecords\u201d:[]} | '\u201c' is not expected", "// mine | '/' is not expected",
-      "{\"records\":[ | it breaks off",
-      "{\"records\":[{\"value\":\"a\tb\"}]} | control character stands in a string"})
+      "{\"records\":[ | unexpected end of input",
+      "{\"records\":[{\"value\":\"a\tb\"}]} | a string contains an unescaped line break or other control character"})
   void malformedJsonIsRefusedWithWhatIsWrongInIt(String body, String cause) throws Exception {
     HttpResponse<String> response = ApiServer.post("/topics/orders", JSON, body);
     assertRefused(response, 400, 400, V2);

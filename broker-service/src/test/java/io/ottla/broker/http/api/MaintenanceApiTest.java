@@ -218,7 +218,7 @@ class MaintenanceApiTest {
     assertThat(begun.path("kind").asText()).isEqualTo("KafkaBrokerDecommission");
     assertThat(begun.path("replicas_left").asInt()).isEqualTo(3);
     assertThat(json(ApiServer.get(CLUSTER + "/brokers/4/decommission"), 200).path("message").asText())
-        .isEqualTo("Broker 4 holds nothing and is about to be unregistered.");
+        .isEqualTo("Broker 4 has no replicas and is about to be unregistered.");
     assertThat(delete(CLUSTER + "/brokers/4/decommission").statusCode()).isEqualTo(204);
     assertThat(delete(CLUSTER + "/brokers/4").statusCode()).isEqualTo(204);
     assertThat(cluster.changes).containsExactly(new DecommissionBrokerRequest(1, false),

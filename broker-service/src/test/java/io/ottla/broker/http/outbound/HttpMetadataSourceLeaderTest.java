@@ -88,7 +88,7 @@ class HttpMetadataSourceLeaderTest {
       CompletableFuture<Object> fetch = fetching(source);
       active.heard(new LeaderAddress(2, 7, "127.0.0.1", second.port()));
       assertThatThrownBy(() -> fetch.get(30, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class)
-          .rootCause().isInstanceOf(IOException.class).hasMessageContaining("stand still");
+          .rootCause().isInstanceOf(IOException.class).hasMessageContaining("may be stalled");
     }
   }
 

@@ -33,7 +33,7 @@ public enum ErrorResponse {
       + "the cluster rejects it (40002), for example because the topic exists or there are fewer brokers than "
       + "replicas.", ErrorCode.MALFORMED_BODY, "Malformed JSON at line 1, column 12: 'NaN' is not expected."),
   UNAUTHENTICATED("The request needs credentials of a kind that `WWW-Authenticate` names (40101).",
-      ErrorCode.AUTHENTICATION_FAILED, "Authentication is required."),
+      ErrorCode.AUTHENTICATION_FAILED, "Authentication is required to use this API."),
   UNAUTHORIZED("No ACL allows the request (40301). A topic that the client may not describe is reported like one "
       + "that does not exist.", ErrorCode.NOT_AUTHORIZED, "Not authorized: this needs WRITE on topic orders."),
   NOT_FOUND("The topic (40401, 40403), the partition (40402) or another resource in the path (404) does not exist.",
@@ -53,7 +53,7 @@ public enum ErrorResponse {
       "Offset 3 was removed; read from 5 (offset=earliest) to 43 (offset=latest).", LOG_START_OFFSET, HIGH_WATERMARK),
   TRIMMED_IN_TOPIC("The position in a partition is before its log start (41001). `Next-Cursor` and `Link` continue "
       + "at the first remaining record.", ErrorCode.OFFSET_TRIMMED,
-      "Offset 3 of partition 0 was removed; the cursor in this response resumes at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
+      "Offset 3 of partition 0 was removed; the cursor in this response continues at 5.", NEXT_CURSOR, TOPIC_ID, LINK),
   TOO_LARGE("The body or the number of records exceeds the limit.", ErrorCode.REQUEST_TOO_LARGE,
       "A request may contain at most 10000 records."),
   UNSUPPORTED_TYPE("The Content-Type is not one of those listed, or names an unknown charset.",
@@ -63,7 +63,7 @@ public enum ErrorResponse {
       HIGH_WATERMARK),
   OUT_OF_RANGE_IN_TOPIC("The position in a partition is beyond its end, so records were lost (41601). `Next-Cursor` "
       + "and `Link` continue at the end.", ErrorCode.OFFSET_OUT_OF_RANGE,
-      "Offset 99 of partition 0 is beyond the end; the cursor in this response resumes at 43.", NEXT_CURSOR, TOPIC_ID,
+      "Offset 99 of partition 0 is beyond the end; the cursor in this response continues at 43.", NEXT_CURSOR, TOPIC_ID,
       LINK),
   INCOMPLETE("A value is missing or invalid (422), or the body is empty or a topic name is illegal (42206).",
       ErrorCode.INCOMPLETE_REQUEST, "'records' is missing or empty."),
@@ -76,7 +76,7 @@ public enum ErrorResponse {
       undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
   THROTTLED("A quota is exceeded or too many authentications have failed (42901), or the broker receives more "
       + "produce requests than it can serve (42902).", ErrorCode.THROTTLED,
-      "The quota producer_byte_rate is exceeded. Retry in 3 s.", RETRY_AFTER),
+      "The quota producer_byte_rate is exceeded. Try again in 3 s.", RETRY_AFTER),
   FAILED("An internal error. The broker's log has the details under `request_id`.", ErrorCode.INTERNAL,
       "Internal server error."),
   UNAVAILABLE("The leader or the controller is not available (50302). Or too few replicas are in sync, or the "
