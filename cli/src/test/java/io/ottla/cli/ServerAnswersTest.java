@@ -33,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Slow, broken, refusing and lying servers, and what each means to a script. */
 class ServerAnswersTest {
@@ -107,6 +109,25 @@ class ServerAnswersTest {
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).inScenario("reset").whenScenarioStateIs("well").willReturn(okJson(WRITTEN)));
     assertThat(run("a\n", "produce", "t", "--retry-unknown").exitCode()).isEqualTo(ExitCode.OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      503 | {"error_code":50302,"message":"because"}
+      403 | {"error_code":40301,"message":"because"}
+      413 | {"error_code":413,"message":"because"}
+      """)
+  void aRecordStaysUnknownWhenOnlyItsRetriesAreRejected(int status, String body) {
+    SERVER.stubFor(post(urlPathEqualTo("/topics/t")).inScenario("lost").whenScenarioStateIs(Scenario.STARTED)
+        .willReturn(LOST).willSetStateTo("rejecting"));
+    SERVER.stubFor(post(urlPathEqualTo("/topics/t")).inScenario("lost").whenScenarioStateIs("rejecting")
+        .willReturn(aResponse().withStatus(status).withBody(body)));
+
+    Outcome outcome = run("a\n", "produce", "t", "--retry-unknown", "--retry-for", SEVERAL_ATTEMPTS);
+
+    assertThat(produceRequests()).isGreaterThan(1);
+    assertThat(outcome.exitCode()).isEqualTo(ExitCode.UNKNOWN_OUTCOME);
+    assertThat(outcome.err()).contains("line 1 may or may not have been written").doesNotContain("line 1 not written");
   }
 
   @Test

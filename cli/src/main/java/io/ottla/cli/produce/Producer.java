@@ -6,7 +6,10 @@ import io.ottla.cli.terminal.ExitCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +36,9 @@ final class Producer implements AutoCloseable {
   private final AtomicBoolean stopped = new AtomicBoolean();
   private final AtomicInteger exitCode = new AtomicInteger(ExitCode.OK);
   private final AtomicBoolean retrying = new AtomicBoolean();
+  /** The records in flight for which an earlier attempt had an unknown outcome. */
+  private final Set<InputRecord> maybeWritten = Collections
+      .synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>()));
   private int keyless;
 
   /**
@@ -126,6 +132,7 @@ final class Producer implements AutoCloseable {
     try {
       for (List<InputRecord> batch = lane.nextBatch(); !batch.isEmpty(); batch = lane.nextBatch()) {
         deliverUnlessFailed(batch);
+        batch.forEach(maybeWritten::remove);
         batch.forEach(input -> memoryKib.release(kib(input)));
       }
     } catch (InterruptedException e) {
@@ -135,7 +142,7 @@ final class Producer implements AutoCloseable {
 
   private void deliverUnlessFailed(List<InputRecord> batch) throws InterruptedException {
     if (failed()) {
-      tally.notWritten(batch, "the run had stopped");
+      notWritten(batch, "the run had stopped");
     } else {
       deliverOrFail(batch);
     }
@@ -171,7 +178,8 @@ final class Producer implements AutoCloseable {
       if (left.isEmpty() || reason == null)
         break;
       if (System.nanoTime() > deadline) {
-        giveUp(left, attempt);
+        notWritten(left, reason);
+        fail(ExitCode.UNREACHABLE);
         break;
       }
       retrying.set(true);
@@ -181,20 +189,21 @@ final class Producer implements AutoCloseable {
     retrying.set(false);
   }
 
-  private void giveUp(List<InputRecord> left, Attempt attempt) {
-    String reason = "" + attempt.reason();
-    if (attempt.unknown()) {
-      tally.unknown(left, reason);
+  /** Counts records that are not retried any more. A record that an earlier attempt may have written is unknown. */
+  private void notWritten(List<InputRecord> batch, String reason) {
+    List<InputRecord> unknown = batch.stream().filter(maybeWritten::contains).toList();
+    List<InputRecord> notWritten = batch.stream().filter(input -> !maybeWritten.contains(input)).toList();
+    if (!unknown.isEmpty()) {
+      tally.unknown(unknown, reason);
       fail(ExitCode.UNKNOWN_OUTCOME);
-    } else {
-      tally.notWritten(left, reason);
-      fail(ExitCode.UNREACHABLE);
     }
+    if (!notWritten.isEmpty())
+      tally.notWritten(notWritten, reason);
   }
 
   /** The result of an attempt: the records to retry and the reason. The list is empty if no retry is needed. */
-  private record Attempt(List<InputRecord> again, @Nullable String reason, boolean unknown) {
-    static final Attempt DONE = new Attempt(List.of(), null, false);
+  private record Attempt(List<InputRecord> again, @Nullable String reason) {
+    static final Attempt DONE = new Attempt(List.of(), null);
   }
 
   private Attempt settle(List<InputRecord> batch, Delivery delivery) throws InterruptedException {
@@ -206,10 +215,10 @@ final class Producer implements AutoCloseable {
         yield Attempt.DONE;
       }
       case Delivery.Answered answered -> settleEach(batch, answered.entries());
-      case Delivery.NotWritten notWritten -> new Attempt(batch, notWritten.reason(), false);
+      case Delivery.NotWritten notWritten -> new Attempt(batch, notWritten.reason());
       case Delivery.Unknown unknown -> settleUnknown(batch, unknown.reason());
       case Delivery.Refused refused -> {
-        tally.notWritten(batch, refused.reason());
+        notWritten(batch, refused.reason());
         fail(refused.exitCode());
         yield Attempt.DONE;
       }
@@ -242,26 +251,33 @@ final class Producer implements AutoCloseable {
       }
     }
     if (unknown.isEmpty())
-      return new Attempt(again, reason, false);
+      return new Attempt(again, reason);
     if (options.retryUnknown()) {
       List<InputRecord> both = batch.stream().filter(input -> again.contains(input) || unknown.contains(input))
           .toList();
-      return new Attempt(both, unknownReason, true);
+      maybeWritten.addAll(unknown);
+      return new Attempt(both, unknownReason);
     }
     if (!again.isEmpty())
-      tally.notWritten(again, "" + reason);
+      notWritten(again, "" + reason);
     return settleUnknown(unknown, unknownReason);
   }
 
   private Attempt settleUnknown(List<InputRecord> batch, String reason) {
-    if (options.retryUnknown())
-      return new Attempt(batch, reason, true);
+    if (options.retryUnknown()) {
+      maybeWritten.addAll(batch);
+      return new Attempt(batch, reason);
+    }
     tally.unknown(batch, reason);
     fail(ExitCode.UNKNOWN_OUTCOME);
     return Attempt.DONE;
   }
 
   private void reject(InputRecord input, String reason) {
+    if (maybeWritten.contains(input)) {
+      notWritten(List.of(input), reason);
+      return;
+    }
     tally.rejected(input.line(), reason);
     if (options.skipRejected()) {
       exitCode.compareAndSet(ExitCode.OK, ExitCode.PARTLY_DONE);
