@@ -11,7 +11,7 @@ public sealed class ThrottledException extends OttlaException permits UserLimits
 
   /** Rejects a request that exceeds a quota or a limit of its user. */
   public ThrottledException(String message, long waitMs) {
-    this(ErrorCode.THROTTLED, message + " Try again in " + Math.ceilDiv(waitMs, 1000L) + " s.", waitMs);
+    this(ErrorCode.THROTTLED, message + " Retry in " + Math.ceilDiv(waitMs, 1000L) + " s.", waitMs);
   }
 
   ThrottledException(ErrorCode code, String message, long waitMs) {

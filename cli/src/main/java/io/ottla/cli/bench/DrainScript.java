@@ -63,7 +63,7 @@ final class DrainScript implements Script {
     }
     String nextOffset = response.header("Next-Offset");
     if (!nextOffset.isEmpty() && Long.parseLong(nextOffset) != offset + records) {
-      throw new CommandFailure(ExitCode.FAILED, path + " at " + offset + ": " + records
+      throw new CommandFailure(ExitCode.FAILED, path + " at offset " + offset + ": " + records
           + " records, but the Next-Offset header is " + nextOffset);
     }
     offset += records;

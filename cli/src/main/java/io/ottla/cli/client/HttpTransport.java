@@ -240,7 +240,7 @@ public final class HttpTransport {
           root instanceof UnresolvedAddressException ? "unknown host" : "connection refused";
       case SSLHandshakeException handshake -> "TLS handshake failed: " + message;
       case UnresolvedAddressException unresolved -> "unknown host";
-      case HttpTimeoutException timeout -> "no answer in time";
+      case HttpTimeoutException timeout -> "the request timed out";
       default -> message == null ? e.getClass().getSimpleName() : message;
     };
   }

@@ -41,7 +41,10 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     if (violation == null) {
       violation = leaderViolation(isr, leader, leaderRecoveryState);
     }
-    if (violation != null || directories.size() != replicas.size() || leaderEpoch < 0 || partitionEpoch < 0) {
+    if (violation == null && (directories.size() != replicas.size() || leaderEpoch < 0 || partitionEpoch < 0)) {
+      violation = "an epoch is negative or the directories do not match the replicas";
+    }
+    if (violation != null) {
       throw new IllegalArgumentException(
           "inconsistent partition, " + violation + ", with replicas " + replicas + ", isr " + isr + ", elr "
               + elr + ", adding " + adding + ", removing " + removing + ", leader " + leader + " " + leaderRecoveryState

@@ -169,7 +169,7 @@ final class QuorumRequestsTest {
     assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).code()).isEqualTo(ErrorCode.BUSY);
 
     committed(controller);
-    assertThat(refusal(RaftPaths.REMOVE_VOTER, again).message()).contains("no controller 3 is a voter");
+    assertThat(refusal(RaftPaths.REMOVE_VOTER, again).message()).contains("no controller with the id 3 is a voter");
     assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).message()).contains("not a voter, or is already the leader");
   }
 

@@ -119,7 +119,7 @@ final class VoterChoice {
     }
     String disk = request.directoryId() == null ? "" : " with directory " + request.directoryId();
     throw new OttlaException(ErrorCode.INVALID_REQUEST, found.isEmpty()
-        ? "no controller " + request.nodeId() + disk + " " + what
+        ? "no controller with the id " + request.nodeId() + disk + " " + what
         : "controller " + request.nodeId() + " has several directories; specify one: " + directories(found));
   }
 

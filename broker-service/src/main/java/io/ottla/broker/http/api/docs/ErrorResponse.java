@@ -76,7 +76,7 @@ public enum ErrorResponse {
       undecodableMessage("seek to offset 8"), ResponseHeader.OFFSET_RESET),
   THROTTLED("A quota is exceeded or too many authentications have failed (42901), or the broker receives more "
       + "produce requests than it can serve (42902).", ErrorCode.THROTTLED,
-      "The quota producer_byte_rate is exceeded. Try again in 3 s.", RETRY_AFTER),
+      "The quota producer_byte_rate is exceeded. Retry in 3 s.", RETRY_AFTER),
   FAILED("An internal error. The broker's log has the details under `request_id`.", ErrorCode.INTERNAL,
       "Internal server error."),
   UNAVAILABLE("The leader or the controller is not available (50302). Or too few replicas are in sync, or the "
