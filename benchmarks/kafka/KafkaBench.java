@@ -8,7 +8,7 @@ import io.ottla.cli.bench.Measured;
 import io.ottla.cli.bench.ReadFormat;
 import io.ottla.cli.bench.SampleRecords;
 import io.ottla.cli.bench.Schedule;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
   public Integer call() throws Exception {
     options.check();
     Map<String, String> setting = Machine.described();
-    setting.put("one forced write", Machine.forceMicros(data) + " µs (4 KiB, median)");
+    setting.put("one forced write", Machine.flushMicros(data) + " µs (4 KiB, median)");
     createTopics();
     SampleRecords made = new SampleRecords(options.valueBytes, options.seed);
     for (int i = 0; i < SAMPLES; i++) {
@@ -85,10 +85,10 @@ public final class KafkaBench implements BenchTarget, Callable<Integer> {
         new ByteArraySerializer(), new ByteArraySerializer());
     consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", bootstrap), new ByteArrayDeserializer(),
         new ByteArrayDeserializer());
-    try (HttpTarget http = new HttpTarget(ottla, options, Login.NONE)) {
+    try (HttpTarget http = new HttpTarget(ottla, options, ClientCredentials.NONE)) {
       Bench ofKafka = new Bench(options, this, line -> System.err.println("Kafka: " + line));
       Bench ofOttla = new Bench(options, http, line -> System.err.println("Ottla: " + line));
-      Bench.inTurn(List.of(ofKafka, ofOttla));
+      Bench.runInterleaved(List.of(ofKafka, ofOttla));
       BenchReport peer = ofKafka.report("Apache Kafka " + version, setting).with(Map.of("cluster",
           "3 controllers, 3 brokers, with Kafka's defaults: records are not forced to disk before the ack"));
       http.durability().ifPresent(durability -> setting.put("durability", durability));

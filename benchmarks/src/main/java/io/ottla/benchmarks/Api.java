@@ -36,7 +36,7 @@ public final class Api {
   }
 
   /** An HTTP response with any status. */
-  public record Answer(int status, String body) {
+  public record Response(int status, String body) {
     /** Returns the body as JSON, or a missing node if the body is not valid JSON. */
     public JsonNode json() {
       try {
@@ -47,24 +47,24 @@ public final class Api {
     }
   }
 
-  public Answer get(String url, Duration limit) throws IOException {
+  public Response get(String url, Duration limit) throws IOException {
     return send(url, Call.get("", "*/*"), limit);
   }
 
-  public Answer post(String url, String contentType, String body, Duration limit) throws IOException {
+  public Response post(String url, String contentType, String body, Duration limit) throws IOException {
     return send(url, new Call("POST", "", "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), limit);
   }
 
-  public Answer delete(String url, Duration limit) throws IOException {
+  public Response delete(String url, Duration limit) throws IOException {
     return send(url, new Call("DELETE", "", "*/*", "", new byte[0]), limit);
   }
 
-  private Answer send(String url, Call call, Duration limit) throws IOException {
+  private Response send(String url, Call call, Duration limit) throws IOException {
     try {
       return switch (transport.exchange(URI.create(url), call, limit)) {
-        case Result.Answered(Reply reply) -> new Answer(reply.status(), reply.text());
+        case Result.Responded(Reply reply) -> new Response(reply.status(), reply.text());
         case Result.NotSent(String reason) -> throw new ConnectException(reason);
-        case Result.NoAnswer(String reason) -> throw new IOException(reason);
+        case Result.NoResponse(String reason) -> throw new IOException(reason);
       };
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -83,7 +83,7 @@ public final class Api {
   }
 
   /** Sends one request to create a topic, without retries. */
-  public Answer createTopic(String broker, String clusterId, String topic, int partitions, int replicas, Duration limit)
+  public Response createTopic(String broker, String clusterId, String topic, int partitions, int replicas, Duration limit)
       throws IOException {
     String body = JSON.createObjectNode().put("topic_name", topic).put("partitions_count", partitions)
         .put("replication_factor", replicas).toString();
@@ -93,9 +93,9 @@ public final class Api {
   /** Creates a topic and waits until all of its replicas are in sync. */
   public void createAndAwait(String broker, String topic, int partitions, int replicas) {
     try {
-      Answer answer = createTopic(broker, clusterId(broker), topic, partitions, replicas, Duration.ofSeconds(30));
-      if (answer.status() != 201) {
-        throw new BenchmarkFailure("creating " + topic + ": " + answer);
+      Response response = createTopic(broker, clusterId(broker), topic, partitions, replicas, Duration.ofSeconds(30));
+      if (response.status() != 201) {
+        throw new BenchmarkFailure("creating " + topic + ": " + response);
       }
     } catch (IOException e) {
       throw new BenchmarkFailure("creating " + topic, e);
@@ -109,10 +109,10 @@ public final class Api {
     String last = "";
     while (System.nanoTime() < deadline) {
       try {
-        Answer answer = get(broker + "/topics/" + topic, Duration.ofSeconds(5));
-        last = answer.toString();
-        if (answer.status() == 200 && Topics.isInSync(answer.json(), partitions, replicas)) {
-          return answer.json();
+        Response response = get(broker + "/topics/" + topic, Duration.ofSeconds(5));
+        last = response.toString();
+        if (response.status() == 200 && Topics.isInSync(response.json(), partitions, replicas)) {
+          return response.json();
         }
       } catch (IOException e) {
         last = e.toString();

@@ -19,7 +19,7 @@ import java.util.function.Function;
  * restart. This class is not thread-safe, except for {@link #close}.
  */
 public final class Cluster implements AutoCloseable {
-  private static final Duration END_LIMIT = Duration.ofSeconds(40);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(40);
 
   private final LocalCluster cluster;
   private final Function<NodeSpec, List<String>> flags;
@@ -99,14 +99,14 @@ public final class Cluster implements AutoCloseable {
   public void kill(NodeSpec node) {
     ProcessHandle victim = process(node);
     victim.destroyForcibly();
-    awaitEnd(node, victim);
+    awaitExit(node, victim);
   }
 
   /** Waits until a process that has been signalled to terminate has exited. */
-  public static void awaitEnd(NodeSpec node, ProcessHandle victim) {
+  public static void awaitExit(NodeSpec node, ProcessHandle victim) {
     try {
-      if (!NodeProcess.awaitExit(victim, END_LIMIT)) {
-        throw new BenchmarkFailure(node.title() + " did not exit within " + END_LIMIT.toSeconds() + " s");
+      if (!NodeProcess.awaitExit(victim, EXIT_TIMEOUT)) {
+        throw new BenchmarkFailure(node.title() + " did not exit within " + EXIT_TIMEOUT.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       throw interrupted(e);

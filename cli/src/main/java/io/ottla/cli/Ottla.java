@@ -103,9 +103,9 @@ public final class Ottla extends CommandGroup {
 
   private static int usage(Console console, ParameterException failure) {
     CommandLine line = failure.getCommandLine();
-    console.say("ottla: " + failure.getMessage());
+    console.printErr("ottla: " + failure.getMessage());
     if (!CommandLine.UnmatchedArgumentException.printSuggestions(failure, line.getErr())) {
-      console.say("       `" + line.getCommandSpec().qualifiedName() + " --help` shows the usage");
+      console.printErr("       `" + line.getCommandSpec().qualifiedName() + " --help` shows the usage");
     }
     return ExitCode.USAGE;
   }
@@ -134,11 +134,11 @@ public final class Ottla extends CommandGroup {
       var error = Json.object();
       error.putObject("error").put("exit_code", failure.exitCode()).put("message", failure.text()).put("hint",
           failure.hint());
-      console.say(Json.compact(error));
+      console.printErr(Json.compact(error));
     } else {
-      console.say(console.coloured(Console.Colour.BAD, "ottla: ") + failure.text());
+      console.printErr(console.coloured(Console.Colour.BAD, "ottla: ") + failure.text());
       if (!failure.hint().isEmpty())
-        console.say("       " + failure.hint());
+        console.printErr("       " + failure.hint());
     }
     return failure.exitCode();
   }

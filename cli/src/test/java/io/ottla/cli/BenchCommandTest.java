@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.ottla.cli.Cli.Outcome;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
 import java.io.IOException;
@@ -189,7 +189,7 @@ class BenchCommandTest {
     HttpsServer closed = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     closed.setHttpsConfigurator(new HttpsConfigurator(tls(keys)));
     closed.createContext("/", exchange -> {
-      if (Login.basic("alice", "geheim").equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
+      if (ClientCredentials.basic("alice", "geheim").equals(exchange.getRequestHeaders().getFirst("Authorization"))) {
         handle(exchange);
       } else {
         exchange.sendResponseHeaders(401, -1);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ottla.cli.client.HttpTransport;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cluster.kit.BrokerApi.KeyedValue;
 import io.ottla.cluster.kit.ClusterHarness;
 import io.ottla.cluster.kit.Http;
@@ -220,7 +220,7 @@ class AlertsIT {
         "true"));
     broker.start();
     cluster.awaitReady(broker);
-    HttpTransport guesser = new HttpTransport(new Login(Login.basic("admin", "12345678"), null));
+    HttpTransport guesser = new HttpTransport(new ClientCredentials(ClientCredentials.basic("admin", "12345678"), null));
     fires(prometheus, () -> IntStream.range(0, 100).forEach(_ -> {
       try {
         guesser.exchange(URI.create(broker.clientUrl()), HttpTransport.Call.get("/topics", "*/*"), LIMIT);

@@ -27,7 +27,7 @@ record BrokerFront(GatewayFactory gateways, List<Caller> callers) {
     MonotonicClock clock = MonotonicClock.system();
     ClusterRecordGateway records = new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), view.brokerId(), view.clusterId(),
-            node.rights().toForward(callers)),
+            node.aclEnforcer().toForward(callers)),
         clock, GatewayLimits.standard(1 << 20), new ProducerIdManager(node.controllers(), view, clock), _ -> {},
         peers.eventLoop());
     return new BrokerFront(new NodeGateways(node, peers, records,

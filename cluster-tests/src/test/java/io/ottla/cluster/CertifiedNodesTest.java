@@ -15,7 +15,7 @@ import io.ottla.common.http.PeerClient;
 import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.security.node.Refusal;
+import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.time.MonotonicClock;
 import io.ottla.common.wire.broker.EndpointWire;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
@@ -135,7 +135,7 @@ class CertifiedNodesTest {
         PeerClient.await(client("controller", 1).post(RaftPaths.VOTE, MediaType.APPLICATION_JSON,
             RaftJson.write(new RaftMessage.VoteRequest(envelope, 9, 9, false)), PATIENCE)),
         "ottla://c/controller/1", "ottla://c/controller/2");
-    assertThat(server.refused(Refusal.CERTIFICATE)).isEqualTo(2);
+    assertThat(server.refused(NodeAuthFailure.CERTIFICATE)).isEqualTo(2);
   }
 
   private static void assertRefused(PeerResponse answer, String... named) {

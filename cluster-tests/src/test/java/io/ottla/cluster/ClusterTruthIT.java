@@ -77,7 +77,7 @@ class ClusterTruthIT {
     String url = leader.clientUrl() + "/topics/slept/partitions/0/offsets";
     int answers = 0;
     for (int i = 0; i < MANY; i++) {
-      if (CLUSTER.http().get(url, "application/json", CALL) instanceof Result.Answered(Reply answer)
+      if (CLUSTER.http().get(url, "application/json", CALL) instanceof Result.Responded(Reply answer)
           && answer.status() == 200) {
         assertThat(answer.json().path("end_offset").longValue()).as("answer %d after the sleep", i)
             .isGreaterThanOrEqualTo(end);

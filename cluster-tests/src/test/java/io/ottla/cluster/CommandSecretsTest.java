@@ -41,9 +41,9 @@ class CommandSecretsTest {
     URI url = URI.create("http://127.0.0.1:" + node.port());
     Call post = new Call("POST", path, "*/*", "application/json", "{}".getBytes(StandardCharsets.UTF_8));
     return switch (transport.exchange(url, post, PATIENCE)) {
-      case Result.Answered(var reply) -> Integer.toString(reply.status());
+      case Result.Responded(var reply) -> Integer.toString(reply.status());
       case Result.NotSent(var reason) -> reason;
-      case Result.NoAnswer(var reason) -> "unknown: " + reason;
+      case Result.NoResponse(var reason) -> "unknown: " + reason;
     };
   }
 

@@ -61,7 +61,7 @@ class ConsumerFailoverTest {
         new ConsumerPoll.Request(GROUP, MEMBER, settings, 1_000, Integer.MAX_VALUE, 1_000, null, () -> true))) {
       poll.read(HeldMemory.unlimited());
       poll.deliver(Integer.MAX_VALUE);
-      for (TopicRecords topic : poll.given()) {
+      for (TopicRecords topic : poll.deliverable()) {
         for (PartitionRecords part : topic.parts()) {
           for (Record one : part.records()) {
             seen.add(Integer.valueOf(new String(Objects.requireNonNull(one.value()), StandardCharsets.UTF_8)));

@@ -35,8 +35,8 @@ class MixedVersionsIT {
     String url = broker.clientUrl() + "/v3/clusters/";
     String id = cluster.http().getJson(broker.clientUrl() + "/v3/clusters", CALL).at("/data/0/cluster_id").asText();
     Result result = cluster.http().post(url + id + path, "application/json", body, CALL);
-    assertThat(result).as(Http.text(result)).isInstanceOf(Result.Answered.class);
-    return ((Result.Answered) result).reply();
+    assertThat(result).as(Http.text(result)).isInstanceOf(Result.Responded.class);
+    return ((Result.Responded) result).reply();
   }
 
   private void replace(Node node) {

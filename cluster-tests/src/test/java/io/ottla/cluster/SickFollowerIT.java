@@ -48,7 +48,7 @@ class SickFollowerIT {
         long start = System.nanoTime();
         Result result = cluster.http().post(url, JSON, "{\"records\":[{\"value\":1}]}", LIMIT);
         tookMs.add(Duration.ofNanos(System.nanoTime() - start).toMillis());
-        if (!(result instanceof Result.Answered(var reply) && reply.ok())) {
+        if (!(result instanceof Result.Responded(var reply) && reply.ok())) {
           refusals.add(result.toString());
         }
       }
@@ -73,7 +73,7 @@ class SickFollowerIT {
     String id = cluster.http().getJson(clusters, LIMIT).path("data").path(0).path("cluster_id").asText();
     Result result = cluster.http().post(clusters + "/" + id + "/topics", "application/json",
         "{\"topic_name\":\"" + topic + "\",\"replicas_assignments\":{\"0\":[" + brokers + "]}}", LIMIT);
-    assertThat(result).isInstanceOfSatisfying(Result.Answered.class,
+    assertThat(result).isInstanceOfSatisfying(Result.Responded.class,
         answered -> assertThat(answered.reply().status()).as(answered.reply().text()).isEqualTo(201));
   }
 

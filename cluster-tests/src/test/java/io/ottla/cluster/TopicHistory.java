@@ -134,7 +134,7 @@ final class TopicHistory {
     Call call = new Call("POST", "/topics/" + topic, ClusterClient.V2, BINARY,
         Json.compact(body).getBytes(StandardCharsets.UTF_8));
     try {
-      return client.attempt(call, 0, client.timeout()) instanceof Result.Answered(var reply) ? reply.status() : -1;
+      return client.attempt(call, 0, client.timeout()) instanceof Result.Responded(var reply) ? reply.status() : -1;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

@@ -101,7 +101,7 @@ class TopicSettingsIT {
 
   private Reply produce(Node broker, String topic, String timestamp) {
     String body = "{\"records\":[{\"value\":1,\"timestamp\":" + timestamp + "}]}";
-    return ((Result.Answered) cluster.http().post(broker.clientUrl() + "/topics/" + topic, "application/json", body,
+    return ((Result.Responded) cluster.http().post(broker.clientUrl() + "/topics/" + topic, "application/json", body,
         LIMIT)).reply();
   }
 
@@ -124,7 +124,7 @@ class TopicSettingsIT {
       long last = log.lastIndex();
       log.append(
           List.of(new LogEntry(last + 1, log.termAt(last), EntryType.DATA, MetadataJson.encode(List.of(setting)))));
-      log.force();
+      log.flush();
     }
   }
 

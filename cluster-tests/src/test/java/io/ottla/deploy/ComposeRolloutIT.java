@@ -167,7 +167,7 @@ class ComposeRolloutIT {
     long deadline = System.nanoTime() + LIMIT.toNanos();
     for (int i = turn; System.nanoTime() < deadline; i++) {
       int at = i % brokers.size();
-      if (http.get(brokers.get(at).base() + "/readyz", "*/*", LIMIT) instanceof Result.Answered(Reply ready)
+      if (http.get(brokers.get(at).base() + "/readyz", "*/*", LIMIT) instanceof Result.Responded(Reply ready)
           && ready.ok()) {
         last = new Answer(101 + at, call.of(brokers.get(at)));
         if (!(last.result() instanceof Result.NotSent)) {
@@ -185,7 +185,7 @@ class ComposeRolloutIT {
       long start = System.nanoTime();
       Answer answer = balanced(number, broker -> http.post(broker.base() + "/topics/" + TOPIC, JSON, body, LIMIT));
       long end = System.nanoTime();
-      JsonNode written = answer.result() instanceof Result.Answered(Reply reply) && reply.ok()
+      JsonNode written = answer.result() instanceof Result.Responded(Reply reply) && reply.ok()
           ? reply.json().path("offsets").path(0) : com.fasterxml.jackson.databind.node.MissingNode.getInstance();
       boolean good = written.path("offset").isIntegralNumber();
       history.add(new Event.Produce(name, answer.broker(), TOPIC, name, "\"" + value + "\"", start, end,
@@ -214,8 +214,8 @@ class ComposeRolloutIT {
     long start = System.nanoTime();
     Answer answer = way.ask(broker -> broker.read(TOPIC, partition, from, 200, 1 << 20, LIMIT));
     long end = System.nanoTime();
-    boolean good = answer.result() instanceof Result.Answered(Reply reply) && reply.ok();
-    BrokerApi.Page page = answer.result() instanceof Result.Answered(Reply reply) && reply.ok() ? BrokerApi.page(reply)
+    boolean good = answer.result() instanceof Result.Responded(Reply reply) && reply.ok();
+    BrokerApi.Page page = answer.result() instanceof Result.Responded(Reply reply) && reply.ok() ? BrokerApi.page(reply)
         : new BrokerApi.Page(List.of(), from);
     history.add(new Event.Read(name, reader, answer.broker(), TOPIC, partition, from, start, end,
         good ? Outcome.OK : Outcome.INFO,

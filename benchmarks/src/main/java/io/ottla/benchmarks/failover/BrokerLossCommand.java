@@ -34,8 +34,8 @@ public final class BrokerLossCommand implements Callable<Integer> {
   private static final int REPLICAS = 3;
   private static final Duration LIMIT = Duration.ofMinutes(5);
   private static final Duration CREATION = Duration.ofMinutes(2);
-  private static final Duration ASK = Duration.ofSeconds(10);
-  private static final double GREATEST_SHARE = 1.5;
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  private static final double MAX_SHARE = 1.5;
 
   @Option(names = "--root", required = true, paramLabel = "DIR",
       description = "The checkout whose packaged services are run.")
@@ -55,25 +55,25 @@ public final class BrokerLossCommand implements Callable<Integer> {
   private @Nullable Path jsonFile;
 
   private final Api api = new Api();
-  private final ObjectNode figures = new ObjectMapper().createObjectNode();
+  private final ObjectNode results = new ObjectMapper().createObjectNode();
 
   @Override
   public Integer call() throws IOException {
-    figures.put("cpu", Machine.cpuModel()).put("cores", Runtime.getRuntime().availableProcessors())
+    results.put("cpu", Machine.cpuModel()).put("cores", Runtime.getRuntime().availableProcessors())
         .put("partitions", partitions);
     try (Cluster cluster = new Cluster(root, dataDir, ClusterSpec.cluster(3, REPLICAS, basePort, Map.of()),
         _ -> List.of())) {
       Runtime.getRuntime().addShutdownHook(new Thread(cluster::close));
       cluster.start(cluster.nodes(), LIMIT);
       create(cluster);
-      ArrayNode rounds = figures.putArray("kills");
+      ArrayNode rounds = results.putArray("kills");
       for (int i = 0; i < kills; i++) {
         NodeSpec victim = cluster.brokers().get(i % cluster.brokers().size());
         lose(cluster, victim, rounds.addObject());
       }
     }
     if (jsonFile != null) {
-      Files.writeString(jsonFile, figures.toPrettyString() + "\n");
+      Files.writeString(jsonFile, results.toPrettyString() + "\n");
     }
     return 0;
   }
@@ -81,12 +81,12 @@ public final class BrokerLossCommand implements Callable<Integer> {
   private void create(Cluster cluster) throws IOException {
     String broker = cluster.brokers().getFirst().clientUrl();
     long start = System.nanoTime();
-    Api.Answer answer = api.createTopic(broker, api.clusterId(broker), TOPIC, partitions, REPLICAS, CREATION);
-    if (answer.status() != 201) {
-      throw new BenchmarkFailure("creating " + partitions + " partitions: " + answer);
+    Api.Response response = api.createTopic(broker, api.clusterId(broker), TOPIC, partitions, REPLICAS, CREATION);
+    if (response.status() != 201) {
+      throw new BenchmarkFailure("creating " + partitions + " partitions: " + response);
     }
     awaitInSync(cluster);
-    say("created, all replicas in sync", "created_ms", millisSince(start), figures);
+    report("created, all replicas in sync", "created_ms", millisSince(start), results);
   }
 
   private void awaitInSync(Cluster cluster) {
@@ -98,7 +98,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
     NodeSpec witness = cluster.brokers().stream().filter(node -> node.id() != victim.id()).findFirst().orElseThrow();
     List<Integer> before = leaders(witness);
     long led = before.stream().filter(leader -> leader == victim.id()).count();
-    say(victim.title() + " leads " + led + " of " + before.size() + ", SIGKILL", "led", led, round);
+    report(victim.title() + " leads " + led + " of " + before.size() + ", SIGKILL", "led", led, round);
     ProcessHandle process = cluster.process(victim);
     long start = System.nanoTime();
     cluster.signal(victim, "KILL");
@@ -114,20 +114,20 @@ public final class BrokerLossCommand implements Callable<Integer> {
         firstMs = millisSince(start);
       }
     }
-    say("first new leader", "first_ms", firstMs < 0 ? millisSince(start) : firstMs, round);
-    say("all leaders are back", "all_ms", millisSince(start), round);
+    report("first new leader", "first_ms", firstMs < 0 ? millisSince(start) : firstMs, round);
+    report("all leaders are back", "all_ms", millisSince(start), round);
     checkSpread(before, now, victim.id(), led, cluster.brokers().size() - 1, round);
-    Cluster.awaitEnd(victim, process);
+    Cluster.awaitExit(victim, process);
     long again = System.nanoTime();
     cluster.launch(List.of(victim));
     awaitInSync(cluster);
-    say("the broker is back, all replicas in sync", "in_sync_ms", millisSince(again), round);
+    report("the broker is back, all replicas in sync", "in_sync_ms", millisSince(again), round);
   }
 
   private List<Integer> leaders(NodeSpec witness) {
     List<Integer> leaders = new ArrayList<>();
     try {
-      api.get(witness.clientUrl() + "/topics/" + TOPIC, ASK).json().path("partitions")
+      api.get(witness.clientUrl() + "/topics/" + TOPIC, REQUEST_TIMEOUT).json().path("partitions")
           .forEach(partition -> leaders.add(partition.path("leader").asInt(-1)));
     } catch (IOException e) {
       // The caller retries when the list is empty.
@@ -145,7 +145,7 @@ public final class BrokerLossCommand implements Callable<Integer> {
     }
     System.out.println("taken over by: " + taken);
     taken.forEach((broker, count) -> round.withObject("taken").put(Integer.toString(broker), count));
-    long bound = (long) Math.ceil(GREATEST_SHARE * led / survivors);
+    long bound = (long) Math.ceil(MAX_SHARE * led / survivors);
     if (taken.values().stream().anyMatch(count -> count > bound)) {
       throw new BenchmarkFailure("a surviving broker took over more than " + bound + " partitions: " + taken);
     }
@@ -155,8 +155,8 @@ public final class BrokerLossCommand implements Callable<Integer> {
     return Duration.ofNanos(System.nanoTime() - nanos).toMillis();
   }
 
-  private static void say(String what, String name, long value, ObjectNode figures) {
+  private static void report(String what, String name, long value, ObjectNode results) {
     System.out.println(what + ": " + value + (name.endsWith("_ms") ? " ms" : ""));
-    figures.put(name, value);
+    results.put(name, value);
   }
 }

@@ -26,7 +26,7 @@ final class ControllerDeaths {
    * several times as long and would distort the measurement.
    */
   private static final int WARM_UP_CREATIONS = 100;
-  private static final int MOST_DELAY_MS = 200;
+  private static final int MAX_DELAY_MS = 200;
 
   private final Cluster cluster;
   private final Quorum quorum;
@@ -47,7 +47,7 @@ final class ControllerDeaths {
 
   /** Runs the given number of rounds with one kind of failure, and verifies the topics after each round. */
   FailoverResult measure(Death death, int rounds) {
-    String kind = "topic creation, active controller " + death.words();
+    String kind = "topic creation, active controller " + death.description();
     List<Double> gaps = new ArrayList<>();
     List<Double> afterWaking = new ArrayList<>();
     List<Double> terms = new ArrayList<>();
@@ -62,13 +62,13 @@ final class ControllerDeaths {
       try (SequentialClient client = new SequentialClient("creator",
           number -> ledger.create(broker.clientUrl(), clusterId, prefix + number, CREATE_LIMIT))) {
         client.await(CREATIONS_AROUND, 0, WAIT_SECONDS);
-        Api.pause(random.nextInt(MOST_DELAY_MS));
+        Api.pause(random.nextInt(MAX_DELAY_MS));
         Instant when = Instant.now(); // Wall-clock time, for finding the event in the nodes' logs.
         long since = System.nanoTime();
         ProcessHandle process = cluster.process(victim);
         cluster.signal(victim, death.signal());
         if (death != Death.STOP) {
-          Cluster.awaitEnd(victim, process); // After SIGTERM, the controller stays active for a short time.
+          Cluster.awaitExit(victim, process); // After SIGTERM, the controller stays active for a short time.
         }
         client.await(CREATIONS_AROUND, death == Death.STOP ? since : System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));
@@ -76,11 +76,11 @@ final class ControllerDeaths {
           long wokenAt = System.nanoTime();
           cluster.signal(victim, "CONT");
           client.await(CREATIONS_AROUND, wokenAt, WAIT_SECONDS);
-          Api.pause(MOST_DELAY_MS);
+          Api.pause(MAX_DELAY_MS);
           afterWaking.add(client.timeline().longestGapMs(wokenAt));
         }
         result.add(client.timeline());
-        System.err.printf("%s %d/%d, controller %d at %s: %.0f ms without an acknowledgement; %s%n", death.words(),
+        System.err.printf("%s %d/%d, controller %d at %s: %.0f ms without an acknowledgement; %s%n", death.description(),
             round + 1, rounds, victim.id(), when, gaps.getLast(), client.timeline().problems());
       }
       if (death != Death.STOP) {

@@ -9,17 +9,17 @@ enum Death {
   /** The process shuts down gracefully. */
   TERM("asked to end");
 
-  private final String words;
+  private final String description;
 
-  Death(String words) {
-    this.words = words;
+  Death(String description) {
+    this.description = description;
   }
 
   String signal() {
     return name();
   }
 
-  String words() {
-    return words;
+  String description() {
+    return description;
   }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.benchmarks.Api;
 import io.ottla.benchmarks.Cluster;
 import io.ottla.cli.bench.Machine;
-import io.ottla.benchmarks.gaps.SequentialClient.Meaning;
+import io.ottla.benchmarks.gaps.SequentialClient.Outcome;
 import io.ottla.cli.local.NodeSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,7 @@ public final class FailoverCommand implements Callable<Integer> {
     }
     System.out.printf("topics: %,d acknowledged, %,d refused, %,d unknown of which %,d exist; %,d deleted again.%n"
         + "On every broker all acknowledged ones exist or were deleted, no refused or deleted one, none half.%n",
-        ledger.total(Meaning.ACKNOWLEDGED), ledger.total(Meaning.REFUSED), ledger.total(Meaning.UNKNOWN),
+        ledger.total(Outcome.ACKNOWLEDGED), ledger.total(Outcome.REFUSED), ledger.total(Outcome.UNKNOWN),
         ledger.unknownFound(), ledger.deletedCount());
     if (jsonFile != null) {
       Files.writeString(jsonFile, json(results, ledger) + "\n");
@@ -93,8 +93,8 @@ public final class FailoverCommand implements Callable<Integer> {
         Runtime.getRuntime().availableProcessors()).put("load_at_the_end", Machine.loadAverage()).put("seed", seed);
     ArrayNode list = root.putArray("results");
     results.forEach(result -> result.writeTo(list.addObject()));
-    root.putObject("topics").put("acknowledged", ledger.total(Meaning.ACKNOWLEDGED))
-        .put("refused", ledger.total(Meaning.REFUSED)).put("unknown", ledger.total(Meaning.UNKNOWN))
+    root.putObject("topics").put("acknowledged", ledger.total(Outcome.ACKNOWLEDGED))
+        .put("refused", ledger.total(Outcome.REFUSED)).put("unknown", ledger.total(Outcome.UNKNOWN))
         .put("unknown_existing", ledger.unknownFound()).put("deleted", ledger.deletedCount()).put("verified", true);
     return root.toPrettyString();
   }

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.benchmarks.Api;
 import io.ottla.benchmarks.Cluster;
 import io.ottla.benchmarks.gaps.Gaps;
-import io.ottla.benchmarks.gaps.SequentialClient.Answer;
-import io.ottla.benchmarks.gaps.SequentialClient.Meaning;
+import io.ottla.benchmarks.gaps.SequentialClient.Result;
+import io.ottla.benchmarks.gaps.SequentialClient.Outcome;
 import io.ottla.benchmarks.gaps.SequentialClient;
 import io.ottla.cli.local.NodeSpec;
 import java.io.IOException;
@@ -25,8 +25,8 @@ final class LeaderDeaths {
   private static final Duration IN_SYNC_LIMIT = Duration.ofSeconds(60);
   private static final long WAIT_SECONDS = 60;
   private static final int RECORDS_AROUND = 20;
-  private static final int MOST_DELAY_MS = 200;
-  private static final int REFUSED_FOR_NOW = 50_302;
+  private static final int MAX_DELAY_MS = 200;
+  private static final int RETRIABLE_REJECTION_CODE = 50_302;
 
   private final Cluster cluster;
   private final Api api;
@@ -47,7 +47,7 @@ final class LeaderDeaths {
 
   /** Runs the given number of rounds. */
   FailoverResult measure(int rounds) {
-    String kind = "produce acks=all, partition leader " + death.words();
+    String kind = "produce acks=all, partition leader " + death.description();
     FailoverResult result = new FailoverResult(kind);
     List<Double> gaps = new ArrayList<>();
     api.createAndAwait(cluster.brokers().getFirst().clientUrl(), topic, 1, REPLICAS);
@@ -58,16 +58,16 @@ final class LeaderDeaths {
           .orElseThrow();
       try (SequentialClient client = new SequentialClient("producer", number -> produce(survivor, number))) {
         client.await(RECORDS_AROUND, 0, WAIT_SECONDS);
-        Api.pause(random.nextInt(MOST_DELAY_MS));
+        Api.pause(random.nextInt(MAX_DELAY_MS));
         long since = System.nanoTime();
         ProcessHandle process = cluster.process(leader);
         cluster.signal(leader, death.signal());
         // After SIGTERM, the broker remains the leader for a short time.
-        Cluster.awaitEnd(leader, process);
+        Cluster.awaitExit(leader, process);
         client.await(RECORDS_AROUND, System.nanoTime(), WAIT_SECONDS);
         gaps.add(client.timeline().longestGapMs(since));
         result.add(client.timeline());
-        System.err.printf("leader %s %d/%d, broker %d: %.0f ms without an acknowledgement; %s%n", death.words(),
+        System.err.printf("leader %s %d/%d, broker %d: %.0f ms without an acknowledgement; %s%n", death.description(),
             round + 1, rounds, leader.id(), gaps.getLast(), client.timeline().problems());
       }
       cluster.start(List.of(leader), IN_SYNC_LIMIT);
@@ -83,17 +83,17 @@ final class LeaderDeaths {
     return cluster.node(description.path("partitions").path(0).path("leader").intValue());
   }
 
-  private Answer produce(NodeSpec broker, int number) throws IOException {
+  private Result produce(NodeSpec broker, int number) throws IOException {
     String body = "{\"records\":[{\"key\":\"failover\",\"value\":" + number + "}]}";
-    Api.Answer answer = api.post(broker.clientUrl() + "/topics/" + topic + "/partitions/0",
+    Api.Response response = api.post(broker.clientUrl() + "/topics/" + topic + "/partitions/0",
         "application/vnd.kafka.json.v2+json", body, PRODUCE_LIMIT);
-    JsonNode entry = answer.json().path("offsets").path(0);
-    if (answer.status() == 200 && entry.path("error_code").isNull()) {
-      return Answer.acknowledged();
+    JsonNode entry = response.json().path("offsets").path(0);
+    if (response.status() == 200 && entry.path("error_code").isNull()) {
+      return Result.acknowledged();
     }
-    JsonNode error = answer.status() == 200 ? entry : answer.json();
+    JsonNode error = response.status() == 200 ? entry : response.json();
     int code = error.path("error_code").intValue();
-    String words = error.path("error").asText(error.path("message").asText()).replaceAll("[0-9]+", "#");
-    return new Answer(code == REFUSED_FOR_NOW ? Meaning.REFUSED : Meaning.UNKNOWN, code + " " + words);
+    String message = error.path("error").asText(error.path("message").asText()).replaceAll("[0-9]+", "#");
+    return new Result(code == RETRIABLE_REJECTION_CODE ? Outcome.REFUSED : Outcome.UNKNOWN, code + " " + message);
   }
 }

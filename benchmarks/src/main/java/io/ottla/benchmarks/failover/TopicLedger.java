@@ -3,8 +3,8 @@ package io.ottla.benchmarks.failover;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.benchmarks.Api;
 import io.ottla.benchmarks.BenchmarkFailure;
-import io.ottla.benchmarks.gaps.SequentialClient.Answer;
-import io.ottla.benchmarks.gaps.SequentialClient.Meaning;
+import io.ottla.benchmarks.gaps.SequentialClient.Result;
+import io.ottla.benchmarks.gaps.SequentialClient.Outcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,17 +24,17 @@ import java.util.TreeMap;
  * thousands of topics do not slow down the measurement. A deleted topic must not reappear.
  */
 final class TopicLedger {
-  private static final Duration CALL = Duration.ofSeconds(20);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
   private static final long VISIBLE_SECONDS = 15;
   private static final int INDETERMINATE_FROM = 500;
-  private static final int REFUSED_FOR_NOW = 50_302;
+  private static final int RETRIABLE_REJECTION_CODE = 50_302;
 
   private final Api api;
   private final int partitions;
-  private final Map<String, Meaning> told = new TreeMap<>();
+  private final Map<String, Outcome> outcomes = new TreeMap<>();
   private final Set<String> kept = new HashSet<>();
   private final Set<String> deleted = new HashSet<>();
-  private final Map<Meaning, Integer> totals = new HashMap<>();
+  private final Map<Outcome, Integer> totals = new HashMap<>();
   private int unknownFound;
 
   /**
@@ -46,33 +46,33 @@ final class TopicLedger {
   }
 
   /** Sends a request to create a topic and records the outcome. */
-  Answer create(String broker, String clusterId, String topic, Duration limit) throws IOException {
-    note(topic, Meaning.UNKNOWN); // The outcome is unknown until the response arrives.
-    Answer answer = meaning(api.createTopic(broker, clusterId, topic, partitions, 1, limit));
-    note(topic, answer.meaning());
-    return answer;
+  Result create(String broker, String clusterId, String topic, Duration limit) throws IOException {
+    recordOutcome(topic, Outcome.UNKNOWN); // The outcome is unknown until the response arrives.
+    Result response = meaning(api.createTopic(broker, clusterId, topic, partitions, 1, limit));
+    recordOutcome(topic, response.meaning());
+    return response;
   }
 
-  private synchronized void note(String topic, Meaning meaning) {
-    Meaning before = told.put(topic, meaning);
+  private synchronized void recordOutcome(String topic, Outcome meaning) {
+    Outcome before = outcomes.put(topic, meaning);
     if (before != null) {
       totals.merge(before, -1, Integer::sum);
     }
     totals.merge(meaning, 1, Integer::sum);
   }
 
-  private static Answer meaning(Api.Answer answer) {
-    if (answer.status() == 201) {
-      return Answer.acknowledged();
+  private static Result meaning(Api.Response response) {
+    if (response.status() == 201) {
+      return Result.acknowledged();
     }
-    JsonNode error = answer.json();
+    JsonNode error = response.json();
     int code = error.path("error_code").intValue();
-    boolean refused = answer.status() < INDETERMINATE_FROM || code == REFUSED_FOR_NOW;
+    boolean rejected = response.status() < INDETERMINATE_FROM || code == RETRIABLE_REJECTION_CODE;
     String what = code + " " + error.path("message").asText().replaceAll("[0-9]+", "#");
-    return new Answer(refused ? Meaning.REFUSED : Meaning.UNKNOWN, what);
+    return new Result(rejected ? Outcome.REFUSED : Outcome.UNKNOWN, what);
   }
 
-  synchronized int total(Meaning meaning) {
+  synchronized int total(Outcome meaning) {
     return totals.getOrDefault(meaning, 0);
   }
 
@@ -101,13 +101,13 @@ final class TopicLedger {
     List<String> wrong = new ArrayList<>();
     missing.forEach(topic -> wrong.add(topic + " was acknowledged but does not exist"));
     existing.forEach((topic, count) -> {
-      if (told.get(topic) == Meaning.REFUSED) {
+      if (outcomes.get(topic) == Outcome.REFUSED) {
         wrong.add(topic + " was rejected but exists");
       }
       if (deleted.contains(topic)) {
         wrong.add(topic + " was deleted but exists");
       }
-      if (told.containsKey(topic) && count != partitions) {
+      if (outcomes.containsKey(topic) && count != partitions) {
         wrong.add(topic + " has " + count + " of " + partitions + " partitions");
       }
     });
@@ -119,8 +119,8 @@ final class TopicLedger {
 
   private List<String> missing(Map<String, Integer> existing) {
     List<String> missing = new ArrayList<>();
-    told.forEach((topic, meaning) -> {
-      if (meaning == Meaning.ACKNOWLEDGED && !existing.containsKey(topic)) {
+    outcomes.forEach((topic, meaning) -> {
+      if (meaning == Outcome.ACKNOWLEDGED && !existing.containsKey(topic)) {
         missing.add(topic);
       }
     });
@@ -129,7 +129,7 @@ final class TopicLedger {
 
   private Map<String, Integer> existing(String broker) {
     try {
-      JsonNode topics = api.get(broker + "/v3/clusters/" + api.clusterId(broker) + "/topics", CALL).json();
+      JsonNode topics = api.get(broker + "/v3/clusters/" + api.clusterId(broker) + "/topics", REQUEST_TIMEOUT).json();
       if (!topics.path("data").isArray()) {
         throw new BenchmarkFailure("cannot list the topics on " + broker + ": " + topics);
       }
@@ -146,13 +146,13 @@ final class TopicLedger {
   synchronized void deleteSettled(String broker) {
     Map<String, Integer> existing = existing(broker);
     String clusterId = api.clusterId(broker);
-    for (String topic : List.copyOf(told.keySet())) {
+    for (String topic : List.copyOf(outcomes.keySet())) {
       boolean exists = existing.containsKey(topic);
       if (exists && kept.add(topic)) {
-        unknownFound += told.get(topic) == Meaning.UNKNOWN ? 1 : 0;
+        unknownFound += outcomes.get(topic) == Outcome.UNKNOWN ? 1 : 0;
       } else if (exists) {
         delete(broker, clusterId, topic);
-        told.remove(topic);
+        outcomes.remove(topic);
         kept.remove(topic);
         deleted.add(topic);
       }
@@ -161,9 +161,9 @@ final class TopicLedger {
 
   private void delete(String broker, String clusterId, String topic) {
     try {
-      Api.Answer answer = api.delete(broker + "/v3/clusters/" + clusterId + "/topics/" + topic, CALL);
-      if (answer.status() != 204) {
-        throw new BenchmarkFailure("deleting " + topic + ": " + answer);
+      Api.Response response = api.delete(broker + "/v3/clusters/" + clusterId + "/topics/" + topic, REQUEST_TIMEOUT);
+      if (response.status() != 204) {
+        throw new BenchmarkFailure("deleting " + topic + ": " + response);
       }
     } catch (IOException e) {
       throw new BenchmarkFailure("deleting " + topic, e);

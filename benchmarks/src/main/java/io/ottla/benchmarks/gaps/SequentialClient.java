@@ -14,11 +14,11 @@ public final class SequentialClient implements AutoCloseable {
   /** Sends a request and classifies the response. If it throws an exception, the outcome is unknown. */
   public interface Call {
     /** Sends the request with the given sequence number, which increases with every call. */
-    Answer make(int number) throws IOException;
+    Result send(int number) throws IOException;
   }
 
   /** The outcome of a request. */
-  public enum Meaning {
+  public enum Outcome {
     /** The request took effect. */
     ACKNOWLEDGED,
     /** The request definitely had no effect and will have none. */
@@ -33,14 +33,14 @@ public final class SequentialClient implements AutoCloseable {
    * @param what the server's reason for not acknowledging the request, with names and numbers removed so that equal
    *     reasons can be counted together
    */
-  public record Answer(Meaning meaning, String what) {
-    public static Answer acknowledged() {
-      return new Answer(Meaning.ACKNOWLEDGED, "");
+  public record Result(Outcome meaning, String what) {
+    public static Result acknowledged() {
+      return new Result(Outcome.ACKNOWLEDGED, "");
     }
   }
 
   private static final long REFUSED_PAUSE_MS = 5;
-  private static final Duration LAST_CALL = Duration.ofSeconds(40);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(40);
 
   private final AckTimeline timeline = new AckTimeline();
   private final Thread thread;
@@ -60,23 +60,23 @@ public final class SequentialClient implements AutoCloseable {
 
   private void run(Call call) {
     for (int number = 0; !stopping; number++) {
-      Answer answer = answer(call, number);
-      switch (answer.meaning()) {
+      Result result = result(call, number);
+      switch (result.meaning()) {
         case ACKNOWLEDGED -> timeline.acknowledged(System.nanoTime());
         case REFUSED -> {
-          timeline.refused(answer.what());
+          timeline.refused(result.what());
           Api.pause(REFUSED_PAUSE_MS);
         }
-        case UNKNOWN -> timeline.unknown(answer.what());
+        case UNKNOWN -> timeline.unknown(result.what());
       }
     }
   }
 
-  private static Answer answer(Call call, int number) {
+  private static Result result(Call call, int number) {
     try {
-      return call.make(number);
+      return call.send(number);
     } catch (IOException e) {
-      return new Answer(Meaning.UNKNOWN, e.getClass().getSimpleName());
+      return new Result(Outcome.UNKNOWN, e.getClass().getSimpleName());
     }
   }
 
@@ -106,8 +106,8 @@ public final class SequentialClient implements AutoCloseable {
   public void close() {
     stopping = true;
     try {
-      if (!thread.join(LAST_CALL)) {
-        throw new BenchmarkFailure("a client did not stop within " + LAST_CALL.toSeconds() + " s");
+      if (!thread.join(STOP_TIMEOUT)) {
+        throw new BenchmarkFailure("a client did not stop within " + STOP_TIMEOUT.toSeconds() + " s");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -56,11 +56,11 @@ public class BareReplicationBenchmark {
    */
   @Setup
   public void start() throws IOException {
-    SocketChannel leader = node(forcing(), List.of(node(forcing(), List.of()), node(forcing(), List.of())));
+    SocketChannel leader = node(flushing(), List.of(node(flushing(), List.of()), node(flushing(), List.of())));
     broker.add(node(_ -> {}, List.of(leader)));
   }
 
-  private Work forcing() throws IOException {
+  private Work flushing() throws IOException {
     FileChannel file = FileChannel.open(Files.createTempFile(Path.of(""), "journal", ""), StandardOpenOption.WRITE,
         StandardOpenOption.DELETE_ON_CLOSE);
     open.add(file);

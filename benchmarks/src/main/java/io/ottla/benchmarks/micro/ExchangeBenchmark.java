@@ -51,7 +51,7 @@ import reactor.netty.resources.LoopResources;
 @Threads(8)
 @Fork(1)
 public class ExchangeBenchmark {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int KIND = 1;
   private static final int MAX_BYTES = 1 << 20;
 
@@ -80,7 +80,7 @@ public class ExchangeBenchmark {
       InternalExchange.reply(response, sent);
     });
     new StreamServer(MemoryBudget.unlimited(), streams)
-        .route(KIND, MemoryUse.REPLICATION, MAX_BYTES, (call, sent, memory) -> call.answer(ByteBuffer.wrap(sent)))
+        .route(KIND, MemoryUse.REPLICATION, MAX_BYTES, (call, sent, memory) -> call.respond(ByteBuffer.wrap(sent)))
         .addTo(server);
   }
 
@@ -94,13 +94,13 @@ public class ExchangeBenchmark {
   /** Sends one HTTP request with WebClient. */
   @Benchmark
   public PeerResponse http() {
-    return Objects.requireNonNull(http).post("/echo", MediaType.APPLICATION_OCTET_STREAM, body, PATIENCE).join();
+    return Objects.requireNonNull(http).post("/echo", MediaType.APPLICATION_OCTET_STREAM, body, TIMEOUT).join();
   }
 
   /** Sends one request as frames on the stream. */
   @Benchmark
   public PeerResponse stream() {
-    return Objects.requireNonNull(stream).call(KIND, PATIENCE, HeldMemory.unlimited(), ByteBuffer.wrap(body)).join();
+    return Objects.requireNonNull(stream).call(KIND, TIMEOUT, HeldMemory.unlimited(), ByteBuffer.wrap(body)).join();
   }
 
   /** Closes the clients and the server. */

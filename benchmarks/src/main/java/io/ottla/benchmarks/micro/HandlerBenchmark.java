@@ -52,7 +52,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 @Fork(1)
 public class HandlerBenchmark {
   private static final String TYPE = "application/vnd.kafka.v2+json";
-  private static final byte[] ANSWER = "{\"offsets\":[{\"partition\":3,\"offset\":0}]}$"
+  private static final byte[] RESPONSE_BODY = "{\"offsets\":[{\"partition\":3,\"offset\":0}]}$"
       .getBytes(StandardCharsets.UTF_8);
   private static final int BODY_BYTES = 150;
 
@@ -72,14 +72,14 @@ public class HandlerBenchmark {
     @Bean
     RouterFunction<ServerResponse> functional() {
       return RouterFunctions.route().POST("/functional/{topic}", _ -> ServerResponse.ok().build((in, out) -> {
-        answer(in, out);
+        respond(in, out);
         return null;
       })).build();
     }
 
     @PostMapping("/annotated/{topic}")
     void annotated(@PathVariable String topic, HttpServletRequest in, HttpServletResponse out) throws IOException {
-      answer(in, out);
+      respond(in, out);
     }
   }
 
@@ -88,15 +88,15 @@ public class HandlerBenchmark {
 
     @Override
     protected void service(HttpServletRequest in, HttpServletResponse out) throws IOException {
-      answer(in, out);
+      respond(in, out);
     }
   }
 
-  private static void answer(HttpServletRequest in, HttpServletResponse out) throws IOException {
+  private static void respond(HttpServletRequest in, HttpServletResponse out) throws IOException {
     in.getInputStream().skipNBytes(BODY_BYTES);
     out.setContentType(TYPE);
-    out.setContentLength(ANSWER.length);
-    out.getOutputStream().write(ANSWER);
+    out.setContentLength(RESPONSE_BODY.length);
+    out.getOutputStream().write(RESPONSE_BODY);
   }
 
   /** Starts the server and connects to it. */

@@ -97,7 +97,7 @@ public class LogBenchmark {
   @Benchmark
   public long appendAndForce() {
     log.appendAsLeader(batch, 1, NOW);
-    return log.force();
+    return log.flush();
   }
 
   /** Reads the last batch, as a caught-up follower does. */

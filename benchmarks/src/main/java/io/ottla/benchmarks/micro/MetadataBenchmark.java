@@ -13,7 +13,7 @@ import io.ottla.common.random.SecureRandomSource;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.broker.RestartClass;
 import io.ottla.controller.control.AlterPartitionCommand;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import io.ottla.controller.control.ClusterControl;
@@ -78,14 +78,14 @@ public class MetadataBenchmark {
     control = control();
     index = 0;
     control.activate(NOW_MS);
-    duties();
+    runPeriodicTasks();
     for (int broker = 1; broker <= BROKERS; broker++) {
       join(broker);
     }
     for (int topic = 0; topic < topics; topic++) {
       commit(control.administer(
           new CreateTopicRequest("topic-" + topic, PARTITIONS_PER_TOPIC, 3, null, new TreeMap<>(), false)));
-      duties();
+      runPeriodicTasks();
     }
     UUID id = image().topic("topic-" + topics / 2).orElseThrow().id();
     partition = new TopicIdPartition(id, PARTITIONS_PER_TOPIC / 2);
@@ -99,7 +99,7 @@ public class MetadataBenchmark {
         NOW_MS));
     commit(control.heartbeat(new HeartbeatCommand(broker, registration(broker).brokerEpoch(),
         control.committed().index(), false, false, List.of(), List.of(), List.of(), null), NOW_MS));
-    duties();
+    runPeriodicTasks();
   }
 
   private MetadataImage image() {
@@ -110,11 +110,11 @@ public class MetadataBenchmark {
     return image().broker(broker).orElseThrow();
   }
 
-  private void duties() {
-    Optional<List<MetadataRecord>> duty = control.nextPeriodicTask(NOW_MS);
-    while (duty.isPresent()) {
-      commit(duty.get());
-      duty = control.nextPeriodicTask(NOW_MS);
+  private void runPeriodicTasks() {
+    Optional<List<MetadataRecord>> task = control.nextPeriodicTask(NOW_MS);
+    while (task.isPresent()) {
+      commit(task.get());
+      task = control.nextPeriodicTask(NOW_MS);
     }
   }
 
@@ -146,14 +146,14 @@ public class MetadataBenchmark {
         isr.add(new Member(replica, registration(replica).brokerEpoch()));
       }
     }
-    Decision<List<Answer>> decision = commit(
+    Decision<List<ProposalResult>> decision = commit(
         control.alterPartitions(new AlterPartitionCommand(state.leader(), registration(state.leader()).brokerEpoch(),
             List.of(new Proposal(partition, state.leaderEpoch(), state.partitionEpoch(), isr,
                 state.leaderRecoveryState())))));
-    Answer answer = decision.value().orElseThrow().getFirst();
-    if (answer.error() != null) {
-      throw new IllegalStateException(answer.toString());
+    ProposalResult result = decision.value().orElseThrow().getFirst();
+    if (result.error() != null) {
+      throw new IllegalStateException(result.toString());
     }
-    return answer.partitionEpoch();
+    return result.partitionEpoch();
   }
 }

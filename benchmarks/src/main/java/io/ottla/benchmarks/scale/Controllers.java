@@ -19,7 +19,7 @@ import java.util.Set;
  * each controller in turn. This class is thread-safe.
  */
 final class Controllers {
-  private static final int MOST_HINTS = 2;
+  private static final int MAX_HINTS = 2;
 
   private final List<String> urls;
   private final Api api = new Api();
@@ -63,8 +63,8 @@ final class Controllers {
     String last = "";
     for (String candidate : candidates) {
       String url = candidate;
-      for (int hints = 0; hints <= MOST_HINTS; hints++) {
-        Api.Answer response;
+      for (int hints = 0; hints <= MAX_HINTS; hints++) {
+        Api.Response response;
         try {
           response = api.post(url + path, "application/json", body, limit);
         } catch (ConnectException e) {
@@ -79,7 +79,7 @@ final class Controllers {
         }
         ErrorReply error = error(response);
         if (error.code() != ErrorCode.NOT_CONTROLLER) {
-          return refusal(error);
+          return toReply(error);
         }
         last = error.message();
         LeaderAddress leader = error.leader();
@@ -93,7 +93,7 @@ final class Controllers {
     return new Reply.Refused<>(ErrorCode.NOT_CONTROLLER, last);
   }
 
-  private static <T> Reply<T> done(Api.Answer response, Class<T> type, String url) {
+  private static <T> Reply<T> done(Api.Response response, Class<T> type, String url) {
     try {
       return new Reply.Done<>(WireJson.read(bytes(response), type), url);
     } catch (IOException e) {
@@ -101,14 +101,14 @@ final class Controllers {
     }
   }
 
-  private static <T> Reply<T> refusal(ErrorReply error) {
+  private static <T> Reply<T> toReply(ErrorReply error) {
     return switch (error.code().outcome()) {
       case REFUSED -> new Reply.Refused<>(error.code(), error.message());
       case UNKNOWN, DONE -> new Reply.Unknown<>(error.code() + " " + error.message());
     };
   }
 
-  private static ErrorReply error(Api.Answer response) {
+  private static ErrorReply error(Api.Response response) {
     if (response.status() == 404) {
       return new ErrorReply(ErrorCode.NOT_CONTROLLER, "still starting", null);
     }
@@ -119,7 +119,7 @@ final class Controllers {
     }
   }
 
-  private static byte[] bytes(Api.Answer response) {
+  private static byte[] bytes(Api.Response response) {
     return response.body().getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -57,12 +57,12 @@ final class MetadataWatch implements AutoCloseable {
     String query = "/cluster/v1/metadata?fromIndex=" + (image().index() + 1) + "&maxBytes=" + PAGE_BYTES + "&maxWaitMs="
         + WAIT_MS;
     try {
-      Api.Answer answer = api.get(url + query, LIMIT);
-      if (answer.status() != 200) {
+      Api.Response response = api.get(url + query, LIMIT);
+      if (response.status() != 200) {
         Api.pause(20);
         return false;
       }
-      MetadataFetchResponse page = WireJson.read(answer.body().getBytes(StandardCharsets.UTF_8),
+      MetadataFetchResponse page = WireJson.read(response.body().getBytes(StandardCharsets.UTF_8),
           MetadataFetchResponse.class);
       page.entries().forEach(this::apply);
       return true;

@@ -82,13 +82,13 @@ public final class RestCommand implements Callable<Integer> {
   }
 
   private static double percent(List<ProcessHandle> processes, Runnable meanwhile) {
-    long begunNanos = System.nanoTime();
-    long before = processorNanos(processes);
+    long startNanos = System.nanoTime();
+    long before = cpuNanos(processes);
     meanwhile.run();
-    return 100.0 * (processorNanos(processes) - before) / (System.nanoTime() - begunNanos);
+    return 100.0 * (cpuNanos(processes) - before) / (System.nanoTime() - startNanos);
   }
 
-  private static long processorNanos(List<ProcessHandle> processes) {
+  private static long cpuNanos(List<ProcessHandle> processes) {
     return processes.stream().mapToLong(process -> process.info().totalCpuDuration()
         .orElseThrow(() -> new BenchmarkFailure("process " + process.pid() + " does not report its CPU time")).toNanos())
         .sum();

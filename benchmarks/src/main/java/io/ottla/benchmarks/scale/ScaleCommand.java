@@ -76,7 +76,7 @@ public final class ScaleCommand implements Callable<Integer> {
   private void describe(ScaleReport report) {
     report.text("cpu", Runtime.getRuntime().availableProcessors() + " x " + Machine.cpuModel());
     report.text("load before", Machine.loadAverage());
-    report.number("one forced write, 4 KiB, median", Machine.forceMicros(dataDir), "µs");
+    report.number("one forced write, 4 KiB, median", Machine.flushMicros(dataDir), "µs");
     report.text("metadata",
         topics + " topics of " + partitions + " partitions, " + replicas + " replicas, on " + brokers
             + " brokers");

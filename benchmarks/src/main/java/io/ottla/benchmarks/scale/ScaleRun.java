@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
 final class ScaleRun {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(30);
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(10);
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int CHANGES_AROUND = 10;
   private static final int STATUS_ATTEMPTS = 10;
   private static final double NANOS_PER_MS = 1e6;
@@ -39,7 +39,7 @@ final class ScaleRun {
   private final ScaleNode broker;
   private final List<FakeBroker> fakes;
   private final MetadataWatch watch;
-  private int repeated;
+  private int retries;
 
   ScaleRun(ScaleReport report, Api api, Controllers client, List<ScaleNode> controllers, ScaleNode broker,
       List<FakeBroker> fakes, MetadataWatch watch) {
@@ -55,7 +55,7 @@ final class ScaleRun {
   void run(int topics, int partitions, int replicas, int kills) {
     fakes.forEach(FakeBroker::register);
     fakes.forEach(FakeBroker::startBeating);
-    watch.await("all brokers are unfenced", image -> activeBrokers(image) == fakes.size(), PATIENCE);
+    watch.await("all brokers are unfenced", image -> activeBrokers(image) == fakes.size(), TIMEOUT);
     create(topics, partitions, replicas);
     memory("after the creation");
     oneChange("with all partitions there", partitions, replicas);
@@ -66,7 +66,7 @@ final class ScaleRun {
     lose("broker that hangs", fakes.getFirst(), FakeBroker::stopBeating);
     lose("broker whose process ends", fakes.getLast(), FakeBroker::die);
     memory("at the end");
-    report.number("creations that had to be tried again", repeated, "");
+    report.number("creations that had to be tried again", retries, "");
     report.number("heartbeats that no controller took", fakes.stream().mapToLong(FakeBroker::missed).sum(), "");
   }
 
@@ -89,7 +89,7 @@ final class ScaleRun {
     report.gaps(new Gaps("creation, one topic", millis));
     report.gaps(new Gaps("creation, one of the first tenth", millis.subList(0, Math.max(1, topics / 10))));
     report.gaps(new Gaps("creation, one of the last tenth", millis.subList(topics - Math.max(1, topics / 10), topics)));
-    watch.await("all topics are seen", image -> image.topicCount() == topics, PATIENCE);
+    watch.await("all topics are seen", image -> image.topicCount() == topics, TIMEOUT);
     for (TopicImage topic : watch.image().topics()) {
       if (topic.partitions().size() != partitions) {
         throw new BenchmarkFailure(topic.name() + " has " + topic.partitions().size() + " partitions");
@@ -105,7 +105,7 @@ final class ScaleRun {
    * may change at any time.
    */
   private void mustCreate(String name, int partitions, int replicas) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Reply<CreateTopicResponse> reply = createOnce(name, partitions, replicas);
     while (!(reply instanceof Reply.Done<CreateTopicResponse>)) {
       boolean wasDoneBefore = reply instanceof Reply.Refused<CreateTopicResponse> refused
@@ -117,7 +117,7 @@ final class ScaleRun {
       if (reply instanceof Reply.Unknown<CreateTopicResponse>) {
         controllers.forEach(ScaleNode::dumpThreads);
       }
-      repeated++;
+      retries++;
       if (System.nanoTime() > deadline) {
         throw new BenchmarkFailure("creating " + name + ": " + reply);
       }
@@ -194,16 +194,16 @@ final class ScaleRun {
       String name = "snapshot of controller " + node.id();
       try {
         long before = System.nanoTime();
-        Api.Answer answer = api.post(node.internalUrl() + "/raft/v1/snapshot", "application/json", "{}", PATIENCE);
-        switch (answer.status()) {
+        Api.Response response = api.post(node.internalUrl() + "/raft/v1/snapshot", "application/json", "{}", TIMEOUT);
+        switch (response.status()) {
           case 200 -> {
-            report.mebibytes(name + ", size", answer.json().path("sizeInBytes").asDouble());
-            report.number(name + ", time it says", answer.json().path("millis").asDouble(), "ms");
+            report.mebibytes(name + ", size", response.json().path("sizeInBytes").asDouble());
+            report.number(name + ", time it says", response.json().path("millis").asDouble(), "ms");
             report.number(name + ", time of the call", since(before), "ms");
             report.mebibytes("metadata log of controller " + node.id() + " behind it", node.metadataBytes(".log"));
           }
           case 404 -> report.text(name, "not available");
-          default -> report.text(name, "refused: " + answer);
+          default -> report.text(name, "refused: " + response);
         }
       } catch (IOException e) {
         report.text(name, "no answer: " + e);
@@ -218,10 +218,10 @@ final class ScaleRun {
       String prefix = "after-death-" + round + "-";
       ScaleNode victim = active(replicas);
       try (SequentialClient client = new SequentialClient("creator", number -> change(prefix + number, replicas))) {
-        client.await(CHANGES_AROUND, 0, PATIENCE.toSeconds());
+        client.await(CHANGES_AROUND, 0, TIMEOUT.toSeconds());
         long killedAt = System.nanoTime();
         victim.kill();
-        client.await(CHANGES_AROUND, killedAt, PATIENCE.toSeconds());
+        client.await(CHANGES_AROUND, killedAt, TIMEOUT.toSeconds());
         gaps.add(client.timeline().longestGapMs(killedAt));
         System.err.printf("killed active controller %d: %.0f ms without an acknowledgement; %s%n", victim.id(),
             gaps.getLast(), client.timeline().problems());
@@ -243,18 +243,18 @@ final class ScaleRun {
     return controllers.stream().filter(node -> node.internalUrl().equals(client.active())).findFirst().orElseThrow();
   }
 
-  private SequentialClient.Answer change(String topic, int replicas) {
+  private SequentialClient.Result change(String topic, int replicas) {
     return switch (createOnce(topic, 1, replicas)) {
-      case Reply.Done<CreateTopicResponse> _ -> SequentialClient.Answer.acknowledged();
+      case Reply.Done<CreateTopicResponse> _ -> SequentialClient.Result.acknowledged();
       case Reply.Refused<CreateTopicResponse> refused ->
-          new SequentialClient.Answer(SequentialClient.Meaning.REFUSED, refused.code().name());
+          new SequentialClient.Result(SequentialClient.Outcome.REFUSED, refused.code().name());
       case Reply.Unknown<CreateTopicResponse> unknown ->
-          new SequentialClient.Answer(SequentialClient.Meaning.UNKNOWN, unknown.why());
+          new SequentialClient.Result(SequentialClient.Outcome.UNKNOWN, unknown.why());
     };
   }
 
   private void awaitFollowing(ScaleNode node) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     long wanted = watch.image().index();
     while (System.nanoTime() < deadline) {
       JsonNode quorum = health(node).path("components").path("quorum");
@@ -264,16 +264,16 @@ final class ScaleRun {
       }
       Api.pause(50);
     }
-    throw new BenchmarkFailure("controller " + node.id() + " has not caught up within " + PATIENCE.toSeconds() + " s");
+    throw new BenchmarkFailure("controller " + node.id() + " has not caught up within " + TIMEOUT.toSeconds() + " s");
   }
 
   private void startBroker() {
     long before = System.nanoTime();
     broker.start();
     MetadataWatch.Seen registered = watch.await("the broker is registered",
-        image -> image.broker(broker.id()).isPresent(), PATIENCE);
-    MetadataWatch.Seen unfenced = watch.await("the broker is unfenced", image -> image.isActive(broker.id()), PATIENCE);
-    broker.awaitReady(PATIENCE);
+        image -> image.broker(broker.id()).isPresent(), TIMEOUT);
+    MetadataWatch.Seen unfenced = watch.await("the broker is unfenced", image -> image.isActive(broker.id()), TIMEOUT);
+    broker.awaitReady(TIMEOUT);
     report.number("broker that hosts nothing, start until ready", since(before), "ms");
     report.number("  until registered", (registered.atNanos() - before) / NANOS_PER_MS, "ms");
     report.number("  until unfenced", (unfenced.atNanos() - before) / NANOS_PER_MS, "ms");
@@ -292,11 +292,11 @@ final class ScaleRun {
     long index = watch.image().index();
     long goneAt = end.applyAsLong(fake);
     MetadataWatch.Seen first = watch.await("the first change by the fencing",
-        image -> roles(image, fake.id())[1] < roles[1], PATIENCE);
+        image -> roles(image, fake.id())[1] < roles[1], TIMEOUT);
     MetadataWatch.Seen last = watch.await("all leaders are back and the broker is in no ISR", image -> {
       int[] left = roles(image, fake.id());
       return left[0] == 0 && left[1] == 0 && left[2] == 0 && !image.isActive(fake.id());
-    }, PATIENCE);
+    }, TIMEOUT);
     report.number(name + ", partitions it led", roles[0], "");
     report.number(name + ", ISRs it was in", roles[1], "");
     report.number(name + ", until all partitions are led", (last.atNanos() - goneAt) / NANOS_PER_MS, "ms");

@@ -32,7 +32,7 @@ public final class TopicsCommand implements Callable<Integer> {
   private int rounds;
 
   private final Api api = new Api();
-  private final List<String> made = new ArrayList<>();
+  private final List<String> createdTopics = new ArrayList<>();
 
   @Override
   public Integer call() throws IOException {
@@ -44,18 +44,18 @@ public final class TopicsCommand implements Callable<Integer> {
     System.out.println("|---|---|---|---|");
     for (int round = 0; round < rounds; round++) {
       String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
-      long begun = System.nanoTime();
+      long startNanos = System.nanoTime();
       for (int i = 0; i < SMALL_TOPICS; i++) {
         create(cluster, name + "-" + i, SMALL);
       }
-      double rate = SMALL_TOPICS / secondsSince(begun);
-      double changes = changesPerSecond(cluster, made.getLast());
+      double rate = SMALL_TOPICS / secondsSince(startNanos);
+      double changes = changesPerSecond(cluster, createdTopics.getLast());
       deleteAll(cluster);
-      begun = System.nanoTime();
+      startNanos = System.nanoTime();
       create(cluster, name, LARGE);
-      double created = secondsSince(begun);
+      double created = secondsSince(startNanos);
       writeToEach(name);
-      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f | %.1f |%n", rate, created, secondsSince(begun), changes);
+      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f | %.1f |%n", rate, created, secondsSince(startNanos), changes);
       deleteAll(cluster);
     }
     return 0;
@@ -66,12 +66,12 @@ public final class TopicsCommand implements Callable<Integer> {
    * between nodes, but no work on a broker's disk.
    */
   private double changesPerSecond(String cluster, String topic) throws IOException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     for (int i = 0; i < SMALL_TOPICS; i++) {
       require(204, api.post(url + "/v3/clusters/" + cluster + "/topics/" + topic + "/configs:alter", "application/json",
           "{\"data\":[{\"name\":\"retention.ms\",\"value\":\"" + (3_600_000 + i) + "\"}]}", LIMIT));
     }
-    return SMALL_TOPICS / secondsSince(begun);
+    return SMALL_TOPICS / secondsSince(startNanos);
   }
 
   private static double secondsSince(long nanos) {
@@ -80,21 +80,21 @@ public final class TopicsCommand implements Callable<Integer> {
 
   private void create(String cluster, String topic, int partitions) throws IOException {
     require(201, api.createTopic(url, cluster, topic, partitions, 3, LIMIT));
-    made.add(topic);
+    createdTopics.add(topic);
   }
 
   private void deleteAll(String cluster) throws IOException {
-    while (!made.isEmpty()) {
-      require(204, api.delete(url + "/v3/clusters/" + cluster + "/topics/" + made.removeLast(), LIMIT));
+    while (!createdTopics.isEmpty()) {
+      require(204, api.delete(url + "/v3/clusters/" + cluster + "/topics/" + createdTopics.removeLast(), LIMIT));
     }
   }
 
   /** Produces one record to each partition in a single request, and retries the records that were not acknowledged. */
   private void writeToEach(String topic) throws IOException {
     Set<Integer> left = IntStream.range(0, LARGE).boxed().collect(Collectors.toCollection(TreeSet::new));
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     while (!left.isEmpty()) {
-      if (secondsSince(begun) > LIMIT.toSeconds()) {
+      if (secondsSince(startNanos) > LIMIT.toSeconds()) {
         throw new BenchmarkFailure(left.size() + " partitions did not acknowledge a write in time");
       }
       String body = left.stream().map(partition -> "{\"partition\":" + partition + ",\"value\":1}")
@@ -107,9 +107,9 @@ public final class TopicsCommand implements Callable<Integer> {
     }
   }
 
-  private static void require(int status, Api.Answer answer) {
-    if (answer.status() != status) {
-      throw new BenchmarkFailure("expected status " + status + ": " + answer);
+  private static void require(int status, Api.Response response) {
+    if (response.status() != status) {
+      throw new BenchmarkFailure("expected status " + status + ": " + response);
     }
   }
 }

@@ -24,10 +24,10 @@ record ReassignmentStatus(boolean blocked, String text) {
           : "The partition has no leader; start one of the brokers " + holders + ".");
     }
     List<Integer> missing = state.adding().stream().filter(id -> !state.isr().contains(id)).toList();
-    List<Integer> away = missing.stream().filter(id -> !image.isActive(id)).toList();
-    if (!away.isEmpty()) {
+    List<Integer> inactive = missing.stream().filter(id -> !image.isActive(id)).toList();
+    if (!inactive.isEmpty()) {
       return new ReassignmentStatus(true,
-          "The target brokers " + away + " are not in service; start them, or reassign the partition to other brokers.");
+          "The target brokers " + inactive + " are not in service; start them, or reassign the partition to other brokers.");
     }
     if (!missing.isEmpty()) {
       return new ReassignmentStatus(false, "Brokers " + missing + " are catching up.");
@@ -46,15 +46,15 @@ record ReassignmentStatus(boolean blocked, String text) {
     if (!state.target().contains(brokerId)) {
       return of(image, topic, state);
     }
-    List<Integer> able = new ArrayList<>();
+    List<Integer> eligible = new ArrayList<>();
     for (BrokerRegistration broker : image.brokers().values()) {
       if (broker.active() && !image.isDecommissioning(broker.brokerId())) {
-        able.add(broker.brokerId());
+        eligible.add(broker.brokerId());
       }
     }
-    long staying = state.target().stream().filter(id -> !image.isDecommissioning(id) && !able.contains(id)).count();
-    return able.size() + staying < state.target().size()
-        ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the brokers " + able
+    long staying = state.target().stream().filter(id -> !image.isDecommissioning(id) && !eligible.contains(id)).count();
+    return eligible.size() + staying < state.target().size()
+        ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the brokers " + eligible
             + " are in service; start or add a broker, or reassign the partition to fewer replicas.")
         : new ReassignmentStatus(false, "The reassignment is queued.");
   }

@@ -14,7 +14,7 @@ import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ElectLeadersResponse;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
-import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -107,17 +107,17 @@ public final class TopicAdmin {
   public record Reassignment(String topic, int partition, PartitionState state, String status) {}
 
   /** Starts or cancels reassignments. Each one succeeds or fails independently. */
-  public List<Answer> reassign(List<Target> targets) {
+  public List<PartitionResult> reassign(List<Target> targets) {
     return cluster.administer(new ReassignPartitionsRequest(targets)).answers();
   }
 
   /** Starts the reassignment of one partition, or cancels it if {@code replicas} is null. */
   public void reassign(String topic, int partition, @Nullable List<Integer> replicas) {
     describe(topic, partition);
-    Answer answer = reassign(List.of(new Target(topic, partition, replicas))).getFirst();
-    ErrorCode error = answer.error();
+    PartitionResult result = reassign(List.of(new Target(topic, partition, replicas))).getFirst();
+    ErrorCode error = result.error();
     if (error != null) {
-      throw new OttlaException(error, Objects.requireNonNullElse(answer.message(), error.name()));
+      throw new OttlaException(error, Objects.requireNonNullElse(result.message(), error.name()));
     }
   }
 

@@ -82,7 +82,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private final Consumer<Throwable> onFatal;
   private final NodeFaults faults;
   private final MemoryBudget memory;
-  private final AclEnforcer rights;
+  private final AclEnforcer aclEnforcer;
   private final BrokerSession session;
   private final ActiveController activeController = new ActiveController();
   private final ControllerClient controllers;
@@ -128,7 +128,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
     this.onFatal = onFatal;
     this.faults = faults;
     this.memory = memory;
-    this.rights = new AclEnforcer(config.security(), _ -> {});
+    this.aclEnforcer = new AclEnforcer(config.security(), _ -> {});
     this.session = new BrokerSession(config.nodeId(), config.broker().sessionMs(), clock, wallClock, catalog);
     this.controllers = new ControllerClient(config.bootstrapServers(), config.broker().sessionMs(), clock,
         activeController, faults, server.credentials(), resilience);
@@ -191,17 +191,17 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       manager.start();
       GroupCoordinatorService coordinators = new GroupCoordinatorService(manager::leadership,
           () -> new Now(time.millis(), time.forRecords(), time.now().earliestMs()),
-          MemberOwner.readRights(rights), groupMemory);
+          MemberOwner.readAuthorizer(aclEnforcer), groupMemory);
       groups = coordinators;
       coordinators.start();
       new ReplicaEndpoints(manager, coordinators, session, config.http().maxBodyBytes() + 1024 * 1024, memory,
-          new ForwardedAuthorizer(rights, view()), peers)
+          new ForwardedAuthorizer(aclEnforcer, view()), peers)
           .addTo(server);
       new AppliedEndpoint(catalog).addTo(server);
       HeartbeatLoop beat = new HeartbeatLoop(session, controllers, time, config.broker().heartbeatMs(),
           () -> catalog.image().index(), manager.metadata()::isReconciled, manager::storageReport, this::fail);
       heartbeats = beat;
-      manager.onStorageNews(beat::sendNow);
+      manager.onStorageChange(beat::sendNow);
       StreamOpener streams = new StreamOpener(config.nodeId(), session::brokerEpoch, peer -> peers.to(peer).open());
       MetadataFollower following = new MetadataFollower(metadataSource, catalog, delta -> {
         boolean before = manager.metadata().isReconciled();
@@ -255,9 +255,9 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   private void fail(Throwable cause) {
     if (failure.compareAndSet(null, cause)) {
       state = BrokerState.FAILED;
-      if (cause instanceof OttlaException refusal) {
-        LOG.error("event=broker_failed broker={} code={} reason=\"{}\"", config.nodeId(), refusal.code(),
-            refusal.getMessage());
+      if (cause instanceof OttlaException rejection) {
+        LOG.error("event=broker_failed broker={} code={} reason=\"{}\"", config.nodeId(), rejection.code(),
+            rejection.getMessage());
       } else {
         LOG.error("event=broker_failed broker={}", config.nodeId(), cause);
       }
@@ -269,13 +269,13 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
   public BrokerView view() {
     return new LiveBrokerView(session, catalog, maxWaitMs -> {
       HeartbeatLoop beat = heartbeats;
-      return beat == null ? HeartbeatLoop.NO_ANSWER : beat.askCommitted(maxWaitMs);
+      return beat == null ? HeartbeatLoop.NO_RESPONSE : beat.fetchCommitIndex(maxWaitMs);
     });
   }
 
   /** Returns the ACL enforcer for client requests that are forwarded between nodes. */
-  public AclEnforcer rights() {
-    return rights;
+  public AclEnforcer aclEnforcer() {
+    return aclEnforcer;
   }
 
   /** Returns the client for the active controller. */
@@ -370,7 +370,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
       }
     }
     join(starting);
-    handOver();
+    controlledShutdown();
     closeAll();
     LOG.info("event=broker_stopped broker={}", config.nodeId());
   }
@@ -390,7 +390,7 @@ public final class BrokerNode implements HealthSource, AutoCloseable {
    * Performs the controlled shutdown: requests that the controller move all leaderships to other brokers. Followers
    * continue to fetch in the meantime.
    */
-  private void handOver() {
+  private void controlledShutdown() {
     HeartbeatLoop beat = heartbeats;
     if (beat == null || failure.get() != null) {
       return;

@@ -108,7 +108,7 @@ public class BrokerWiring {
       NodeConfig config, PartitionMetrics metrics) {
     return new ClusterRecordGateway(view, node::partitions,
         (at, callers) -> new PeerPartitionService(peers.to(at), config.nodeId(), view.clusterId(),
-            node.rights().toForward(callers)),
+            node.aclEnforcer().toForward(callers)),
         clock,
         GatewayLimits.standard(config.broker().messageMaxBytes()),
         new ProducerIdManager(node.controllers(), view, clock), metrics::queued, peers.eventLoop());

@@ -40,14 +40,14 @@ class ClientAccessWiring {
 
   @Bean
   Access access(NodeConfig config, BrokerView view, MeterRegistry meters) {
-    return new Access(config.security(), () -> rights(view), meters);
+    return new Access(config.security(), () -> currentSecurityImage(view), meters);
   }
 
   /**
    * Returns the current users and ACLs. Throws if the controllers have not responded recently, because a permission may
    * have been revoked since.
    */
-  private static SecurityImage rights(BrokerView view) {
+  private static SecurityImage currentSecurityImage(BrokerView view) {
     if (!view.heardWithin(MAX_SILENCE_MS)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
           "Cannot authorize the request: this broker's ACLs may be out of date because it has lost contact with the controllers. Retry the request.");

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.ottla.broker.admission.ClientCapacity;
 import io.ottla.broker.admission.ConcurrencyLimiter;
-import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.common.config.ClientSecurity;
 import io.ottla.common.config.Listener;
@@ -79,7 +79,7 @@ final class ClientServer
 
   @Override
   public void customize(TomcatServletWebServerFactory factory) {
-    JsonErrorReportValve.install(factory, MediaTypes::natural, ErrorAnswer::bodyOfStatus);
+    JsonErrorReportValve.install(factory, MediaTypes::defaultFor, ErrorResponseWriter::bodyOfStatus);
     TomcatListener.addAll(factory, listeners, (port, listener) -> {
       if (tls != null && security.isEncrypted(listener)) {
         tls.secure(port);

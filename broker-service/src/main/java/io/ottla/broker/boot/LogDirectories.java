@@ -7,7 +7,7 @@ import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.RecoveryReport;
-import io.ottla.broker.log.Remains;
+import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.log.port.LogDirectory;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.storage.FaultyLogDirectory;
@@ -63,7 +63,7 @@ final class LogDirectories {
   private final NodeFaults faults;
   private final List<Started> started = new ArrayList<>();
   /** The directories whose copy of a replica was discarded because another directory also holds that replica. */
-  private final Set<UUID> twins = new HashSet<>();
+  private final Set<UUID> dirsWithDuplicates = new HashSet<>();
   private @Nullable Exception lastFailure;
 
   private record Opened(Path path, LogDirectory directory, DirectoryIo io) {}
@@ -106,7 +106,7 @@ final class LogDirectories {
       for (Path dir : logDirs) {
         open(dir, opened, maxOpenFiles(ClientServer.maxFiles(), logDirs.size()));
       }
-      refuseCopies(opened);
+      rejectCopies(opened);
     } catch (IOException e) {
       for (Opened one : opened) {
         one.directory().close();
@@ -117,7 +117,7 @@ final class LogDirectories {
     if (started.isEmpty()) {
       throw new IOException("no log directory can be used", lastFailure);
     }
-    settleTwins();
+    resolveDuplicateReplicas();
   }
 
   /**
@@ -137,7 +137,7 @@ final class LogDirectories {
     } catch (ForeignDirectoryException e) {
       throw e;
     } catch (IOException e) {
-      leftOut(dir, e);
+      skip(dir, e);
     }
   }
 
@@ -145,7 +145,7 @@ final class LogDirectories {
    * Records that a directory is skipped. Throws instead if the cause is a lack of resources and not a disk failure,
    * because the replicas of a skipped directory count as lost.
    */
-  private void leftOut(Path dir, Exception e) throws IOException {
+  private void skip(Path dir, Exception e) throws IOException {
     for (Throwable cause = e; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException io && DiskTrouble.of(io, dir) != DiskTrouble.BROKEN) {
         throw new IOException(
@@ -158,7 +158,7 @@ final class LogDirectories {
     LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} reason=\"the directory could not be opened at start-up\"", dir, e);
   }
 
-  private static void refuseCopies(List<Opened> opened) throws ForeignDirectoryException {
+  private static void rejectCopies(List<Opened> opened) throws ForeignDirectoryException {
     Map<UUID, Path> paths = new HashMap<>();
     for (Opened one : opened) {
       Path other = paths.putIfAbsent(one.directory().directoryId(), one.path());
@@ -178,7 +178,7 @@ final class LogDirectories {
         records.put(one, manifest);
         failedBefore.addAll(manifest.failedDirectories());
       } catch (RuntimeException e) {
-        giveUp(one, e);
+        skipAndClose(one, e);
       }
     }
     for (Opened one : opened) {
@@ -192,14 +192,14 @@ final class LogDirectories {
   private void start(Opened one, DirectoryState manifest, boolean distrusted) throws IOException {
     try {
       LogStore store = new LogStore(one.directory(), config,
-          durability == Durability.OS ? Remains.FORCE : Remains.COPY, random::nextLong);
+          durability == Durability.OS ? UnflushedTailPolicy.FLUSH : UnflushedTailPolicy.COPY, random::nextLong);
       LogStore.StartReport report = store
           .start(distrusted ? "the directory failed under an earlier process" : null);
       LogDir dir = new LogDir(one.path().toString(), one.directory().directoryId(), store, manifest,
           report.recoveries().stream().map(RecoveryReport::id).toList(), one.io());
       started.add(new Started(dir, report, distrusted, machine(one.path(), manifest.registration())));
     } catch (LogFailedException e) {
-      giveUp(one, e);
+      skipAndClose(one, e);
     }
   }
 
@@ -213,8 +213,8 @@ final class LogDirectories {
     return faults.isEnabled() || !trusted ? "" : MachineIdentity.of(dir.resolve(LOGS));
   }
 
-  private void giveUp(Opened one, Exception e) throws IOException {
-    leftOut(one.path(), e);
+  private void skipAndClose(Opened one, Exception e) throws IOException {
+    skip(one.path(), e);
     one.directory().close();
   }
 
@@ -222,7 +222,7 @@ final class LogDirectories {
    * Resolves replicas that have a valid log in two directories. Nothing shows which log is newer, so the longer log is
    * kept.
    */
-  private void settleTwins() {
+  private void resolveDuplicateReplicas() {
     Map<TopicIdPartition, Started> kept = new HashMap<>();
     for (Started one : started) {
       for (PartitionLog log : one.dir().store().logs()) {
@@ -234,8 +234,8 @@ final class LogDirectories {
           LOG.error("event=alarm kind=REPLICA_TWICE partition={} kept={} given_up={}", log.id(),
               kept.get(log.id()).dir().name(), loser.dir().name());
           LogStore store = loser.dir().store();
-          store.giveUp(store.log(log.id()).orElseThrow(), "another log directory holds the same replica");
-          twins.add(loser.dir().id());
+          store.markCorrupt(store.log(log.id()).orElseThrow(), "another log directory holds the same replica");
+          dirsWithDuplicates.add(loser.dir().id());
         }
       }
     }
@@ -253,11 +253,11 @@ final class LogDirectories {
 
   private StartedDirectory evidence(Started one) {
     LogDir dir = one.dir();
-    boolean sound = dir.manifest().isComplete(dir.found()) && !one.report().isDamaged() && !twins.contains(dir.id());
+    boolean intact = dir.manifest().isComplete(dir.found()) && !one.report().isCorrupt() && !dirsWithDuplicates.contains(dir.id());
     boolean replaced = one.distrusted() && Stream.concat(dir.found().stream(), dir.manifest().replicas().stream())
         .allMatch(id -> isElsewhere(id, one));
     return new StartedDirectory(dir.id(), dir.manifest(), one.machine(),
-        one.report().cleanShutdownEpoch().orElse(-1), sound, !replaced && !dir.manifest().isNew());
+        one.report().cleanShutdownEpoch().orElse(-1), intact, !replaced && !dir.manifest().isNew());
   }
 
   private boolean isElsewhere(TopicIdPartition id, Started here) {

@@ -28,13 +28,13 @@ public record NodeGateways(BrokerNode node, StreamLoop peers, ClusterRecordGatew
   @Override
   public GroupGateway groups(List<Caller> callers, BooleanSupplier connected) {
     return new ClusterGroupGateway(node.view(), node::groups,
-        at -> new PeerGroupCalls(peers.to(at), node.view().clusterId(), node.rights().toForward(callers), memory),
+        at -> new PeerGroupCalls(peers.to(at), node.view().clusterId(), node.aclEnforcer().toForward(callers), memory),
         admin(callers), clock, connected);
   }
 
   @Override
   public AdminGateway admin(List<Caller> callers) {
     return new ControllerAdminGateway(node.controllers(), node.view(), applied, random,
-        node.rights().toForward(callers));
+        node.aclEnforcer().toForward(callers));
   }
 }

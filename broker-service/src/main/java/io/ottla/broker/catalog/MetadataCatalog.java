@@ -58,7 +58,7 @@ public final class MetadataCatalog {
   }
 
   /** Records a commit index that a controller has reported. */
-  public void committedIs(long index) {
+  public void updateCommitIndex(long index) {
     lock.lock();
     try {
       commitIndex = Math.max(commitIndex, index);

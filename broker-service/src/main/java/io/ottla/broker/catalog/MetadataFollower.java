@@ -51,7 +51,7 @@ public final class MetadataFollower implements AutoCloseable {
   private final Consumer<Throwable> fatal;
   private final Thread thread = new Thread(this::run, "ottla-metadata");
   private final CountDownLatch stop = new CountDownLatch(1);
-  private boolean complained;
+  private boolean problemLogged;
   private int unusableSnapshots;
 
   /**
@@ -115,8 +115,8 @@ public final class MetadataFollower implements AutoCloseable {
         page.entries().forEach(this::apply);
       }
       if (problem == null) {
-        complained = false;
-        catalog.committedIs(page.commitIndex());
+        problemLogged = false;
+        catalog.updateCommitIndex(page.commitIndex());
         boolean behind = page.commitIndex() < committed;
         if (behind || !page.hearsLeader()) {
           // The controller is partitioned, slow or has just started. Its entries were valid, but the next controller
@@ -130,18 +130,18 @@ public final class MetadataFollower implements AutoCloseable {
       source.next();
       return false;
     }
-    if (!complained) {
+    if (!problemLogged) {
       LOG.warn("event=metadata_answer_refused reason=\"{}\"", problem);
     }
-    complained = true;
+    problemLogged = true;
     source.next();
     return false;
   }
 
   private @Nullable String problem(MetadataPage page, long applied) {
-    String foreign = foreign(page.clusterId());
-    if (foreign != null) {
-      return foreign;
+    String clusterMismatch = clusterMismatch(page.clusterId());
+    if (clusterMismatch != null) {
+      return clusterMismatch;
     }
     if (page.commitIndex() < applied) {
       return "commit index " + page.commitIndex() + " is behind this broker's applied index " + applied;
@@ -156,7 +156,7 @@ public final class MetadataFollower implements AutoCloseable {
     return null;
   }
 
-  private @Nullable String foreign(String theirs) {
+  private @Nullable String clusterMismatch(String theirs) {
     String own = clusterId.get();
     return own.isEmpty() || own.equals(theirs) ? null : "the controller belongs to cluster " + theirs + ", but this broker to " + own;
   }
@@ -176,9 +176,9 @@ public final class MetadataFollower implements AutoCloseable {
     MetadataImage before = catalog.image();
     MetadataDelta delta;
     try (MetadataSnapshot snapshot = source.snapshot()) {
-      String foreign = foreign(snapshot.clusterId());
-      if (foreign != null) {
-        return foreign;
+      String clusterMismatch = clusterMismatch(snapshot.clusterId());
+      if (clusterMismatch != null) {
+        return clusterMismatch;
       }
       if (snapshot.index() <= before.index()) {
         return "snapshot index " + snapshot.index() + " is not ahead of this broker's applied index " + before.index();

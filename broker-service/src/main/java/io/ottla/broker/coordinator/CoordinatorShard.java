@@ -20,9 +20,9 @@ import io.ottla.broker.coordinator.GroupCall.OfMember;
 import io.ottla.broker.coordinator.GroupCall.Seek;
 import io.ottla.broker.coordinator.GroupCall.StartAt;
 import io.ottla.broker.coordinator.GroupCall.Subscribe;
-import io.ottla.broker.group.Answer;
-import io.ottla.broker.group.Answer.Accepted;
-import io.ottla.broker.group.Answer.Refused;
+import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.group.Assignment;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.CommittedOffset;
@@ -75,7 +75,7 @@ final class CoordinatorShard {
    */
   private static final long CONFIRMATION_MS = 500;
   /** A confirmation that has not arrived after this time is considered lost. */
-  private static final long FORGOTTEN_MS = 60_000;
+  private static final long CONFIRMATION_EXPIRY_MS = 60_000;
   private static final long FAILURE_LOG_INTERVAL_MS = 10_000;
 
   private final Leadership leadership;
@@ -87,7 +87,7 @@ final class CoordinatorShard {
   /** The members whose last poll delivered records that are not confirmed yet, each with the time of the delivery. */
   private final Map<MemberName, Long> unconfirmed = new HashMap<>();
   private final Map<String, List<PendingCall>> waiting = new HashMap<>();
-  private List<Runnable> answers = new ArrayList<>();
+  private List<Runnable> completions = new ArrayList<>();
   private boolean loaded;
   private long nextFailureLogMs = Long.MIN_VALUE;
 
@@ -168,13 +168,13 @@ final class CoordinatorShard {
    * requests, returns null and leaves the shard open.
    */
   @Nullable
-  Answer<List<GroupDescription.Summary>> closeForUnloading() {
+  CoordinatorResult<List<GroupDescription.Summary>> closeForUnloading() {
     lock.lock();
     try {
       if (!loaded || !groups.isServing()) {
         return null;
       }
-      Answer<List<GroupDescription.Summary>> list = groups.groups(time.get());
+      CoordinatorResult<List<GroupDescription.Summary>> list = groups.groups(time.get());
       groups.close();
       return list;
     } finally {
@@ -204,7 +204,7 @@ final class CoordinatorShard {
       groups.close();
       List<PendingCall> left = waiting.values().stream().flatMap(List::stream).toList();
       waiting.clear();
-      left.forEach(this::carryOut); // the closed coordinator rejects them
+      left.forEach(this::execute); // the closed coordinator rejects them
     } finally {
       unlock();
     }
@@ -215,11 +215,11 @@ final class CoordinatorShard {
     lock.lock();
     try {
       if (loaded) {
-        learn(known);
+        applyMetadata(known);
         if (tick) {
           tick();
         }
-        answerOverdue();
+        completeOverdue();
         resumeChanged();
       }
     } finally {
@@ -227,13 +227,13 @@ final class CoordinatorShard {
     }
   }
 
-  private void learn(KnownTopics known) {
+  private void applyMetadata(KnownTopics known) {
     groups.updateTopics(known.topics(), known.image().index());
     groups.updateBrokers(known::isInService);
   }
 
   private void tick() {
-    long longAgoMs = time.get().monotonicMs() - FORGOTTEN_MS;
+    long longAgoMs = time.get().monotonicMs() - CONFIRMATION_EXPIRY_MS;
     unconfirmed.values().removeIf(sinceMs -> sinceMs < longAgoMs);
     try {
       groups.tick(time.get()).forEach(this::logFailure);
@@ -254,12 +254,12 @@ final class CoordinatorShard {
   }
 
   /** Completes each request whose wait has timed out with the group's current state. */
-  private void answerOverdue() {
+  private void completeOverdue() {
     long nowMs = time.get().monotonicMs();
     List<PendingCall> due = waiting.values().stream().flatMap(List::stream).filter(call -> call.isDue(nowMs)).toList();
     due.forEach(call -> {
       stopWaiting(call);
-      carryOut(call);
+      execute(call);
     });
   }
 
@@ -274,8 +274,8 @@ final class CoordinatorShard {
     try {
       if (loaded) {
         awaitConfirmation(call);
-        learn(known);
-        carryOut(pending);
+        applyMetadata(known);
+        execute(pending);
         resumeChanged();
       } else {
         pending.fail(new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is loading."));
@@ -283,7 +283,7 @@ final class CoordinatorShard {
     } finally {
       unlock();
     }
-    return pending.answer();
+    return pending.response();
   }
 
   private void awaitConfirmation(GroupCall<?> call) throws InterruptedException {
@@ -297,20 +297,20 @@ final class CoordinatorShard {
     }
   }
 
-  private void carryOut(PendingCall pending) {
+  private void execute(PendingCall pending) {
     try {
-      Answer<?> answer = decide(pending.call(), time.get());
-      if (answer.result() instanceof Accepted<?>(Object value) && isUnchanged(pending.call(), value)
+      CoordinatorResult<?> decision = decide(pending.call(), time.get());
+      if (decision.result() instanceof Accepted<?>(Object value) && isUnchanged(pending.call(), value)
           && !pending.isDue(time.get().monotonicMs())) {
         waiting.computeIfAbsent(pending.call().group(), _ -> new ArrayList<>()).add(pending);
       } else {
-        answers.add(() -> pending.give(answer, leadership));
+        completions.add(() -> pending.completeWhenCommitted(decision, leadership));
       }
     } catch (OttlaException e) {
-      answers.add(() -> pending.fail(e));
+      completions.add(() -> pending.fail(e));
     } catch (RuntimeException e) {
       logFailure(pending.call().group(), e);
-      answers.add(() -> pending.fail(new OttlaException(ErrorCode.INTERNAL,
+      completions.add(() -> pending.fail(new OttlaException(ErrorCode.INTERNAL,
           "The group's coordinator failed to process the request. Its log has the cause.")));
     }
   }
@@ -341,7 +341,7 @@ final class CoordinatorShard {
       for (String group : changed) {
         List<PendingCall> calls = waiting.remove(group);
         if (calls != null) {
-          calls.forEach(this::carryOut);
+          calls.forEach(this::execute);
         }
       }
     }
@@ -349,13 +349,13 @@ final class CoordinatorShard {
 
   /** Releases the lock, and then sends the responses that were prepared under it. */
   private void unlock() {
-    List<Runnable> decided = answers;
-    answers = new ArrayList<>();
+    List<Runnable> decided = completions;
+    completions = new ArrayList<>();
     lock.unlock();
     decided.forEach(Runnable::run);
   }
 
-  private Answer<?> decide(GroupCall<?> call, Now now) {
+  private CoordinatorResult<?> decide(GroupCall<?> call, Now now) {
     return switch (call) {
       case CreateMember create -> groups.members().create(create.group(), create.member(), create.settings(), now);
       case DeleteMember delete -> groups.members().delete(delete.group(), delete.member(), now);
@@ -389,11 +389,11 @@ final class CoordinatorShard {
     };
   }
 
-  private Answer<?> deliver(Deliver deliver, Now now) {
+  private CoordinatorResult<?> deliver(Deliver deliver, Now now) {
     Map<TopicIdPartition, Delivery> read = new HashMap<>();
     deliver.read().forEach(one -> read.put(one.partition(), new Delivery(one.from(), one.next())));
-    Answer<?> answer = groups.polls().deliver(deliver.group(), deliver.member(), deliver.poll(), read, now);
-    if (answer.result() instanceof Accepted<?>(Set<?> allowed) && !allowed.isEmpty()) {
+    CoordinatorResult<?> decision = groups.polls().deliver(deliver.group(), deliver.member(), deliver.poll(), read, now);
+    if (decision.result() instanceof Accepted<?>(Set<?> allowed) && !allowed.isEmpty()) {
       unconfirmed.put(new MemberName(deliver.group(), deliver.member()), now.monotonicMs());
     }
     // The poll has ended, so stop its wait for a new assignment.
@@ -401,28 +401,28 @@ final class CoordinatorShard {
         .filter(call -> call.call() instanceof AwaitChange wait && wait.poll() == deliver.poll()).toList()
         .forEach(call -> {
           stopWaiting(call);
-          carryOut(call);
+          execute(call);
         });
-    return answer;
+    return decision;
   }
 
-  private Answer<Boolean> confirm(Confirm confirm) {
+  private CoordinatorResult<Boolean> confirm(Confirm confirm) {
     if (confirm.received()) {
       groups.polls().confirm(confirm.group(), confirm.member(), confirm.poll());
     }
     unconfirmed.remove(new MemberName(confirm.group(), confirm.member()));
     confirmation.signalAll();
-    return new Answer<>(new Accepted<>(true), 0, false);
+    return new CoordinatorResult<>(new Accepted<>(true), 0, false);
   }
 
-  private static Answer<List<OffsetCommit>> committed(Answer<SortedMap<TopicPartition, CommittedOffset>> answer) {
-    Answer.Result<List<OffsetCommit>> result = switch (answer.result()) {
+  private static CoordinatorResult<List<OffsetCommit>> committed(CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> decision) {
+    CoordinatorResult.Result<List<OffsetCommit>> result = switch (decision.result()) {
       case Accepted(SortedMap<TopicPartition, CommittedOffset> offsets) -> new Accepted<>(offsets.entrySet().stream()
           .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata(),
               one.getValue().isStart()))
           .toList());
-      case Refused(ErrorCode error, String message) -> new Refused<>(error, message);
+      case Rejected(ErrorCode error, String message) -> new Rejected<>(error, message);
     };
-    return new Answer<>(result, answer.offset(), answer.appended());
+    return new CoordinatorResult<>(result, decision.offset(), decision.appended());
   }
 }

@@ -111,11 +111,11 @@ public final class GroupCallJson {
     return MAPPER.treeToValue(json, GroupCall.class);
   }
 
-  public static <A> A readAnswer(GroupCall<A> call, JsonNode json) throws IOException {
-    return MAPPER.treeToValue(json, answer(call));
+  public static <A> A readResponse(GroupCall<A> call, JsonNode json) throws IOException {
+    return MAPPER.treeToValue(json, responseType(call));
   }
 
-  private static JavaType answer(GroupCall<?> call) {
+  private static JavaType responseType(GroupCall<?> call) {
     TypeFactory types = MAPPER.getTypeFactory();
     return switch (call) {
       case CreateMember _,Subscribe _,AwaitAssignment _,Seek _,StartAt _ -> types.constructType(Assignment.class);

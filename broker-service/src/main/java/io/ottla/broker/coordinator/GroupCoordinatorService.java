@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupCoordinatorService implements GroupCalls, MetadataListener, AutoCloseable {
   private static final long TICK_MS = 1_000;
   /** The interval of the background thread, and thus the precision of the timeouts of waiting requests. */
-  private static final long LOOK_MS = 250;
+  private static final long CHECK_INTERVAL_MS = 250;
   private static final long MINUTE_MS = 60_000;
   /** Limits memory use, because each load holds one page of the log in memory. */
   private static final int CONCURRENT_LOADS = 8;
@@ -63,7 +63,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private final Set<Integer> led = ConcurrentHashMap.newKeySet();
   private final Semaphore loads = new Semaphore(CONCURRENT_LOADS);
   private final Map<Integer, OffsetsPartition> partitions = new ConcurrentHashMap<>();
-  private final Semaphore news = new Semaphore(0);
+  private final Semaphore wakeups = new Semaphore(0);
   private final LongAdder rebalances = new LongAdder();
   private final Thread thread = NodeThreads.loop("ottla-groups", this::run);
   private volatile KnownTopics known;
@@ -77,18 +77,18 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
    * @param memory the budget for the state of all groups that this broker coordinates
    */
   public GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadRights rights, GroupMemory memory) {
-    this(leaderships, time, rights, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load),
+      ReadAuthorizer authorizer, GroupMemory memory) {
+    this(leaderships, time, authorizer, memory, load -> NodeThreads.startVirtual("ottla-groups-load", load),
         task -> NodeThreads.startVirtual("ottla-groups-task", task));
   }
 
   GroupCoordinatorService(Function<TopicIdPartition, @Nullable Leadership> leaderships, Supplier<Now> time,
-      ReadRights rights, GroupMemory memory, Executor loader, Executor upkeep) {
+      ReadAuthorizer authorizer, GroupMemory memory, Executor loader, Executor upkeep) {
     this.memory = memory;
     this.swapper = new PartitionSwapper(memory);
     this.loader = loader;
     this.tasks = new PartitionTasks(upkeep);
-    this.known = KnownTopics.none(rights);
+    this.known = KnownTopics.none(authorizer);
     this.leaderships = leaderships;
     this.time = time;
     this.tickedMs = time.get().monotonicMs();
@@ -102,16 +102,16 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   @Override
   public void onDelta(MetadataDelta delta) {
     known = known.after(delta);
-    news.release();
+    wakeups.release();
   }
 
   private void run() {
     while (!closed) {
       try {
-        if (news.tryAcquire(LOOK_MS, TimeUnit.MILLISECONDS)) {
-          news.drainPermits();
+        if (wakeups.tryAcquire(CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+          wakeups.drainPermits();
         }
-        look();
+        reconcile();
       } catch (InterruptedException e) {
         return;
       }
@@ -119,7 +119,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   }
 
   /** Starts and stops coordinators to match this broker's leaderships, and passes the latest metadata to each one. */
-  void look() {
+  void reconcile() {
     KnownTopics now = known;
     TopicImage topic = now.image().offsetsTopic().orElse(null);
     if (topic == null) {
@@ -196,7 +196,7 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
       if (before != null) {
         before.close(); // closed after the load, so that its bytes count toward the limits until then
       }
-      news.release();
+      wakeups.release();
     });
   }
 
@@ -256,10 +256,10 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
     return (CompletableFuture<A>) now.image().offsetsTopic()
         .map(topic -> call(call, GroupCoordinator.partitionOf(call.group(), topic.partitions().size()), now,
             fromClient))
-        .orElseGet(GroupCoordinatorService::notHere);
+        .orElseGet(GroupCoordinatorService::notCoordinator);
   }
 
-  private static CompletableFuture<Object> notHere() {
+  private static CompletableFuture<Object> notCoordinator() {
     return CompletableFuture.failedFuture(
         new OttlaException(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."));
   }
@@ -281,11 +281,11 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   private CompletableFuture<Object> call(GroupCall<?> call, int number, KnownTopics now, boolean fromClient) {
     OffsetsPartition partition = partitions.get(number);
     if (partition == null) {
-      return notHere();
+      return notCoordinator();
     }
     if (fromClient) {
       partition.touch(time.get().monotonicMs());
-      news.release(partition.isUnloaded() ? 1 : 0);
+      wakeups.release(partition.isUnloaded() ? 1 : 0);
     }
     try {
       return partition.call(call, now);
@@ -300,14 +300,14 @@ public final class GroupCoordinatorService implements GroupCalls, MetadataListen
   @Override
   public void close() {
     closed = true;
-    news.release();
+    wakeups.release();
     NodeThreads.join(thread);
     partitions.values().forEach(OffsetsPartition::close);
   }
 
   /** Decides which topics a consumer is authorized to read. */
   @FunctionalInterface
-  public interface ReadRights {
+  public interface ReadAuthorizer {
     /**
      * Returns whether the consumer may read the topic.
      *

@@ -1,6 +1,6 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.broker.group.Topics;
 import io.ottla.common.metadata.ConfigResource;
@@ -17,12 +17,12 @@ import java.util.UUID;
  * @param image the latest metadata image
  * @param topics the topics of the image. The instance is reused until a topic is created, deleted or given more
  *     partitions, or the security metadata or cluster settings change
- * @param rights decides which topics a consumer may read
+ * @param authorizer decides which topics a consumer may read
  */
-record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
+record KnownTopics(MetadataImage image, Topics topics, ReadAuthorizer authorizer) {
 
-  static KnownTopics none(ReadRights rights) {
-    return new KnownTopics(MetadataImage.EMPTY, new ImageTopics(MetadataImage.EMPTY, rights), rights);
+  static KnownTopics none(ReadAuthorizer authorizer) {
+    return new KnownTopics(MetadataImage.EMPTY, new ImageTopics(MetadataImage.EMPTY, authorizer), authorizer);
   }
 
   KnownTopics after(MetadataDelta delta) {
@@ -31,7 +31,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
         && !delta.changedConfigs().contains(ConfigResource.CLUSTER)
         && delta.changedPartitions().keySet().stream()
             .allMatch(id -> delta.before().partition(id.topicId(), id.partition()).isPresent());
-    return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), rights), rights);
+    return new KnownTopics(delta.image(), same ? topics : new ImageTopics(delta.image(), authorizer), authorizer);
   }
 
   /**
@@ -49,11 +49,11 @@ record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
    */
   private static final class ImageTopics implements Topics {
     private final MetadataImage image;
-    private final ReadRights rights;
+    private final ReadAuthorizer authorizer;
 
-    ImageTopics(MetadataImage image, ReadRights rights) {
+    ImageTopics(MetadataImage image, ReadAuthorizer authorizer) {
       this.image = image;
-      this.rights = rights;
+      this.authorizer = authorizer;
     }
 
     @Override
@@ -79,7 +79,7 @@ record KnownTopics(MetadataImage image, Topics topics, ReadRights rights) {
     public Iterable<String> names(MemberSettings member) {
       List<String> internal = image.offsetsTopic().map(TopicImage::name).stream().toList();
       return image.topicIdsByName().keySet().stream().filter(
-          name -> !internal.contains(name) && rights.allow(image.security(), member, name)).toList();
+          name -> !internal.contains(name) && authorizer.allow(image.security(), member, name)).toList();
     }
   }
 }

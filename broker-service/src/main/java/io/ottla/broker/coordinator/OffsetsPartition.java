@@ -1,6 +1,6 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.Answer;
+import io.ottla.broker.group.CoordinatorResult;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
@@ -18,7 +18,7 @@ final class OffsetsPartition {
   private final GroupMemory.Account memory;
   private volatile @Nullable CoordinatorShard shard;
   /** The list of groups at the time of unloading; null if the partition was never loaded completely. */
-  private volatile @Nullable Answer<?> lastList;
+  private volatile @Nullable CoordinatorResult<?> lastList;
   private volatile boolean loading = true;
   private volatile boolean closed;
   private volatile boolean requested;
@@ -51,7 +51,7 @@ final class OffsetsPartition {
   /** Evicts the groups from memory. To their consumers, this looks like a coordinator failover. */
   void unload() {
     CoordinatorShard groups = shard;
-    Answer<?> list = groups == null ? null : groups.closeForUnloading();
+    CoordinatorResult<?> list = groups == null ? null : groups.closeForUnloading();
     if (groups != null && list != null) {
       lastList = list;
       requested = false;
@@ -114,14 +114,14 @@ final class OffsetsPartition {
       return groups.call(call, known);
     }
     PendingCall pending = new PendingCall(call, 0);
-    Answer<?> list = lastList;
+    CoordinatorResult<?> list = lastList;
     if (call instanceof GroupCall.ListGroups && list != null) {
-      pending.give(list, leadership);
+      pending.completeWhenCommitted(list, leadership);
     } else {
       pending.fail(new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
           "The group's coordinator is loading. Its group state does not all fit into memory. Retry the request."));
     }
-    return pending.answer();
+    return pending.response();
   }
 
   void close() {

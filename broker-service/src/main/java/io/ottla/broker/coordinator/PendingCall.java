@@ -1,8 +1,8 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.group.Answer;
-import io.ottla.broker.group.Answer.Accepted;
-import io.ottla.broker.group.Answer.Refused;
+import io.ottla.broker.group.CoordinatorResult;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class PendingCall {
   private final GroupCall<?> call;
   private final long deadlineMs;
-  private final CompletableFuture<Object> answer = new CompletableFuture<>();
+  private final CompletableFuture<Object> response = new CompletableFuture<>();
 
   /**
    * @param deadlineMs the time at which the request stops waiting for a group change
@@ -26,17 +26,17 @@ final class PendingCall {
     return call;
   }
 
-  CompletableFuture<Object> answer() {
-    return answer;
+  CompletableFuture<Object> response() {
+    return response;
   }
 
   /** Returns whether the request should stop waiting, because its future is already done or its deadline has passed. */
   boolean isDue(long nowMs) {
-    return answer.isDone() || nowMs >= deadlineMs;
+    return response.isDone() || nowMs >= deadlineMs;
   }
 
   /** Completes the request with this result once the records that the result depends on are committed. */
-  void give(Answer<?> decided, Leadership leadership) {
+  void completeWhenCommitted(CoordinatorResult<?> decided, Leadership leadership) {
     leadership.committed(decided.offset()).thenAccept(committed -> {
       if (!committed || !(decided.appended() || leadership.isCertain())) {
         fail(decided.appended()
@@ -45,13 +45,13 @@ final class PendingCall {
         return;
       }
       switch (decided.result()) {
-        case Accepted<?>(Object value) -> answer.complete(value);
-        case Refused<?>(ErrorCode error, String message) -> fail(new OttlaException(error, message));
+        case Accepted<?>(Object value) -> response.complete(value);
+        case Rejected<?>(ErrorCode error, String message) -> fail(new OttlaException(error, message));
       }
     });
   }
 
   void fail(OttlaException failure) {
-    answer.completeExceptionally(failure);
+    response.completeExceptionally(failure);
   }
 }

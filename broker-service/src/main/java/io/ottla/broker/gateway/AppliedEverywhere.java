@@ -25,7 +25,7 @@ import io.ottla.common.time.MonotonicClock;
  */
 public final class AppliedEverywhere {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedEverywhere.class);
-  private static final long PATIENCE_MS = 5_000;
+  private static final long TIMEOUT_MS = 5_000;
   private static final long ROUND_MS = 500;
   private static final Duration RETRY = Duration.ofMillis(20);
 
@@ -54,18 +54,18 @@ public final class AppliedEverywhere {
    * committed, and a lagging broker queries the controllers when a request names something that it does not know.
    */
   void await(long index) {
-    long deadlineMs = clock.millis() + PATIENCE_MS;
+    long deadlineMs = clock.millis() + TIMEOUT_MS;
     Set<Integer> done = new HashSet<>(Set.of(view.brokerId()));
     try {
       // Query the other brokers while this broker applies the change.
-      Map<Integer, CompletableFuture<Boolean>> asked = ask(view.image(), index, done);
-      view.awaitIndex(index, Duration.ofMillis(PATIENCE_MS));
-      note(asked, done);
+      Map<Integer, CompletableFuture<Boolean>> queries = query(view.image(), index, done);
+      view.awaitIndex(index, Duration.ofMillis(TIMEOUT_MS));
+      collectApplied(queries, done);
       while (clock.millis() < deadlineMs) {
         MetadataImage image = view.image();
-        asked = ask(image, index, done);
-        note(asked, done);
-        if (done.containsAll(asked.keySet())) {
+        queries = query(image, index, done);
+        collectApplied(queries, done);
+        if (done.containsAll(queries.keySet())) {
           return;
         }
         view.awaitIndex(image.index() + 1, RETRY);
@@ -78,20 +78,20 @@ public final class AppliedEverywhere {
   }
 
   /** Queries the unfenced brokers that have not yet confirmed the change. */
-  private Map<Integer, CompletableFuture<Boolean>> ask(MetadataImage image, long index, Set<Integer> done) {
-    Map<Integer, CompletableFuture<Boolean>> asked = new HashMap<>();
+  private Map<Integer, CompletableFuture<Boolean>> query(MetadataImage image, long index, Set<Integer> done) {
+    Map<Integer, CompletableFuture<Boolean>> queries = new HashMap<>();
     for (BrokerRegistration broker : image.brokers().values()) {
       if (!broker.fenced() && !done.contains(broker.brokerId())) {
         broker.endpoint("INTERNAL")
-            .ifPresent(at -> asked.put(broker.brokerId(), peers.haveApplied(at, index, ROUND_MS)));
+            .ifPresent(at -> queries.put(broker.brokerId(), peers.haveApplied(at, index, ROUND_MS)));
       }
     }
-    return asked;
+    return queries;
   }
 
-  private static void note(Map<Integer, CompletableFuture<Boolean>> asked, Set<Integer> done) {
-    asked.forEach((broker, answer) -> {
-      if (answer.join()) {
+  private static void collectApplied(Map<Integer, CompletableFuture<Boolean>> queries, Set<Integer> done) {
+    queries.forEach((broker, response) -> {
+      if (response.join()) {
         done.add(broker);
       }
     });

@@ -33,33 +33,33 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterGroupGateway implements GroupGateway {
   /** The total time for retries. It exceeds the time that a new leader needs to take over and load its groups. */
-  private static final long PATIENCE_MS = 10_000;
+  private static final long RETRY_TIMEOUT_MS = 10_000;
   private static final long ATTEMPT_MS = 5_000;
   /** The time between two checks for a new coordinator while a response is outstanding. */
-  private static final long LOOK_MS = 50;
+  private static final long CHECK_INTERVAL_MS = 50;
 
   private final BrokerView view;
   private final Supplier<@Nullable GroupCalls> local;
   private final Function<Endpoint, GroupCalls> peers;
   private final AdminGateway admin;
   private final MonotonicClock clock;
-  private final BooleanSupplier clientWaits;
+  private final BooleanSupplier clientConnected;
 
   /**
    * @param local supplies the coordinators on this broker, or null while the broker starts
    * @param peers returns the coordinators of the broker at an INTERNAL endpoint
-   * @param clientWaits returns whether the client is still connected. A client that has disconnected may have sent a
+   * @param clientConnected returns whether the client is still connected. A client that has disconnected may have sent a
    *     newer request, which an older request must not overwrite
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
       Function<Endpoint, GroupCalls> peers,
-      AdminGateway admin, MonotonicClock clock, BooleanSupplier clientWaits) {
+      AdminGateway admin, MonotonicClock clock, BooleanSupplier clientConnected) {
     this.view = view;
     this.local = local;
     this.peers = peers;
     this.admin = admin;
     this.clock = clock;
-    this.clientWaits = clientWaits;
+    this.clientConnected = clientConnected;
   }
 
   @Override
@@ -68,12 +68,12 @@ public final class ClusterGroupGateway implements GroupGateway {
     if (call instanceof GroupCall.Committed && view.image().offsetsTopic().isEmpty()) {
       return (A) List.of(); // a query does not create the topic
     }
-    if ((isCommit(call) || call instanceof GroupCall.Seek) && !clientWaits.getAsBoolean()) {
+    if ((isCommit(call) || call instanceof GroupCall.Seek) && !clientConnected.getAsBoolean()) {
       // The request may have waited in a stalled broker while its client sent a newer one through another broker.
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
           "The client closed the connection, so the request was not applied. Keep it open until the response arrives.");
     }
-    return repeat(call, image -> attempt(call, image));
+    return withRetries(call, image -> attempt(call, image));
   }
 
   @Override
@@ -83,12 +83,12 @@ public final class ClusterGroupGateway implements GroupGateway {
 
   @Override
   public List<GroupDescription.Summary> groups() {
-    return repeat(new GroupCall.ListGroups(List.of()), this::groups);
+    return withRetries(new GroupCall.ListGroups(List.of()), this::groups);
   }
 
   @SuppressWarnings("unchecked") // the result has the type that the request declares
-  private <A> A repeat(GroupCall<A> call, Function<MetadataImage, A> attempt) {
-    long deadlineMs = clock.millis() + PATIENCE_MS;
+  private <A> A withRetries(GroupCall<A> call, Function<MetadataImage, A> attempt) {
+    long deadlineMs = clock.millis() + RETRY_TIMEOUT_MS;
     OttlaException unknown = null;
     RetryBackoff backoff = new RetryBackoff(view);
     while (true) {
@@ -101,8 +101,8 @@ public final class ClusterGroupGateway implements GroupGateway {
         }
         boolean refused = e.code().outcome() == Outcome.REFUSED;
         unknown = refused ? unknown : e;
-        boolean again = refused ? LeaderRouter.mayTryAgain(e.code()) : e.code() != ErrorCode.INTERNAL;
-        if (!again || !clientWaits.getAsBoolean()
+        boolean again = refused ? LeaderRouter.isRetriableRejection(e.code()) : e.code() != ErrorCode.INTERNAL;
+        if (!again || !clientConnected.getAsBoolean()
             || !backoff.await(image, deadlineMs - clock.millis())) {
           // An earlier attempt may have been applied although the last one was rejected.
           throw unknown != null && isCommit(call) ? unknown : e;
@@ -116,10 +116,10 @@ public final class ClusterGroupGateway implements GroupGateway {
         || call instanceof GroupCall.CommitForGroup;
   }
 
-  private static boolean isGone(GroupCall<?> call, ErrorCode refusal) {
+  private static boolean isGone(GroupCall<?> call, ErrorCode error) {
     return switch (call) {
-      case GroupCall.DeleteMember _ -> refusal == ErrorCode.UNKNOWN_MEMBER_ID;
-      case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> refusal == ErrorCode.GROUP_ID_NOT_FOUND;
+      case GroupCall.DeleteMember _ -> error == ErrorCode.UNKNOWN_MEMBER_ID;
+      case GroupCall.DeleteGroup _,GroupCall.DeleteOffsets _ -> error == ErrorCode.GROUP_ID_NOT_FOUND;
       default -> false;
     };
   }
@@ -145,11 +145,11 @@ public final class ClusterGroupGateway implements GroupGateway {
   private List<GroupDescription.Summary> groups(MetadataImage image) {
     SortedMap<Integer, List<Integer>> coordinators = coordinators(image);
     try {
-      List<CompletableFuture<List<GroupDescription.Summary>>> answers = new ArrayList<>();
-      coordinators.forEach((broker, partitions) -> answers
+      List<CompletableFuture<List<GroupDescription.Summary>>> responses = new ArrayList<>();
+      coordinators.forEach((broker, partitions) -> responses
           .add(coordinator(image, broker).call(new GroupCall.ListGroups(partitions), ATTEMPT_MS)));
-      return answers.stream()
-          .flatMap(answer -> await(answer, ATTEMPT_MS, () -> !coordinators(view.image()).equals(coordinators)).stream())
+      return responses.stream()
+          .flatMap(response -> await(response, ATTEMPT_MS, () -> !coordinators(view.image()).equals(coordinators)).stream())
           .sorted(Comparator.comparing(GroupDescription.Summary::group)).toList();
     } catch (OttlaException e) {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
@@ -171,7 +171,7 @@ public final class ClusterGroupGateway implements GroupGateway {
   /** @param isObsolete whether the coordinator has changed, so that its response is no longer needed */
   private <A> A await(CompletableFuture<A> response, long timeoutMs, BooleanSupplier isObsolete) {
     long deadlineMs = clock.millis() + timeoutMs;
-    while (!Futures.await(response, LOOK_MS)) {
+    while (!Futures.await(response, CHECK_INTERVAL_MS)) {
       if (clock.millis() >= deadlineMs || isObsolete.getAsBoolean()) {
         throw new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator did not respond.");
       }

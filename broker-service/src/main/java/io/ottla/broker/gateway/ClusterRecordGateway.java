@@ -62,7 +62,7 @@ public final class ClusterRecordGateway implements RecordGateway {
 
   private final BrokerView view;
   private final LeaderRouter router;
-  private final LeaderWaits news;
+  private final LeaderWaits leaderWaits;
   private final BatchSender sender;
   private final Map<UUID, ProduceRules> rules;
   private final MonotonicClock clock;
@@ -85,7 +85,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.sender = new BatchSender(loop);
     this.view = view;
     this.router = new LeaderRouter(view, local, peers, clock, new PollWaits(), List.of());
-    this.news = new LeaderWaits();
+    this.leaderWaits = new LeaderWaits();
     this.rules = new ConcurrentHashMap<>();
     this.batchers = new ConcurrentHashMap<>();
     this.clock = clock;
@@ -98,7 +98,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     this.sender = shared.sender;
     this.view = shared.view;
     this.router = shared.router.forCallers(callers);
-    this.news = shared.news;
+    this.leaderWaits = shared.leaderWaits;
     this.rules = shared.rules;
     this.batchers = shared.batchers;
     this.clock = shared.clock;
@@ -130,7 +130,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     ProduceRules known = rules.get(topic.id());
     if (known == null) {
       // A new topic is rare, so this is a cheap moment to evict deleted ones.
-      forgetDeleted(view.image());
+      evictDeletedTopics(view.image());
     }
     if (known == null || known.imageIndex() != image.index()) {
       known = ProduceRules.of(image, topic);
@@ -173,7 +173,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     try {
       return BatchPage.of(found, command.maxRecords(), partition.topicId());
     } catch (MalformedBatchException e) {
-      throw damagedOnTheWay(found);
+      throw corruptedInTransit(found);
     }
   }
 
@@ -237,7 +237,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   @Override
-  public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
+  public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     return topicRead(command, false, memory).run(0, 0);
   }
 
@@ -254,7 +254,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   }
 
   @Override
-  public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
+  public CompletableFuture<Object> awaitRecords(TopicReadCommand command, long maxWaitMs) {
     return topicRead(command, false, HeldMemory.unlimited()).newRecords(maxWaitMs);
   }
 
@@ -269,7 +269,7 @@ public final class ClusterRecordGateway implements RecordGateway {
   private TopicRead topicRead(TopicReadCommand command, boolean all, HeldMemory memory) {
     TopicImage topic = topic(view.image(), command.topic());
     requireId(command.topic(), command.topicId(), topic.id());
-    return new TopicRead(command, topic.id(), all ? topic.partitions().size() : 0, router, news,
+    return new TopicRead(command, topic.id(), all ? topic.partitions().size() : 0, router, leaderWaits,
         partition -> offsets(command.topic(), partition), memory);
   }
 
@@ -336,7 +336,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     try {
       RecordBatches.visit(found.batches(), found.startOffset(), found.highWatermark(), visitor);
     } catch (MalformedBatchException e) {
-      throw damagedOnTheWay(found);
+      throw corruptedInTransit(found);
     }
   }
 
@@ -344,7 +344,7 @@ public final class ClusterRecordGateway implements RecordGateway {
    * Creates the error for a corrupt batch. The leader verifies checksums on read, so the corruption happened in
    * transit.
    */
-  private static OttlaException damagedOnTheWay(ReadOutcome.Ok found) {
+  private static OttlaException corruptedInTransit(ReadOutcome.Ok found) {
     return new OttlaException(ErrorCode.STORAGE_ERROR,
         "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the read.");
   }
@@ -360,7 +360,7 @@ public final class ClusterRecordGateway implements RecordGateway {
     return batcher != null && batcher.waiting() >= count;
   }
 
-  private void forgetDeleted(MetadataImage image) {
+  private void evictDeletedTopics(MetadataImage image) {
     if (rules.keySet().removeIf(topic -> image.topic(topic).isEmpty())) {
       batchers.keySet().removeIf(partition -> image.topic(partition.topicId()).isEmpty());
     }

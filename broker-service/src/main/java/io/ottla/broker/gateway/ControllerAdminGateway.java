@@ -148,24 +148,24 @@ public final class ControllerAdminGateway implements AdminGateway {
   /** The controller rejects the reassignments that do not fit in one log entry as BUSY; these are retried. */
   private ReassignPartitionsResponse reassignAll(ReassignPartitionsRequest request) {
     ReassignPartitionsResponse response = controllers.administer(request, clients);
-    List<ReassignPartitionsResponse.Answer> answers = new ArrayList<>(response.answers());
-    List<Integer> left = busy(answers);
+    List<ReassignPartitionsResponse.PartitionResult> results = new ArrayList<>(response.answers());
+    List<Integer> left = busy(results);
     while (!left.isEmpty()) {
       response = controllers
           .administer(new ReassignPartitionsRequest(left.stream().map(request.targets()::get).toList()), clients);
       for (int at = 0; at < left.size(); at++) {
-        answers.set(left.get(at), response.answers().get(at));
+        results.set(left.get(at), response.answers().get(at));
       }
-      List<Integer> still = busy(answers);
+      List<Integer> still = busy(results);
       if (still.size() == left.size()) {
         break;
       }
       left = still;
     }
-    return new ReassignPartitionsResponse(List.copyOf(answers), response.metadataIndex());
+    return new ReassignPartitionsResponse(List.copyOf(results), response.metadataIndex());
   }
 
-  private static List<Integer> busy(List<ReassignPartitionsResponse.Answer> answers) {
-    return IntStream.range(0, answers.size()).filter(at -> answers.get(at).error() == ErrorCode.BUSY).boxed().toList();
+  private static List<Integer> busy(List<ReassignPartitionsResponse.PartitionResult> results) {
+    return IntStream.range(0, results.size()).filter(at -> results.get(at).error() == ErrorCode.BUSY).boxed().toList();
   }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * block.
  */
 public final class LeaderRouter {
-  public static final long ANSWER_GRACE_MS = 1_000;
+  public static final long RESPONSE_GRACE_MS = 1_000;
 
   private final BrokerView view;
   private final Supplier<@Nullable PartitionService> local;
@@ -72,7 +72,7 @@ public final class LeaderRouter {
     return view.image();
   }
 
-  public boolean isHere(int leader) {
+  public boolean isLocal(int leader) {
     return leader == view.brokerId();
   }
 
@@ -84,12 +84,12 @@ public final class LeaderRouter {
    * Returns a future that completes when any of these futures completes or {@link #endPolls} is called. A caller that
    * stops waiting must complete the returned future.
    */
-  public CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> answers) {
-    return polls.any(answers);
+  public CompletableFuture<Object> anyOrPollsEnd(List<CompletableFuture<?>> responses) {
+    return polls.any(responses);
   }
 
-  public void awaitAnyOrPollsEnd(List<CompletableFuture<?>> answers, long maxWaitMs) {
-    CompletableFuture<Object> any = anyOrPollsEnd(answers);
+  public void awaitAnyOrPollsEnd(List<CompletableFuture<?>> responses, long maxWaitMs) {
+    CompletableFuture<Object> any = anyOrPollsEnd(responses);
     Futures.await(any, maxWaitMs);
     any.complete(true);
   }
@@ -105,11 +105,11 @@ public final class LeaderRouter {
       ReadOutcome outcome = switch (target) {
         case Target.None none -> new ReadOutcome.Failed(none.code(), none.message());
         case Target.At at -> {
-          CompletableFuture<ReadOutcome> answer = at.access().read(partition, from, maxBytes, minBytes, wait, memory);
-          if (wait > 0 && !comesBeforePollsEnd(answer, deadlineMs)) {
-            answer = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
+          CompletableFuture<ReadOutcome> response = at.access().read(partition, from, maxBytes, minBytes, wait, memory);
+          if (wait > 0 && !comesBeforePollsEnd(response, deadlineMs)) {
+            response = at.access().read(partition, from, maxBytes, minBytes, 0, memory);
           }
-          yield Futures.await(answer, remaining(deadlineMs) + ANSWER_GRACE_MS) ? answer.join()
+          yield Futures.await(response, remaining(deadlineMs) + RESPONSE_GRACE_MS) ? response.join()
               : new ReadOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time.");
         }
       };
@@ -124,9 +124,9 @@ public final class LeaderRouter {
     }
   }
 
-  private boolean comesBeforePollsEnd(CompletableFuture<ReadOutcome> answer, long deadlineMs) {
-    awaitAnyOrPollsEnd(List.of(answer), remaining(deadlineMs));
-    return answer.isDone() || !pollsEnded();
+  private boolean comesBeforePollsEnd(CompletableFuture<ReadOutcome> response, long deadlineMs) {
+    awaitAnyOrPollsEnd(List.of(response), remaining(deadlineMs));
+    return response.isDone() || !pollsEnded();
   }
 
   /** The deletion is idempotent, so it is also retried after an unknown outcome. */
@@ -142,7 +142,7 @@ public final class LeaderRouter {
         };
       } catch (OttlaException e) {
         unknown = e.code().outcome() == Outcome.REFUSED ? unknown : e;
-        if (!(mayTryAgain(e.code()) || isWorthRepeating(e.code(), true))
+        if (!(isRetriableRejection(e.code()) || isRetriableAfterUnknown(e.code(), true))
             || !backoff.await(image, remaining(deadlineMs))) {
           throw unknown == null ? e : unknown;
         }
@@ -154,7 +154,7 @@ public final class LeaderRouter {
    * Returns whether a rejected request should be retried, because a new leader may accept it. STORAGE_FULL and BUSY are
    * not retried: neither disk space nor the memory that the request itself holds is freed while the client waits.
    */
-  public static boolean mayTryAgain(ErrorCode code) {
+  public static boolean isRetriableRejection(ErrorCode code) {
     return code.outcome() == Outcome.REFUSED && code.retriable() && code != ErrorCode.STORAGE_FULL
         && code != ErrorCode.BUSY;
   }
@@ -164,7 +164,7 @@ public final class LeaderRouter {
    * sequence gap after an unknown outcome is retried: it can come from a broker that does not know yet that it was
    * deposed and re-elected, and that lacks the batches written in between.
    */
-  public static boolean isWorthRepeating(ErrorCode code, boolean wasUnknown) {
+  public static boolean isRetriableAfterUnknown(ErrorCode code, boolean wasUnknown) {
     return (code.outcome() == Outcome.UNKNOWN && code != ErrorCode.INTERNAL)
         || (wasUnknown && code == ErrorCode.OUT_OF_ORDER_SEQUENCE);
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LeaderWaits {
   private final Map<Wait, CompletableFuture<Boolean>> waits = new ConcurrentHashMap<>();
 
-  private final Map<Integer, CompletableFuture<?>> unanswered = new ConcurrentHashMap<>();
+  private final Map<Integer, CompletableFuture<?>> overdue = new ConcurrentHashMap<>();
 
   private record Wait(int leader, UUID topicId, List<ReadPosition> ends) {}
 
@@ -25,30 +25,30 @@ public final class LeaderWaits {
   public CompletableFuture<Boolean> await(int leader, PartitionService access, UUID topicId, List<ReadPosition> ends,
       long maxWaitMs) {
     Wait wait = new Wait(leader, topicId, ends);
-    CompletableFuture<Boolean> begun = new CompletableFuture<>();
-    CompletableFuture<Boolean> shared = waits.putIfAbsent(wait, begun);
+    CompletableFuture<Boolean> created = new CompletableFuture<>();
+    CompletableFuture<Boolean> shared = waits.putIfAbsent(wait, created);
     if (shared != null) {
       return shared;
     }
-    access.awaitNews(topicId, ends, maxWaitMs).whenComplete((news, failure) -> {
-      waits.remove(wait, begun);
-      begun.complete(true);
+    access.awaitRecords(topicId, ends, maxWaitMs).whenComplete((hasRecords, failure) -> {
+      waits.remove(wait, created);
+      created.complete(true);
     });
-    return begun;
+    return created;
   }
 
   /**
    * Marks a leader as slow until this overdue response arrives or fails. Meanwhile, other reads do not wait for that
    * leader.
    */
-  public void markSlow(int leader, CompletableFuture<?> answer) {
-    unanswered.put(leader, answer);
+  public void markSlow(int leader, CompletableFuture<?> response) {
+    overdue.put(leader, response);
   }
 
   /** Returns whether a response of this leader is overdue. */
   public boolean isSlow(int leader) {
-    CompletableFuture<?> answer = unanswered.get(leader);
-    return answer != null && (!answer.isDone() || !unanswered.remove(leader, answer));
+    CompletableFuture<?> response = overdue.get(leader);
+    return response != null && (!response.isDone() || !overdue.remove(leader, response));
   }
 
   /** Returns the number of outstanding waits. Visible for testing. */

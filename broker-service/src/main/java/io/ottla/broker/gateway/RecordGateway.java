@@ -55,15 +55,15 @@ public interface RecordGateway {
    * Reads only the partitions that the command has positions for, without waiting for records or for a leader. The
    * result lists the unavailable partitions; if all are unavailable, the method throws.
    */
-  TopicReadResult look(TopicReadCommand command, HeldMemory memory);
+  TopicReadResult readNow(TopicReadCommand command, HeldMemory memory);
 
   /**
-   * Returns a future that completes when {@link #look} may find new records, when this broker is about to stop, or
+   * Returns a future that completes when {@link #readNow} may find new records, when this broker is about to stop, or
    * after the timeout. A caller that stops waiting must complete the future.
    *
    * @param command a command whose positions are all absolute offsets
    */
-  CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs);
+  CompletableFuture<Object> awaitRecords(TopicReadCommand command, long maxWaitMs);
 
   /** Returns whether this broker is about to stop, so that clients should poll another broker. */
   boolean pollsEnded();

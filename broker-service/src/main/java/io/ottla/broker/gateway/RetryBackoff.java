@@ -25,12 +25,12 @@ public final class RetryBackoff {
    * Waits until the metadata is newer than that of the last attempt, or until the back-off has elapsed. Returns false
    * if no time is left for a retry or the thread is interrupted.
    */
-  public boolean await(MetadataImage triedUnder, long leftMs) {
+  public boolean await(MetadataImage attemptImage, long leftMs) {
     if (leftMs <= 0) {
       return false;
     }
-    waitMs = triedUnder.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
-    index = triedUnder.index();
+    waitMs = attemptImage.index() == index ? Math.min(MAX_MS, 2 * waitMs) : FIRST_MS;
+    index = attemptImage.index();
     try {
       // Retry even if the metadata has not changed, because the leader may still respond differently.
       view.awaitIndex(index + 1, Duration.ofMillis(Math.min(leftMs, waitMs)));

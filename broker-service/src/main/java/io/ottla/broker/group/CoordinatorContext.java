@@ -1,8 +1,8 @@
 package io.ottla.broker.group;
 
-import io.ottla.broker.group.Answer.Accepted;
-import io.ottla.broker.group.Answer.Refused;
-import io.ottla.broker.group.Answer.Result;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
+import io.ottla.broker.group.CoordinatorResult.Result;
 import io.ottla.broker.group.GroupStore.AppendFailure;
 import io.ottla.broker.group.Topics.Topic;
 import io.ottla.common.error.ErrorCode;
@@ -146,13 +146,13 @@ class CoordinatorContext {
   /**
    * Executes an operation and wraps its result. Rejects the operation if the coordinator is closed or still loading.
    */
-  <A> Answer<A> answer(Supplier<A> call) {
+  <A> CoordinatorResult<A> execute(Supplier<A> call) {
     if (closed) {
-      return new Answer<>(new Refused<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
+      return new CoordinatorResult<>(new Rejected<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
           false);
     }
     if (!isServing()) {
-      return new Answer<>(new Refused<>(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is "
+      return new CoordinatorResult<>(new Rejected<>(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is "
           + "loading."), 0,
           false);
     }
@@ -163,9 +163,9 @@ class CoordinatorContext {
     } catch (AppendFailure e) {
       throw e;
     } catch (OttlaException e) {
-      result = new Refused<>(e.code(), e.getMessage());
+      result = new Rejected<>(e.code(), e.getMessage());
     }
-    return new Answer<>(result, store.endOffset(), store.endOffset() > before);
+    return new CoordinatorResult<>(result, store.endOffset(), store.endOffset() > before);
   }
 
   /** Writes a change to one group that a client has requested, subject to {@link GroupLimits}. */

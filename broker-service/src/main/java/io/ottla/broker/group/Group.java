@@ -128,7 +128,7 @@ final class Group {
     if (next != null && next.isActive()) {
       next.owned().forEach(partition -> owners.put(partition, memberId));
     }
-    if (!shareAlike(before, next)) {
+    if (!sameActiveSubscription(before, next)) {
       target.subscriptionsChanged();
     }
     target.trim(owners.size());
@@ -137,7 +137,7 @@ final class Group {
     }
   }
 
-  static boolean shareAlike(@Nullable MemberState one, @Nullable MemberState other) {
+  static boolean sameActiveSubscription(@Nullable MemberState one, @Nullable MemberState other) {
     boolean active = one != null && one.isActive();
     return active == (other != null && other.isActive())
         && (!active || (one != null && other != null && one.subscription().equals(other.subscription())));
@@ -155,7 +155,7 @@ final class Group {
     if (!state.isActive()) {
       return Collections.emptySortedSet();
     }
-    boolean isProposal = !shareAlike(memberState(memberId), state);
+    boolean isProposal = !sameActiveSubscription(memberState(memberId), state);
     return target.of(memberId, topics, isProposal, () -> subscriptions(topics, memberId, state), owners);
   }
 

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * <li>Loading: it replays the log up to the log end offset at the time of the election. It then waits until the high
  * watermark has reached that offset and the broker knows the topics in those records. All requests are rejected.
  * <li>Serving: it validates each request against its state, appends and applies the resulting records, and returns an
- * {@link Answer} with the offset that the response must wait for.
+ * {@link CoordinatorResult} with the offset that the response must wait for.
  * <li>Closed: after {@link #close}, or after an append with an unknown outcome. All requests are rejected.
  * </ul>
  *
@@ -212,8 +212,8 @@ public final class GroupCoordinator {
   // ---- groups
 
   /** Returns all groups of this coordinator, sorted by name. */
-  public Answer<List<GroupDescription.Summary>> groups(Now now) {
-    return context.answer(() -> Stream
+  public CoordinatorResult<List<GroupDescription.Summary>> groups(Now now) {
+    return context.execute(() -> Stream
         .concat(readableGroups().map(this::summary),
             context.store().unreadable().keySet().stream().map(id -> new Summary(id, State.EMPTY, true)))
         .sorted(Comparator.comparing(Summary::group)).toList());
@@ -231,8 +231,8 @@ public final class GroupCoordinator {
   }
 
   /** Describes a group and its members. */
-  public Answer<GroupDescription> describe(String groupId, Now now) {
-    return context.answer(() -> describe(context.group(groupId), now));
+  public CoordinatorResult<GroupDescription> describe(String groupId, Now now) {
+    return context.execute(() -> describe(context.group(groupId), now));
   }
 
   private GroupDescription describe(Group group, Now now) {
@@ -246,13 +246,13 @@ public final class GroupCoordinator {
       return State.EMPTY;
     }
     boolean stable = group.members().entrySet().stream().filter(member -> member.getValue().state().isActive())
-        .allMatch(member -> ownership.hasAll(group, member.getKey(), member.getValue().state()));
+        .allMatch(member -> ownership.isAtTarget(group, member.getKey(), member.getValue().state()));
     return stable ? State.STABLE : State.RECONCILING;
   }
 
   /** Deletes a group and its offsets. Fails if an unfenced member has a subscription or a manual assignment. */
-  public Answer<Boolean> deleteGroup(String groupId) {
-    return context.answer(() -> {
+  public CoordinatorResult<Boolean> deleteGroup(String groupId) {
+    return context.execute(() -> {
       List<GroupEntry> entries = new ArrayList<>(context.store().unreadable().getOrDefault(groupId, Set.of()));
       boolean readable = entries.isEmpty();
       Group group = readable

@@ -27,8 +27,8 @@ public final class GroupMembers {
   }
 
   /** Creates a member without a subscription. */
-  public Answer<Assignment> create(String groupId, String memberId, MemberSettings settings, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Assignment> create(String groupId, String memberId, MemberSettings settings, Now now) {
+    return context.execute(() -> {
       CoordinatorContext.requireName(groupId);
       CoordinatorContext.requireName(memberId);
       Group known = context.store().group(groupId);
@@ -43,14 +43,14 @@ public final class GroupMembers {
       }
       context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);
-      Ownership.member(group, memberId).heard(now.monotonicMs());
+      Ownership.member(group, memberId).renewSession(now.monotonicMs());
       return ownership.assignment(group, memberId);
     });
   }
 
   /** Removes a member. If auto commit is enabled, the offsets of the records delivered to the member are committed. */
-  public Answer<Boolean> delete(String groupId, String memberId, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Boolean> delete(String groupId, String memberId, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       newPartitions.tryRecord(group, now);
       ownership.change(group, memberId, null, offsets.autoCommit(group, memberId, now), now);
@@ -64,11 +64,11 @@ public final class GroupMembers {
    * {@link Subscription.None}, the member releases all partitions and, if auto commit is enabled, commits the records
    * delivered to it.
    */
-  public Answer<Assignment> subscribe(String groupId, String memberId, Subscription subscription, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Assignment> subscribe(String groupId, String memberId, Subscription subscription, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
-      member.heard(now.monotonicMs());
+      member.renewSession(now.monotonicMs());
       boolean ends = subscription instanceof Subscription.None;
       if (ends) {
         newPartitions.tryRecord(group, now);
@@ -92,11 +92,11 @@ public final class GroupMembers {
   }
 
   /** Acquires the member's target partitions that have become free, and returns its assignment. */
-  public Answer<Assignment> assignment(String groupId, String memberId, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Assignment> assignment(String groupId, String memberId, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
-      member.heard(now.monotonicMs());
+      member.renewSession(now.monotonicMs());
       ownership.change(group, memberId, ownership.reconciled(group, memberId, member.state(), false), List.of(), now);
       return ownership.assignment(group, memberId);
     });
@@ -106,10 +106,10 @@ public final class GroupMembers {
    * Describes a member, including its settings. This renews the member's session, because brokers send this request
    * first when they serve a request of the member.
    */
-  public Answer<MemberDescription> describe(String groupId, String memberId, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<MemberDescription> describe(String groupId, String memberId, Now now) {
+    return context.execute(() -> {
       Member member = Ownership.member(context.groupOf(groupId, memberId), memberId);
-      member.heard(now.monotonicMs());
+      member.renewSession(now.monotonicMs());
       return describe(memberId, member, now);
     });
   }

@@ -37,16 +37,16 @@ public final class GroupOffsets {
    *
    * @param epoch the member epoch, if the client specifies it
    */
-  public Answer<Boolean> commit(String groupId, String memberId, OptionalLong epoch, List<OffsetCommit> offsets,
+  public CoordinatorResult<Boolean> commit(String groupId, String memberId, OptionalLong epoch, List<OffsetCommit> offsets,
       Now now) {
-    return context.answer(() -> {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       MemberState state = current(group, memberId, epoch, now);
       List<OfOffset> commits = new ArrayList<>();
       for (OffsetCommit offset : offsets) {
         TopicIdPartition partition = context.resolve(offset.partition());
         if (!context.mayCommit(state, partition)) {
-          throw notTheMembers(state, offset.partition());
+          throw notAssigned(state, offset.partition());
         }
         commits.add(commitOf(group, partition, offset, now));
       }
@@ -59,8 +59,8 @@ public final class GroupOffsets {
    * Commits the member's current positions, which reflect its seeks and the deliveries that {@link MemberPolls#confirm}
    * has confirmed.
    */
-  public Answer<Boolean> commitDelivered(String groupId, String memberId, OptionalLong epoch, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Boolean> commitDelivered(String groupId, String memberId, OptionalLong epoch, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       MemberState state = current(group, memberId, epoch, now);
       if (state.fenced()) {
@@ -77,8 +77,8 @@ public final class GroupOffsets {
    *
    * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
    */
-  public Answer<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
+    return context.execute(() -> {
       CoordinatorContext.requireName(groupId);
       Group known = context.store().group(groupId);
       Group group = known == null ? new Group(groupId) : known;
@@ -93,8 +93,8 @@ public final class GroupOffsets {
   }
 
   /** Deletes a group's commits and start positions in one topic, unless a consumer of the group reads that topic. */
-  public Answer<Boolean> deleteInTopic(String groupId, String topic) {
-    return context.answer(() -> {
+  public CoordinatorResult<Boolean> deleteInTopic(String groupId, String topic) {
+    return context.execute(() -> {
       Group group = context.group(groupId);
       UUID topicId = context.resolve(new TopicPartition(topic, 0)).topicId();
       group.members().forEach((memberId, member) -> {
@@ -123,16 +123,16 @@ public final class GroupOffsets {
   }
 
   /** Returns a group's committed offsets in existing topics, or an empty map for an unknown group. */
-  public Answer<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
-    return context.answer(() -> offsets(context.store().group(groupId), false));
+  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> committed(String groupId) {
+    return context.execute(() -> offsets(context.store().group(groupId), false));
   }
 
   /**
    * Returns a group's commits and, for partitions without a commit, its start positions. A backup stores this result,
    * so the start positions of partitions that were just added are written first.
    */
-  public Answer<SortedMap<TopicPartition, CommittedOffset>> positions(String groupId, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> positions(String groupId, Now now) {
+    return context.execute(() -> {
       Group group = context.store().group(groupId);
       if (group != null && newPartitions.isDue(group)) {
         newPartitions.tryRecord(group, now);
@@ -193,7 +193,7 @@ public final class GroupOffsets {
 
   private MemberState current(Group group, String memberId, OptionalLong epoch, Now now) {
     Member member = Ownership.member(group, memberId);
-    member.heard(now.monotonicMs());
+    member.renewSession(now.monotonicMs());
     sessions.resume(group, memberId, now);
     MemberState state = member.state();
     if (epoch.isPresent() && epoch.getAsLong() != state.epoch()) {
@@ -213,7 +213,7 @@ public final class GroupOffsets {
     }
   }
 
-  private static OttlaException notTheMembers(MemberState state, TopicPartition partition) {
+  private static OttlaException notAssigned(MemberState state, TopicPartition partition) {
     return state.fenced()
         ? fenced()
         : new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "No current assignment for partition " + partition + ".");

@@ -22,7 +22,7 @@ final class Member {
   private long received;
   private MemberSessions.@Nullable Expired suspended;
   private MemberState state;
-  private long heardAtMs = NOT_YET;
+  private long lastActiveMs = NOT_YET;
   private long poll;
   private long server;
   private boolean pollIsOpen;
@@ -48,8 +48,8 @@ final class Member {
 
   // ---- session
 
-  void heard(long atMs) {
-    heardAtMs = Math.max(heardAtMs, atMs);
+  void renewSession(long atMs) {
+    lastActiveMs = Math.max(lastActiveMs, atMs);
   }
 
   /**
@@ -57,10 +57,10 @@ final class Member {
    * clock.
    */
   long silentMs(long nowMs) {
-    if (heardAtMs == NOT_YET) {
-      heardAtMs = nowMs;
+    if (lastActiveMs == NOT_YET) {
+      lastActiveMs = nowMs;
     }
-    return Math.max(0, nowMs - heardAtMs);
+    return Math.max(0, nowMs - lastActiveMs);
   }
 
   /** Returns a snapshot of the partitions and positions that the member loses when it is fenced. */
@@ -152,12 +152,12 @@ final class Member {
     pollIsOpen = true;
     pollEndsMs = endsMs;
     delivered = new HashMap<>();
-    heard(endsMs);
+    renewSession(endsMs);
   }
 
   void endPoll(Map<TopicIdPartition, Delivery> result, long nowMs) {
     pollIsOpen = false;
-    heardAtMs = nowMs;
+    lastActiveMs = nowMs;
     delivered = new HashMap<>(result);
   }
 

@@ -50,9 +50,9 @@ public final class MemberPolls {
    * @param received the id of the last poll whose response the client received, 0 for none, or null if the client does
    *     not specify it. The records of a later response are delivered again, not committed
    */
-  public Answer<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
+  public CoordinatorResult<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
       Now now) {
-    return context.answer(() -> {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
       if (member.state().subscription() instanceof Subscription.None) {
@@ -77,8 +77,8 @@ public final class MemberPolls {
   }
 
   /** Reconciles the assignment during a poll that has not delivered yet: releases and acquires partitions as needed. */
-  public Answer<Poll> resumePoll(String groupId, String memberId, long poll, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Poll> resumePoll(String groupId, String memberId, long poll, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = requireOpenPoll(group, memberId, poll);
       newPartitions.tryRecord(group, now);
@@ -93,9 +93,9 @@ public final class MemberPolls {
    * @return the partitions whose records may be sent to the client. In the other partitions, the member is no longer
    *     the owner or its position has changed
    */
-  public Answer<SortedSet<TopicIdPartition>> deliver(String groupId, String memberId, long poll,
+  public CoordinatorResult<SortedSet<TopicIdPartition>> deliver(String groupId, String memberId, long poll,
       Map<TopicIdPartition, Delivery> read, Now now) {
-    return context.answer(() -> {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = requireOpenPoll(group, memberId, poll);
       SortedMap<TopicIdPartition, Delivery> allowed = new TreeMap<>(read);
@@ -123,8 +123,8 @@ public final class MemberPolls {
   }
 
   /** Sets the member's positions. The whole request fails if the member does not own one of the partitions. */
-  public Answer<Assignment> seek(String groupId, String memberId, Map<TopicPartition, Position> positions, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Assignment> seek(String groupId, String memberId, Map<TopicPartition, Position> positions, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       MemberState state = Ownership.member(group, memberId).state().unfenced();
       MemberState joined = ownership.reconciled(group, memberId, state, false);
@@ -150,8 +150,8 @@ public final class MemberPolls {
    *
    * @param starts the new positions, keyed by the parts of the assignment that the caller has seen
    */
-  public Answer<Assignment> startAt(String groupId, String memberId, Map<Part, Position> starts, Now now) {
-    return context.answer(() -> {
+  public CoordinatorResult<Assignment> startAt(String groupId, String memberId, Map<Part, Position> starts, Now now) {
+    return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       Member member = Ownership.member(group, memberId);
       if (starts.keySet().stream().anyMatch(part -> part.position() == null)) {
@@ -185,7 +185,7 @@ public final class MemberPolls {
     SortedMap<TopicIdPartition, Position> all = new TreeMap<>(state.seeks());
     all.putAll(seeks);
     ownership.change(group, memberId, state.seeking(all), starts, now);
-    Ownership.member(group, memberId).heard(now.monotonicMs());
+    Ownership.member(group, memberId).renewSession(now.monotonicMs());
   }
 
   private boolean isAt(Group group, Member member, TopicIdPartition partition, Position position) {

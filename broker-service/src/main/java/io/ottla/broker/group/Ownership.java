@@ -26,16 +26,16 @@ final class Ownership {
   /**
    * Returns the member's state after it has acquired those of its target partitions that are free.
    *
-   * @param givesUp whether the member also releases the partitions that are moving to other members. This is allowed
+   * @param releases whether the member also releases the partitions that are moving to other members. This is allowed
    *     only when it has processed all records delivered to it
    */
-  MemberState reconciled(Group group, String memberId, MemberState state, boolean givesUp) {
+  MemberState reconciled(Group group, String memberId, MemberState state, boolean releases) {
     Topics topics = context.topics();
     SortedSet<TopicIdPartition> next = new TreeSet<>(group.target(memberId, state, topics));
     if (state.subscription().isShared()) {
       next.removeIf(partition -> !context.isFree(group, memberId, partition));
     }
-    if (!givesUp && state.isActive() && !state.owned().isEmpty()) {
+    if (!releases && state.isActive() && !state.owned().isEmpty()) {
       for (Topic topic : Group.subscribed(state, topics)) {
         next.addAll(state.owned().subSet(new TopicIdPartition(topic.id(), 0),
             new TopicIdPartition(topic.id(), topic.partitions())));
@@ -68,7 +68,7 @@ final class Ownership {
       }
     }
     write.accept(entries);
-    if (next == null || !next.owned().equals(before.owned()) || !Group.shareAlike(before, next)) {
+    if (next == null || !next.owned().equals(before.owned()) || !Group.sameActiveSubscription(before, next)) {
       context.changedGroups().add(group.id());
     }
   }
@@ -81,11 +81,11 @@ final class Ownership {
       context.topics().topic(partition.topicId())
           .ifPresent(topic -> parts.add(new Part(partition, topic.name(), position(group, member, partition))));
     }
-    return new Assignment(member.state().epoch(), hasAll(group, memberId, member.state()), parts);
+    return new Assignment(member.state().epoch(), isAtTarget(group, memberId, member.state()), parts);
   }
 
   /** Returns whether the member owns exactly its target assignment. */
-  boolean hasAll(Group group, String memberId, MemberState state) {
+  boolean isAtTarget(Group group, String memberId, MemberState state) {
     return state.owned().equals(group.target(memberId, state, context.topics()));
   }
 

@@ -18,16 +18,16 @@ public class BrokerClock implements MonotonicClock {
 
   /**
    * @param wall milliseconds since the Unix epoch
-   * @param noted the states of the log directories, which store the trusted time at which they were last in use
+   * @param directories the states of the log directories, which store the trusted time at which they were last in use
    */
-  public BrokerClock(MonotonicClock monotonic, LongSupplier wall, Collection<DirectoryState> noted) {
+  public BrokerClock(MonotonicClock monotonic, LongSupplier wall, Collection<DirectoryState> directories) {
     this.monotonic = monotonic;
     this.wall = wall;
     long nowMs = monotonic.millis();
-    long knownMs = noted.stream().mapToLong(DirectoryState::notedTime).max().orElse(0);
-    ClockTrust begun = ClockTrust.begin(knownMs, nowMs);
-    boolean mayHaveRecords = noted.stream().anyMatch(directory -> !directory.replicas().isEmpty());
-    this.trust = begun.isKnown() || !mayHaveRecords ? begun : begun.given(0, nowMs);
+    long knownMs = directories.stream().mapToLong(DirectoryState::checkpointedTime).max().orElse(0);
+    ClockTrust initial = ClockTrust.begin(knownMs, nowMs);
+    boolean mayHaveRecords = directories.stream().anyMatch(directory -> !directory.replicas().isEmpty());
+    this.trust = initial.isKnown() || !mayHaveRecords ? initial : initial.given(0, nowMs);
   }
 
   @Override
@@ -49,8 +49,8 @@ public class BrokerClock implements MonotonicClock {
   }
 
   /** Returns the trusted time, which is persisted as the starting point after a restart. */
-  public long believedMs() {
-    return trust.believedAt(monotonic.millis());
+  public long trustedMs() {
+    return trust.trustedAt(monotonic.millis());
   }
 
   /**
@@ -91,7 +91,7 @@ public class BrokerClock implements MonotonicClock {
    * Records the active controller's comparison of the brokers' clocks, made after {@code sentMs}. Called by one thread
    * only.
    */
-  synchronized void compared(TimeInterval clocks, long sentMs) {
+  synchronized void onClocksCompared(TimeInterval clocks, long sentMs) {
     trust = trust.compared(clocks, sentMs, wall.getAsLong(), monotonic.millis());
   }
 }

@@ -150,20 +150,20 @@ public final class BrokerSession {
   }
 
   /** Renews the lease after the controller has acknowledged the heartbeat sent at {@code sentAt}. */
-  void acknowledged(Moment sentAt, HeartbeatResponse answer) {
+  void acknowledged(Moment sentAt, HeartbeatResponse response) {
     Lease before = lease;
     // A broker that stayed unfenced and renewed its lease within the session timeout cannot have been replaced as
     // leader.
-    long fromIndex = before != null && !before.fenced() && !answer.fenced() && isRecent(before.sentAt())
+    long fromIndex = before != null && !before.fenced() && !response.fenced() && isRecent(before.sentAt())
         ? before.fromIndex()
-        : answer.commitIndex();
-    lease = new Lease(sentAt, answer.fenced(), fromIndex);
+        : response.commitIndex();
+    lease = new Lease(sentAt, response.fenced(), fromIndex);
     awake = sentAt;
-    catalog.committedIs(answer.commitIndex());
+    catalog.updateCommitIndex(response.commitIndex());
   }
 
   /** Records that no controller responded to the heartbeat sent at {@code sentAt}. */
-  void unanswered(Moment sentAt) {
+  void onHeartbeatFailed(Moment sentAt) {
     Moment last = awake;
     if (last != null && sentAt.isWithin(sessionMs, last)) {
       awake = sentAt;

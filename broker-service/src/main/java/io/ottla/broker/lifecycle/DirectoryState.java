@@ -37,14 +37,14 @@ public final class DirectoryState {
   private static final String FAILED_FILE = "failed-directories";
   private static final String TIME_FILE = "last-time";
   /** How often the current time is persisted. A restart can delay retention by up to this interval. */
-  private static final long TIME_NOTED_MS = 30_000;
+  private static final long TIME_CHECKPOINT_INTERVAL_MS = 30_000;
 
   private final CheckpointDirectory directory;
   private final SortedSet<TopicIdPartition> manifest = new ConcurrentSkipListSet<>();
   private final SortedSet<UUID> failed = new TreeSet<>();
   private boolean manifestReadable = true;
   private boolean manifestStored;
-  private long notedTime;
+  private long checkpointedTime;
 
   /**
    * The broker's last registration.
@@ -59,10 +59,10 @@ public final class DirectoryState {
   /** Loads the state from the directory. */
   public DirectoryState(CheckpointDirectory directory) {
     this.directory = directory;
-    List<String> noted = ChecksummedText.decodeLines(read(FAILED_FILE));
-    (noted == null ? List.<String>of() : noted).forEach(line -> failed.add(UUID.fromString(line)));
+    List<String> failedIds = ChecksummedText.decodeLines(read(FAILED_FILE));
+    (failedIds == null ? List.<String>of() : failedIds).forEach(line -> failed.add(UUID.fromString(line)));
     List<String> time = ChecksummedText.decodeLines(read(TIME_FILE));
-    notedTime = time == null ? 0 : Long.parseLong(time.getFirst());
+    checkpointedTime = time == null ? 0 : Long.parseLong(time.getFirst());
     byte @Nullable [] content = read(MANIFEST_FILE);
     List<String> lines = ChecksummedText.decodeLines(content);
     if (lines == null) {
@@ -138,7 +138,7 @@ public final class DirectoryState {
   }
 
   /** Durably records that a directory has failed. */
-  public synchronized void noteFailed(UUID directory) {
+  public synchronized void recordFailed(UUID directory) {
     SortedSet<UUID> next = new TreeSet<>(failed);
     if (next.add(directory)) {
       writeFailed(next);
@@ -154,19 +154,19 @@ public final class DirectoryState {
   }
 
   /** Returns the persisted time at which this directory was last in use, or 0 if unknown. */
-  public synchronized long notedTime() {
-    return notedTime;
+  public synchronized long checkpointedTime() {
+    return checkpointedTime;
   }
 
   /**
-   * Persists the time at most once per {@link #TIME_NOTED_MS}, so that the next start-up does not have to trust the
+   * Persists the time at most once per {@link #TIME_CHECKPOINT_INTERVAL_MS}, so that the next start-up does not have to trust the
    * wall clock.
    */
-  public synchronized void noteTime(long ms) {
-    if (Math.abs(ms - notedTime) >= TIME_NOTED_MS) {
+  public synchronized void checkpointTime(long ms) {
+    if (Math.abs(ms - checkpointedTime) >= TIME_CHECKPOINT_INTERVAL_MS) {
       write(TIME_FILE, () -> directory.writeOptionalCheckpoint(TIME_FILE,
           ChecksummedText.encode(List.of(Long.toString(ms)))));
-      notedTime = ms;
+      checkpointedTime = ms;
     }
   }
 

@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 public final class HeartbeatLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatLoop.class);
   /** The heartbeat interval during a controlled shutdown. It is short because any response may permit the shutdown. */
-  private static final int LEAVING_INTERVAL_MS = 50;
-  /** The minimum time between heartbeats, regardless of how many requests call {@link #askCommitted}. */
+  private static final int SHUTDOWN_INTERVAL_MS = 50;
+  /** The minimum time between heartbeats, regardless of how many requests call {@link #fetchCommitIndex}. */
   private static final long MIN_INTERVAL_MS = 10;
   /** Returned instead of a commit index if no controller has responded. */
-  public static final long NO_ANSWER = -1;
+  public static final long NO_RESPONSE = -1;
 
   private final BrokerSession session;
   private final ControllerCalls controllers;
@@ -40,9 +40,9 @@ public final class HeartbeatLoop implements AutoCloseable {
   private boolean wantShutdown;
   private boolean mayShutDown;
   private boolean closed;
-  private long begun;
-  private long ended;
-  private long committed = NO_ANSWER;
+  private long startedBeats;
+  private long completedBeats;
+  private long committed = NO_RESPONSE;
   private volatile long lastBeatMs;
 
   /**
@@ -79,17 +79,17 @@ public final class HeartbeatLoop implements AutoCloseable {
    * Queries the active controller for the metadata commit index. The result covers every change that was acknowledged
    * before this call. Concurrent calls share one heartbeat.
    *
-   * @return the commit index, or {@link #NO_ANSWER}
+   * @return the commit index, or {@link #NO_RESPONSE}
    */
-  public long askCommitted(long maxWaitMs) throws InterruptedException {
+  public long fetchCommitIndex(long maxWaitMs) throws InterruptedException {
     long deadlineMs = clock.millis() + maxWaitMs;
     synchronized (monitor) {
-      long mine = begun + 1;
+      long mine = startedBeats + 1;
       sendNow();
-      while (ended < mine) {
+      while (completedBeats < mine) {
         long left = deadlineMs - clock.millis();
         if (closed || left <= 0) {
-          return NO_ANSWER;
+          return NO_RESPONSE;
         }
         monitor.wait(left);
       }
@@ -108,7 +108,7 @@ public final class HeartbeatLoop implements AutoCloseable {
    */
   public boolean awaitControlledShutdown(long maxWaitMs) throws InterruptedException {
     long deadlineMs = clock.millis() + maxWaitMs;
-    leave();
+    requestShutdown();
     synchronized (monitor) {
       while (!mayShutDown && !closed) {
         long left = deadlineMs - clock.millis();
@@ -126,12 +126,12 @@ public final class HeartbeatLoop implements AutoCloseable {
       while (pause()) {
         lastBeatMs = clock.millis();
         synchronized (monitor) {
-          begun++;
+          startedBeats++;
         }
-        long answer = beat();
+        long commitIndex = beat();
         synchronized (monitor) {
-          ended = begun;
-          committed = answer;
+          completedBeats = startedBeats;
+          committed = commitIndex;
           monitor.notifyAll();
         }
       }
@@ -144,7 +144,7 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   private boolean pause() throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(Math.clamp(lastBeatMs + MIN_INTERVAL_MS - clock.millis(), 0, MIN_INTERVAL_MS));
-    wakeups.tryAcquire(wantsShutdown() ? Math.min(intervalMs, LEAVING_INTERVAL_MS) : intervalMs, TimeUnit.MILLISECONDS);
+    wakeups.tryAcquire(wantsShutdown() ? Math.min(intervalMs, SHUTDOWN_INTERVAL_MS) : intervalMs, TimeUnit.MILLISECONDS);
     wakeups.drainPermits();
     synchronized (monitor) {
       return !closed;
@@ -166,13 +166,13 @@ public final class HeartbeatLoop implements AutoCloseable {
   }
 
   /** Handles the response to the heartbeat sent at {@code sentAt}. */
-  void answered(BrokerSession.Moment sentAt, HeartbeatResponse answer) {
-    noteFencing(answer);
-    session.acknowledged(sentAt, answer);
-    if (answer.clocks() != null) {
-      clock.compared(answer.clocks(), sentAt.monotonicMs());
+  void onResponse(BrokerSession.Moment sentAt, HeartbeatResponse response) {
+    logFencingChange(response);
+    session.acknowledged(sentAt, response);
+    if (response.clocks() != null) {
+      clock.onClocksCompared(response.clocks(), sentAt.monotonicMs());
     }
-    if (answer.shouldShutdown()) {
+    if (response.shouldShutdown()) {
       shutdownPermitted();
     }
   }
@@ -185,25 +185,25 @@ public final class HeartbeatLoop implements AutoCloseable {
   }
 
   /** Requests a controlled shutdown in all following heartbeats. */
-  void leave() {
+  void requestShutdown() {
     synchronized (monitor) {
       wantShutdown = true;
       wakeups.release();
     }
   }
 
-  /** Sends one heartbeat and returns the metadata commit index, or {@link #NO_ANSWER}. */
+  /** Sends one heartbeat and returns the metadata commit index, or {@link #NO_RESPONSE}. */
   private long beat() {
     BrokerSession.Moment sentAt = session.now();
     try {
-      HeartbeatResponse answer = controllers.heartbeat(request());
-      answered(sentAt, answer);
-      return answer.commitIndex();
+      HeartbeatResponse response = controllers.heartbeat(request());
+      onResponse(sentAt, response);
+      return response.commitIndex();
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.UNKNOWN_BROKER && wantsShutdown()) {
         // The broker was decommissioned, so the controller unregistered it as soon as it was fenced.
         shutdownPermitted();
-        return NO_ANSWER;
+        return NO_RESPONSE;
       }
       if (e.code() == ErrorCode.STALE_BROKER_EPOCH || e.code() == ErrorCode.UNKNOWN_BROKER) {
         LOG.error("event=registration_lost brokerEpoch={} code={} reason=\"{}\"", session.brokerEpoch(), e.code(),
@@ -211,8 +211,8 @@ public final class HeartbeatLoop implements AutoCloseable {
         throw e;
       }
       LOG.debug("event=heartbeat_failed code={} reason=\"{}\"", e.code(), e.getMessage());
-      session.unanswered(sentAt);
-      return NO_ANSWER;
+      session.onHeartbeatFailed(sentAt);
+      return NO_RESPONSE;
     }
   }
 
@@ -223,10 +223,10 @@ public final class HeartbeatLoop implements AutoCloseable {
     }
   }
 
-  private void noteFencing(HeartbeatResponse answer) {
-    if (answer.fenced() != session.fenced()) {
-      LOG.info("event={} brokerEpoch={} term={}", answer.fenced() ? "fenced" : "unfenced", session.brokerEpoch(),
-          answer.term());
+  private void logFencingChange(HeartbeatResponse response) {
+    if (response.fenced() != session.fenced()) {
+      LOG.info("event={} brokerEpoch={} term={}", response.fenced() ? "fenced" : "unfenced", session.brokerEpoch(),
+          response.term());
     }
   }
 

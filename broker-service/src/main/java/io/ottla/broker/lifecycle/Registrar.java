@@ -51,7 +51,7 @@ public final class Registrar {
     RestartClass worst = RestartClass.CLEAN;
     boolean any = false;
     for (StartedDirectory directory : directories) {
-      if (directory.vouches()) {
+      if (directory.affectsRestartClass()) {
         RestartClass one = restartClass(directory);
         worst = one.compareTo(worst) > 0 ? one : worst;
         any = true;
@@ -62,7 +62,7 @@ public final class Registrar {
 
   private static RestartClass restartClass(StartedDirectory directory) {
     DirectoryState.Registration previous = directory.manifest().registration();
-    if (previous == null || !directory.sound()) {
+    if (previous == null || !directory.intact()) {
       return RestartClass.LOSSY;
     }
     if (directory.cleanShutdownEpoch() == previous.brokerEpoch()) {
@@ -79,7 +79,7 @@ public final class Registrar {
   private static long previousEpoch(Collection<StartedDirectory> directories) {
     long oldest = Long.MAX_VALUE;
     for (StartedDirectory directory : directories) {
-      if (directory.vouches()) {
+      if (directory.affectsRestartClass()) {
         DirectoryState.Registration previous = directory.manifest().registration();
         oldest = Math.min(oldest, previous == null ? NO_EPOCH : previous.brokerEpoch());
       }
@@ -97,7 +97,7 @@ public final class Registrar {
    */
   public void register(List<StartedDirectory> directories, @Nullable String clusterId) throws InterruptedException {
     RestartClass restartClass = restartClass(directories);
-    accepted(directories, clusterId, restartClass, untilAnswered(request(directories, clusterId, restartClass,
+    accepted(directories, clusterId, restartClass, registerWithRetries(request(directories, clusterId, restartClass,
         ReplicaLimit.featuresFor(Runtime.getRuntime().maxMemory()))));
   }
 
@@ -132,8 +132,8 @@ public final class Registrar {
         response.brokerEpoch(), restartClass, response.clusterId(), directories.size());
   }
 
-  private RegisterBrokerResponse untilAnswered(RegisterBrokerRequest request) throws InterruptedException {
-    ErrorCode said = null;
+  private RegisterBrokerResponse registerWithRetries(RegisterBrokerRequest request) throws InterruptedException {
+    ErrorCode lastLoggedCode = null;
     while (!session.stopping()) {
       try {
         return controllers.register(request);
@@ -141,10 +141,10 @@ public final class Registrar {
         if (isFinal(e.code())) {
           throw e;
         }
-        if (e.code() != said) {
+        if (e.code() != lastLoggedCode) {
           LOG.info("event=registration_waits code={} reason=\"{}\"", e.code(), e.getMessage());
         }
-        said = e.code();
+        lastLoggedCode = e.code();
         session.pause(RETRY_MS);
       }
     }
@@ -173,10 +173,10 @@ public final class Registrar {
    * @param manifest the state persisted in the directory
    * @param machine identifies the current OS boot and mount, or is empty if unknown
    * @param cleanShutdownEpoch the broker epoch in the clean-shutdown marker, or -1 if there is no marker
-   * @param sound whether recovery found no corruption and every replica in the manifest is present
-   * @param vouches whether the directory counts towards the restart class; false for a new directory, and for a failed
+   * @param intact whether recovery found no corruption and every replica in the manifest is present
+   * @param affectsRestartClass whether the directory counts towards the restart class; false for a new directory, and for a failed
    *     directory whose replicas have since been re-created in other directories
    */
   public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
-      boolean sound, boolean vouches) {}
+      boolean intact, boolean affectsRestartClass) {}
 }

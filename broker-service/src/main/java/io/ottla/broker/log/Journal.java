@@ -64,7 +64,7 @@ public final class Journal {
   private record Copied(LogSegments log, LogView upTo) {}
 
   /**
-   * Creates a journal. The journal files must not exist when {@link #force} is first called.
+   * Creates a journal. The journal files must not exist when {@link #flush} is first called.
    *
    * @param salts supplies a random number for each round
    */
@@ -81,15 +81,15 @@ public final class Journal {
    *
    * @return the logs that the journal did not accept, which the caller must flush individually
    */
-  List<PartitionLog> force(Collection<PartitionLog> logs) {
-    List<PartitionLog> left = new ArrayList<>();
+  List<PartitionLog> flush(Collection<PartitionLog> logs) {
+    List<PartitionLog> notJournaled = new ArrayList<>();
     List<Copied> copied = new ArrayList<>();
     JournalHalf file;
     long writes;
     lock.lock();
     try {
       requireUsable();
-      copy(logs, copied, left);
+      copy(logs, copied, notJournaled);
       file = current.file();
       writes = file.writes();
     } catch (StorageFullException e) {
@@ -100,15 +100,15 @@ public final class Journal {
       lock.unlock();
     }
     try {
-      file.force(copied.isEmpty() ? 0 : writes);
+      file.flush(copied.isEmpty() ? 0 : writes);
     } catch (IOException e) {
       throw failed("cannot flush the journal", e);
     }
     copied.forEach(one -> one.log().journaled(one.upTo()));
-    return left;
+    return notJournaled;
   }
 
-  private void copy(Collection<PartitionLog> logs, List<Copied> copied, List<PartitionLog> left) throws IOException {
+  private void copy(Collection<PartitionLog> logs, List<Copied> copied, List<PartitionLog> notJournaled) throws IOException {
     List<JournalEntry> unwritten = new ArrayList<>();
     int bytes = 0;
     for (PartitionLog log : logs) {
@@ -116,10 +116,10 @@ public final class Journal {
       if (tail != null && tail.isEmpty()) {
         continue;
       }
-      int room = maxRoundBytes - current.file().entryBytes() - bytes - JournalEntry.HEADER_BYTES;
-      ByteBuffer batches = tail == null ? null : tail.read(Math.min(room, JournalEntry.MAX_BATCH_BYTES));
+      int availableBytes = maxRoundBytes - current.file().entryBytes() - bytes - JournalEntry.HEADER_BYTES;
+      ByteBuffer batches = tail == null ? null : tail.read(Math.min(availableBytes, JournalEntry.MAX_BATCH_BYTES));
       if (tail == null || batches == null) {
-        left.add(log);
+        notJournaled.add(log);
         continue;
       }
       createFiles();
@@ -178,7 +178,7 @@ public final class Journal {
         try (JournalFile file = directory.openJournal(name)) {
           if (JournalHeader.readSalt(file).isPresent()) {
             file.truncate(JournalHeader.BYTES);
-            file.force();
+            file.flush();
           }
         }
       }
@@ -218,7 +218,7 @@ public final class Journal {
       Round ended = endRound();
       if (ended != null) {
         for (LogSegments log : ended.logs()) {
-          log.forceForJournal();
+          log.flushForJournal();
         }
         ended.file().clear(salts.getAsLong());
         cleared(ended);

@@ -50,7 +50,7 @@ final class JournalReplay implements AutoCloseable {
       List<String> all = new ArrayList<>(corruptions);
       for (RecoveryReport log : recoveries) {
         long expected = endOffsets.getOrDefault(log.id(), 0L);
-        if (!log.isDamaged() && log.logEndOffset() < expected) {
+        if (!log.isCorrupt() && log.logEndOffset() < expected) {
           all.add("the log of " + log.id() + " ends at offset " + log.logEndOffset()
               + ", although the journal has its records up to offset " + expected);
         }
@@ -127,15 +127,15 @@ final class JournalReplay implements AutoCloseable {
       return;
     }
     try (SegmentFile segment = replica.open(SegmentNames.log(active))) {
-      TailScan.Unproven from = restore(replica, segment, due);
+      TailScan.UnflushedTail from = restore(replica, segment, due);
       // After a failed fsync, the unwritten data is still readable from the page cache, but no later fsync writes it.
       // Recovery rewrites such data only in the logs that it opens, so rewrite it here.
       if (from != null && failedBefore) {
         SegmentSwap.copyEnd(replica, segment, from, (int) segment.size());
       }
-      segment.force();
+      segment.flush();
     }
-    replica.force(); // the replay may have created the segment file
+    replica.flush(); // the replay may have created the segment file
   }
 
   /**
@@ -158,16 +158,16 @@ final class JournalReplay implements AutoCloseable {
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
    * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
-  private static TailScan.@Nullable Unproven restore(PartitionDirectory replica, SegmentFile segment, List<Found> due)
+  private static TailScan.@Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment, List<Found> due)
       throws IOException {
-    TailScan.Unproven from = null;
+    TailScan.UnflushedTail from = null;
     long restored = 0;
     for (Found entry : due) {
       if (segment.size() < entry.position()) {
         break;
       }
       ByteBuffer batches = entry.batches();
-      from = from == null ? new TailScan.Unproven(entry.position(), BatchFormat.baseOffset(batches, 0)) : from;
+      from = from == null ? new TailScan.UnflushedTail(entry.position(), BatchFormat.baseOffset(batches, 0)) : from;
       ByteBuffer there = ByteBuffer.allocate(batches.remaining());
       segment.read(there, entry.position());
       int same = there.flip().mismatch(batches);

@@ -56,11 +56,11 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the broker has reached its segment limit and a log with {@code ofLog} segments has used up its
+   * Returns whether the broker has reached its segment limit and a log with {@code logSegments} segments has used up its
    * share.
    */
-  boolean isOutOfSegments(int ofLog) {
-    return segments.get() >= maxSegments && ofLog >= share(maxSegments, MIN_SEGMENTS_PER_LOG);
+  boolean isOutOfSegments(int logSegments) {
+    return segments.get() >= maxSegments && logSegments >= share(maxSegments, MIN_SEGMENTS_PER_LOG);
   }
 
   /** Returns the maximum number of producers for which one log may keep state. */

@@ -22,12 +22,12 @@ import io.ottla.common.record.LeaderTime;
  * @param compression the codec for stored batches, or null to keep the producer's codec
  * @param compaction the compaction settings, or null if the log is not compacted
  * @param segmentJitterMs the maximum jitter that is subtracted from {@code segmentMs} for each segment
- * @param flushing the flush policy for appends whose acknowledgment does not require a flush
+ * @param flushPolicy the flush policy for appends whose acknowledgment does not require a flush
  * @param budget the limits shared with the broker's other logs; a log keeps the budget that it was opened with
  */
 public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs,
     int segmentIndexBytes, Retention retention, @Nullable Compression compression,
-    @Nullable Compaction compaction, long segmentJitterMs, Flushing flushing, LogBudget budget) {
+    @Nullable Compaction compaction, long segmentJitterMs, FlushPolicy flushPolicy, LogBudget budget) {
   private static final int DEFAULT_INDEX_BYTES = 10 * 1024 * 1024;
 
   /** The default settings: segments of 1 GiB, and one index entry per 4 KiB. */
@@ -39,9 +39,9 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
    * @param records flush after this number of records
    * @param ms flush after this time
    */
-  public record Flushing(long records, long ms) {
+  public record FlushPolicy(long records, long ms) {
     /** Never flushes explicitly, and leaves write-back to the operating system. */
-    public static final Flushing NEVER = new Flushing(Long.MAX_VALUE, Long.MAX_VALUE);
+    public static final FlushPolicy NEVER = new FlushPolicy(Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   public LogConfig {
@@ -54,22 +54,22 @@ public record LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits l
   /** Creates settings with an unlimited budget. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits, long segmentMs, int segmentIndexBytes,
       Retention retention, @Nullable Compression compression, @Nullable Compaction compaction, long segmentJitterMs,
-      Flushing flushing) {
+      FlushPolicy flushPolicy) {
     this(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression, compaction,
-        segmentJitterMs, flushing, LogBudget.UNLIMITED);
+        segmentJitterMs, flushPolicy, LogBudget.UNLIMITED);
   }
 
   /** Creates settings that roll segments by size only and never delete records automatically. */
   public LogConfig(int segmentBytes, int indexIntervalBytes, AppendLimits limits) {
     this(segmentBytes, indexIntervalBytes, limits, Long.MAX_VALUE, DEFAULT_INDEX_BYTES, Retention.KEEP_ALL, null, null,
         0,
-        Flushing.NEVER);
+        FlushPolicy.NEVER);
   }
 
   /** Returns a copy of these settings with the given budget. */
   public LogConfig within(LogBudget shared) {
     return new LogConfig(segmentBytes, indexIntervalBytes, limits, segmentMs, segmentIndexBytes, retention, compression,
-        compaction, segmentJitterMs, flushing, shared);
+        compaction, segmentJitterMs, flushPolicy, shared);
   }
 
   /**

@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
-  enum OnDamage {
+  enum OnCorruption {
     /** Leave a corrupt log unchanged. */
     LEAVE,
     /** Validate the entire log, and truncate it before the first invalid batch. */
-    CUT
+    TRUNCATE
   }
 
   /** The result of a recovery. The log is null if and only if corruption was found and not repaired. */
@@ -62,18 +62,18 @@ final class LogRecovery {
   private List<EpochEntry> scannedEpochs = List.of();
   private long logStart;
   private List<Long> leftovers = List.of();
-  private @Nullable String damage;
-  private TailScan.@Nullable Unproven unproven;
+  private @Nullable String corruption;
+  private TailScan.@Nullable UnflushedTail unflushedTail;
 
   private LogRecovery(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      Journal journal, FreeSpaceMargin margin, OnDamage onDamage) {
+      Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption) {
     this.margin = margin;
     this.journal = journal;
     this.directory = directory;
     this.config = config;
     this.knownDurable = knownDurable;
     this.recoveryPoint = recoveryPoint;
-    this.deep = onDamage == OnDamage.CUT;
+    this.deep = onCorruption == OnCorruption.TRUNCATE;
   }
 
   /**
@@ -82,17 +82,17 @@ final class LogRecovery {
    * @param knownDurable the recovery point; all records below this offset are known to have been flushed
    */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      Journal journal, FreeSpaceMargin margin, OnDamage onDamage, Remains remains) throws IOException {
-    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onDamage);
+      Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy) throws IOException {
+    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption);
     try {
-      return recovery.run(onDamage, remains);
+      return recovery.run(onCorruption, tailPolicy);
     } catch (IOException e) {
       recovery.closeSegments();
       throw e;
     }
   }
 
-  private Outcome run(OnDamage onDamage, Remains remains) throws IOException {
+  private Outcome run(OnCorruption onCorruption, UnflushedTailPolicy tailPolicy) throws IOException {
     LogReset.LogStart start = LogReset.load(directory);
     if (start != null && start.resetting()) {
       LogReset.finish(directory, start.offset()).close();
@@ -102,23 +102,23 @@ final class LogRecovery {
     }
     SegmentSwap.recover(directory, config.indexIntervalBytes());
     inspect(start);
-    long bytesTruncated = bytesBehindTheEnd();
+    long bytesTruncated = bytesAfterValidEnd();
     RecoveryReport report = new RecoveryReport(directory.metadata().id(), knownDurable, endOffset, bytesScanned,
-        damage == null ? bytesTruncated : 0, indexesRebuilt, damage);
-    if (damage != null && onDamage == OnDamage.LEAVE) {
+        corruption == null ? bytesTruncated : 0, indexesRebuilt, corruption);
+    if (corruption != null && onCorruption == OnCorruption.LEAVE) {
       closeSegments();
       return new Outcome(null, report);
     }
-    if (damage != null) {
+    if (corruption != null) {
       recoveryPoint.lower(endOffset);
     }
     removeLeftovers();
-    if (unproven != null && remains == Remains.COPY && copy(unproven)) {
+    if (unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY && copy(unflushedTail)) {
       closeSegments();
-      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnDamage.LEAVE, Remains.FORCE);
+      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnCorruption.LEAVE, UnflushedTailPolicy.FLUSH);
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
-    return new Outcome(cutAndForce(bytesTruncated), report);
+    return new Outcome(truncateAndFlush(bytesTruncated), report);
   }
 
   /**
@@ -128,7 +128,7 @@ final class LogRecovery {
    *
    * @return false if there is not enough disk space for the copy
    */
-  private boolean copy(TailScan.Unproven from) throws IOException {
+  private boolean copy(TailScan.UnflushedTail from) throws IOException {
     recoverEpochs();
     return SegmentSwap.copyEnd(directory, segments.getLast().file(), from, position);
   }
@@ -145,7 +145,7 @@ final class LogRecovery {
     }
     int first = firstInUse(bases);
     if (bases.length == 0 || bases[first] > logStart) {
-      damage = "the segment at " + logStart + " is missing";
+      corruption = "the segment at " + logStart + " is missing";
       return;
     }
     leftovers = Arrays.stream(bases, 0, first).boxed().toList();
@@ -192,8 +192,8 @@ final class LogRecovery {
     position = (int) walk.endPosition();
     endOffset = walk.size() == 0 || walk.problem() != null ? segment.baseOffset() : walk.lastOffset() + 1;
     if (walk.problem() != null || endOffset != nextBase) {
-      findSoundEnd(segment);
-      damage = "the segment at " + segment.baseOffset() + " ends at " + endOffset + " instead of " + nextBase
+      findValidEnd(segment);
+      corruption = "the segment at " + segment.baseOffset() + " ends at " + endOffset + " instead of " + nextBase
           + (walk.problem() == null ? "" : ": " + walk.problem());
       return false;
     }
@@ -208,9 +208,9 @@ final class LogRecovery {
   private boolean verifySealed(int i, long nextBase) throws IOException {
     Segment segment = segments.get(i);
     keep = i;
-    findSoundEnd(segment);
+    findValidEnd(segment);
     if (endOffset != nextBase) {
-      damage = "the segment at " + segment.baseOffset() + " is valid up to " + endOffset + " instead of " + nextBase;
+      corruption = "the segment at " + segment.baseOffset() + " is valid up to " + endOffset + " instead of " + nextBase;
       return false;
     }
     segment.recovered(segment.size(), endOffset);
@@ -233,7 +233,7 @@ final class LogRecovery {
   }
 
   /** Validates a corrupt sealed segment from its start, to find the end of the prefix that can be kept. */
-  private void findSoundEnd(Segment segment) throws IOException {
+  private void findValidEnd(Segment segment) throws IOException {
     segment.index().clear();
     scan(segment, 0, segment.baseOffset());
   }
@@ -254,9 +254,9 @@ final class LogRecovery {
     segment.index().truncate(walk == null ? 0 : entries);
     TailScan scan = walk == null ? scan(segment, 0, segment.baseOffset())
         : scan(segment, (int) walk.position(), walk.baseOffset());
-    unproven = scan.unproven();
+    unflushedTail = scan.unflushedTail();
     if (endOffset < knownDurable) {
-      damage = "the log ends at " + endOffset + " although everything below " + knownDurable + " was flushed"
+      corruption = "the log ends at " + endOffset + " although everything below " + knownDurable + " was flushed"
           + (scan.problem() == null ? "" : ": " + scan.problem());
     }
   }
@@ -275,7 +275,7 @@ final class LogRecovery {
     return scan;
   }
 
-  private long bytesBehindTheEnd() {
+  private long bytesAfterValidEnd() {
     long bytes = keep < 0 ? 0 : segments.get(keep).size() - position;
     for (int i = keep + 1; i < segments.size(); i++) {
       bytes += segments.get(i).size();
@@ -298,7 +298,7 @@ final class LogRecovery {
     }
   }
 
-  private PartitionLog cutAndForce(long bytesTruncated) throws IOException {
+  private PartitionLog truncateAndFlush(long bytesTruncated) throws IOException {
     if (endOffset < logStart) {
       // Only corruption leads here. All remaining records are below the log start offset, so none is readable.
       keep = -1;
@@ -306,7 +306,7 @@ final class LogRecovery {
     }
     while (segments.size() > keep + 1) {
       segments.removeLast().delete(directory);
-      directory.force();
+      directory.flush();
     }
     if (keep < 0) {
       segments.add(LogReset.finish(directory, logStart));
@@ -318,11 +318,11 @@ final class LogRecovery {
     }
     LeaderEpochCache epochs = recoverEpochs();
     Segment active = segments.getLast();
-    active.file().force(); // the file may be shorter in the page cache than on disk
-    if (unproven != null) {
-      active.forceIndexes();
+    active.file().flush(); // the file may be shorter in the page cache than on disk
+    if (unflushedTail != null) {
+      active.flushIndexes();
     }
-    directory.force();
+    directory.flush();
     LogView view = new LogView(segments.toArray(Segment[]::new), logStart, active.nextOffset(), active.size(), 0);
     return new PartitionLog(new LogSegments(directory, view, config, journal), epochs,
         ProducerTracker.recover(directory, view, epochs, config.budget()), recoveryPoint,

@@ -43,7 +43,7 @@ final class LogReset {
    * Durably records the intent to reset the log. From then on the old records count as deleted, so the caller must
    * lower the recovery point first.
    */
-  static void intend(PartitionDirectory directory, long newStartOffset) throws IOException {
+  static void recordIntent(PartitionDirectory directory, long newStartOffset) throws IOException {
     write(directory, newStartOffset, RESETTING);
   }
 
@@ -56,7 +56,7 @@ final class LogReset {
     }
     ProducerSnapshots.deleteAll(directory);
     Segment fresh = Segment.create(directory, newStartOffset);
-    directory.force();
+    directory.flush();
     return fresh;
   }
 

@@ -86,7 +86,7 @@ public final class LogSegments {
   // ---- reading and flushing, on any thread
 
   /** A read operation on one view of the log. */
-  public interface Reading<T> {
+  public interface ReadOperation<T> {
     T in(LogView view) throws IOException;
   }
 
@@ -94,7 +94,7 @@ public final class LogSegments {
    * Runs a read operation on the current view, and retries it if a concurrent truncation invalidated the view. A read
    * error marks the log as failed.
    */
-  public <T> T reading(String what, Reading<T> reading) {
+  public <T> T reading(String what, ReadOperation<T> reading) {
     while (true) {
       checkUsable();
       LogView snapshot = view;
@@ -146,7 +146,7 @@ public final class LogSegments {
    * Flushes all earlier appends in the segment file and returns the new durable offset. Appends may continue
    * concurrently.
    */
-  long force() {
+  long flush() {
     while (!closed) {
       checkUsable();
       LogView target = view;
@@ -155,7 +155,7 @@ public final class LogSegments {
       }
       try {
         // Earlier segments were flushed when they were rolled.
-        target.active().file().force();
+        target.active().file().flush();
       } catch (ClosedChannelException e) {
         if (closed || view.generation() != target.generation()) {
           continue;
@@ -180,9 +180,9 @@ public final class LogSegments {
    * treat it as intact until the corruption is recorded on disk. A closed log is skipped: it has been removed, or its
    * journal entries were discarded earlier.
    */
-  void forceForJournal() throws IOException {
+  void flushForJournal() throws IOException {
     try {
-      force();
+      flush();
     } catch (IllegalStateException e) {
       if (!closed) {
         throw e;
@@ -191,13 +191,13 @@ public final class LogSegments {
       if (e.scope() == LogFailedException.Scope.DIRECTORY) {
         throw e;
       }
-      forceDamaged();
+      flushCorrupt();
     }
   }
 
-  private void forceDamaged() throws IOException {
+  private void flushCorrupt() throws IOException {
     try {
-      view.active().file().force();
+      view.active().file().flush();
     } catch (ClosedChannelException e) {
       if (!closed) {
         throw e;
@@ -208,15 +208,15 @@ public final class LogSegments {
   // ---- modifications, serialized by the caller
 
   /** Starts an append. Its batches are invisible to readers until {@link #publish}. */
-  Writing write() {
-    return new Writing(directory, config, view, limiter, retired.count());
+  PendingAppend write() {
+    return new PendingAppend(directory, config, view, limiter, retired.count());
   }
 
-  void publish(LogView before, Writing writing) {
+  void publish(LogView before, PendingAppend append) {
     synchronized (stateLock) {
-      view = before.appended(writing.segments());
-      if (writing.forcedOffset() >= 0) {
-        durableOffset = writing.forcedOffset();
+      view = before.appended(append.segments());
+      if (append.flushedOffset() >= 0) {
+        durableOffset = append.flushedOffset();
         durableSize = 0;
         recoveryPoint = durableOffset;
       }
@@ -227,9 +227,9 @@ public final class LogSegments {
    * Rolls back a failed append by durably truncating the files to their previous end. Readers never saw the removed
    * bytes.
    */
-  void undo(Writing writing, LogView before, IOException cause) {
+  void undo(PendingAppend append, LogView before, IOException cause) {
     try {
-      cutFiles(writing.segments(), before.segments().length - 1, before.activeSize(), before.logEndOffset());
+      truncateFiles(append.segments(), before.segments().length - 1, before.activeSize(), before.logEndOffset());
     } catch (IOException e) {
       e.addSuppressed(cause);
       throw failed("cannot roll back a failed append", e);
@@ -239,12 +239,12 @@ public final class LogSegments {
   /** Starts a new active segment, so that the previous one can be deleted or compacted. */
   public void roll() {
     LogView before = view;
-    Writing writing = write();
+    PendingAppend append = write();
     try {
-      writing.roll();
-      publish(before, writing);
+      append.roll();
+      publish(before, append);
     } catch (StorageFullException e) {
-      undo(writing, before, e);
+      undo(append, before, e);
       throw full(e);
     } catch (IOException e) {
       throw failed("cannot roll a new segment", e);
@@ -283,10 +283,10 @@ public final class LogSegments {
    * Deletes the segments after index {@code keep} and truncates that segment. Deletes the newest segment first and
    * flushes each deletion, so that a crash leaves no gap. The truncation is flushed before any new append.
    */
-  void cutFiles(Segment[] segments, int keep, int position, long newEnd) throws IOException {
+  void truncateFiles(Segment[] segments, int keep, int position, long newEnd) throws IOException {
     for (int k = segments.length - 1; k > keep; k--) {
       segments[k].delete(directory);
-      directory.force();
+      directory.flush();
     }
     segments[keep].truncate(position, newEnd, config.indexIntervalBytes());
   }
@@ -319,12 +319,12 @@ public final class LogSegments {
     }
     int gone = before.segments().length - after.segments().length;
     for (int i = 0; i < gone; i++) {
-      retired.makeWayFor(before.segments()[i], directory);
+      retired.deleteConflicting(before.segments()[i], directory);
       before.segments()[i].retire();
       retired.add(before.segments()[i]);
     }
     if (gone > 0) {
-      directory.force();
+      directory.flush();
     }
   }
 
@@ -341,7 +341,7 @@ public final class LogSegments {
       return false;
     }
     for (Segment old : group.old()) {
-      retired.makeWayFor(old, directory);
+      retired.deleteConflicting(old, directory);
     }
     SegmentSwap.swap(directory, group);
     synchronized (stateLock) {

@@ -67,9 +67,9 @@ public final class LogSlice {
     if (file == null) {
       return;
     }
-    ByteBuffer room = target.slice(target.position(), size);
+    ByteBuffer destination = target.slice(target.position(), size);
     try {
-      int read = file.read(room, position);
+      int read = file.read(destination, position);
       if (read < size) {
         throw gone(new IOException("read " + read + " of " + size + " bytes"));
       }

@@ -39,18 +39,18 @@ public final class LogStore implements AutoCloseable {
   private static final String CLEAN_SHUTDOWN_FILE = "clean-shutdown";
   private static final String CLEAN_SHUTDOWN_KIND = "clean-shutdown";
   /** The marker file in a replica's directory that records that the log is corrupt, and why. */
-  private static final String DAMAGED_FILE = "damaged";
-  private static final String DAMAGED_KIND = "damaged";
+  private static final String CORRUPTION_MARKER_FILE = "damaged";
+  private static final String CORRUPTION_MARKER_KIND = "damaged";
 
   private final LogDirectory directory;
   private final LogConfig defaults;
-  private final Remains remains;
+  private final UnflushedTailPolicy tailPolicy;
   private final RecoveryPoints recoveryPoints;
   private final Journal journal;
   private final FreeSpaceMargin margin;
   private final OffsetCheckpoint highWatermarks;
   private final Map<TopicIdPartition, PartitionLog> logs = new ConcurrentSkipListMap<>();
-  private final Map<TopicIdPartition, PartitionDirectory> damaged = new ConcurrentSkipListMap<>();
+  private final Map<TopicIdPartition, PartitionDirectory> corrupt = new ConcurrentSkipListMap<>();
   private volatile int journalCorruptions;
 
   /**
@@ -58,7 +58,7 @@ public final class LogStore implements AutoCloseable {
    * salts.
    */
   public LogStore(LogDirectory directory, LogConfig defaults) {
-    this(directory, defaults, Remains.COPY, new AtomicLong()::incrementAndGet);
+    this(directory, defaults, UnflushedTailPolicy.COPY, new AtomicLong()::incrementAndGet);
   }
 
   /**
@@ -67,10 +67,10 @@ public final class LogStore implements AutoCloseable {
    * @param salts supplies random numbers for the journal, which clients must not be able to predict; called on any
    *     thread
    */
-  public LogStore(LogDirectory directory, LogConfig defaults, Remains remains, LongSupplier salts) {
+  public LogStore(LogDirectory directory, LogConfig defaults, UnflushedTailPolicy tailPolicy, LongSupplier salts) {
     this.directory = directory;
     this.defaults = defaults;
-    this.remains = remains;
+    this.tailPolicy = tailPolicy;
     this.journal = new Journal(directory, Journal.MAX_ROUND_BYTES, salts);
     this.margin = new FreeSpaceMargin(directory);
     this.highWatermarks = new OffsetCheckpoint(directory, "high-watermark-checkpoint", "high-watermarks");
@@ -94,9 +94,9 @@ public final class LogStore implements AutoCloseable {
   public record StartReport(OptionalLong cleanShutdownEpoch, List<RecoveryReport> recoveries, List<String> setAside,
       List<String> journalCorruptions) {
     /** Returns whether acknowledged data may be missing, in which case the restart class is LOSSY. */
-    public boolean isDamaged() {
+    public boolean isCorrupt() {
       return !setAside.isEmpty() || !journalCorruptions.isEmpty()
-          || recoveries.stream().anyMatch(RecoveryReport::isDamaged);
+          || recoveries.stream().anyMatch(RecoveryReport::isCorrupt);
     }
   }
 
@@ -111,9 +111,9 @@ public final class LogStore implements AutoCloseable {
   /**
    * Like {@link #start()}, but can treat every log as corrupt, for a directory that is unreliable as a whole.
    *
-   * @param distrust the reason why the directory is unreliable, or null to start normally
+   * @param unreliableReason the reason why the directory is unreliable, or null to start normally
    */
-  public StartReport start(@Nullable String distrust) {
+  public StartReport start(@Nullable String unreliableReason) {
     try {
       if (directory.readCheckpoint(CLEAN_SHUTDOWN_FILE) != null) {
         // Journal files next to a clean-shutdown marker are stale: an older version without a journal has run since
@@ -125,11 +125,11 @@ public final class LogStore implements AutoCloseable {
       for (String name : scan.setAside()) {
         LOG.error("directory={} was moved aside: it has no valid metadata that identifies its partition", name);
       }
-      JournalReplay.Outcome replay = JournalReplay.run(directory, scan.partitions(), recoveryPoints, distrust != null);
+      JournalReplay.Outcome replay = JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
       List<RecoveryReport> reports = new ArrayList<>();
       for (PartitionDirectory partition : scan.partitions()) {
-        String damage = distrust == null ? knownDamage(partition) : distrust;
-        reports.add(damage == null ? open(partition, LogRecovery.OnDamage.LEAVE) : leave(partition, damage));
+        String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
+        reports.add(corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE) : leaveClosed(partition, corruption));
       }
       List<String> corruptions = replay.corruptionsAfter(reports);
       recordCorruptions(corruptions);
@@ -162,32 +162,32 @@ public final class LogStore implements AutoCloseable {
     return journalCorruptions;
   }
 
-  private static @Nullable String knownDamage(PartitionDirectory partition) throws IOException {
-    byte @Nullable [] content = partition.readCheckpoint(DAMAGED_FILE);
-    List<String> lines = ChecksummedText.decode(DAMAGED_KIND, content);
+  private static @Nullable String knownCorruption(PartitionDirectory partition) throws IOException {
+    byte @Nullable [] content = partition.readCheckpoint(CORRUPTION_MARKER_FILE);
+    List<String> lines = ChecksummedText.decode(CORRUPTION_MARKER_KIND, content);
     if (lines != null && !lines.isEmpty()) {
       return lines.getFirst();
     }
     return content == null ? null : "marked as corrupt";
   }
 
-  private RecoveryReport leave(PartitionDirectory partition, String damage) {
+  private RecoveryReport leaveClosed(PartitionDirectory partition, String corruption) {
     TopicIdPartition id = partition.metadata().id();
-    damaged.put(id, partition);
-    LOG.error("partition={} topic={} was not opened: {}", id, partition.metadata().topicName(), damage);
-    return new RecoveryReport(id, recoveryPoints.get(id), -1, 0, 0, 0, damage);
+    corrupt.put(id, partition);
+    LOG.error("partition={} topic={} was not opened: {}", id, partition.metadata().topicName(), corruption);
+    return new RecoveryReport(id, recoveryPoints.get(id), -1, 0, 0, 0, corruption);
   }
 
-  private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnDamage onDamage) throws IOException {
+  private RecoveryReport open(PartitionDirectory partition, LogRecovery.OnCorruption onCorruption) throws IOException {
     TopicIdPartition id = partition.metadata().id();
     LogRecovery.Outcome outcome = LogRecovery.open(partition, defaults, recoveryPoints.get(id), recoveryPoints.of(id),
-        journal, margin, onDamage, remains);
+        journal, margin, onCorruption, tailPolicy);
     RecoveryReport report = outcome.report();
     if (outcome.log() == null) {
-      damaged.put(id, partition);
-      LOG.error("partition={} topic={} is corrupt: {}", id, partition.metadata().topicName(), report.damage());
+      corrupt.put(id, partition);
+      LOG.error("partition={} topic={} is corrupt: {}", id, partition.metadata().topicName(), report.corruption());
     } else {
-      damaged.remove(id);
+      corrupt.remove(id);
       logs.put(id, outcome.log());
       LOG.info("partition={} topic={} opened: recoveryPoint={} logEndOffset={} scanned={} truncated={}", id,
           partition.metadata().topicName(), report.recoveryPoint(), report.logEndOffset(), report.bytesScanned(),
@@ -207,16 +207,16 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Returns whether the replica's log was found to be corrupt and has not been repaired since. */
-  public synchronized boolean isDamaged(TopicIdPartition id) {
-    return damaged.containsKey(id);
+  public synchronized boolean isCorrupt(TopicIdPartition id) {
+    return corrupt.containsKey(id);
   }
 
   /**
-   * Like {@link #isDamaged}, but does not wait for a removal or repair in progress, which may be blocked by a hung
+   * Like {@link #isCorrupt}, but does not wait for a removal or repair in progress, which may be blocked by a hung
    * disk.
    */
-  public boolean isKnownDamaged(TopicIdPartition id) {
-    return damaged.containsKey(id);
+  public boolean isKnownCorrupt(TopicIdPartition id) {
+    return corrupt.containsKey(id);
   }
 
   /** Creates one log as {@link #create(List)} does. */
@@ -233,7 +233,7 @@ public final class LogStore implements AutoCloseable {
   public List<PartitionLog> create(List<NewLog> wanted) {
     List<TopicIdPartition> ids = wanted.stream().map(one -> one.metadata().id()).toList();
     for (TopicIdPartition id : ids) {
-      if (logs.containsKey(id) || damaged.containsKey(id)) {
+      if (logs.containsKey(id) || corrupt.containsKey(id)) {
         throw new IllegalStateException(id + " already has a log");
       }
     }
@@ -253,7 +253,7 @@ public final class LogStore implements AutoCloseable {
       return created;
     } catch (StorageFullException e) {
       removeUnfinished(created, directories);
-      throw noRoom("to create " + wanted.size() + " logs", e);
+      throw storageFull("to create " + wanted.size() + " logs", e);
     } catch (IOException e) {
       created.forEach(log -> log.segments().close());
       throw new LogFailedException("cannot create " + wanted.size() + " logs", e);
@@ -272,7 +272,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  private static OttlaException noRoom(String what, StorageFullException e) {
+  private static OttlaException storageFull(String what, StorageFullException e) {
     return new OttlaException(ErrorCode.STORAGE_FULL, "not enough disk space " + what + ": " + e.getMessage());
   }
 
@@ -284,20 +284,20 @@ public final class LogStore implements AutoCloseable {
    *
    * @param reason a one-line, human-readable description of the corruption
    */
-  public synchronized void giveUp(PartitionLog log, String reason) {
+  public synchronized void markCorrupt(PartitionLog log, String reason) {
     TopicIdPartition id = log.id();
     if (!logs.remove(id, log)) {
       return;
     }
-    damaged.put(id, log.segments().directory());
+    corrupt.put(id, log.segments().directory());
     try {
       journal.forget(log.segments());
     } finally {
       log.segments().close();
     }
     try {
-      log.segments().directory().writeCheckpoint(DAMAGED_FILE,
-          ChecksummedText.encode(DAMAGED_KIND, List.of(reason.replace('\n', ' '))));
+      log.segments().directory().writeCheckpoint(CORRUPTION_MARKER_FILE,
+          ChecksummedText.encode(CORRUPTION_MARKER_KIND, List.of(reason.replace('\n', ' '))));
     } catch (StorageFullException e) {
       LOG.warn("partition={} cannot be marked as corrupt: {}", id, e.getMessage());
     } catch (IOException e) {
@@ -305,8 +305,8 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  public boolean hasDamaged() {
-    return !damaged.isEmpty();
+  public boolean hasCorruptLogs() {
+    return !corrupt.isEmpty();
   }
 
   /**
@@ -315,13 +315,13 @@ public final class LogStore implements AutoCloseable {
    * restart.
    */
   public synchronized PartitionLog repair(TopicIdPartition id) {
-    PartitionDirectory partition = damaged.get(id);
+    PartitionDirectory partition = corrupt.get(id);
     if (partition == null) {
       throw new IllegalStateException(id + " is not corrupt");
     }
     try {
-      open(partition, LogRecovery.OnDamage.CUT);
-      partition.deleteCheckpoint(DAMAGED_FILE);
+      open(partition, LogRecovery.OnCorruption.TRUNCATE);
+      partition.deleteCheckpoint(CORRUPTION_MARKER_FILE);
       return log(id).orElseThrow(() -> new IllegalStateException(id + " was not opened"));
     } catch (IOException e) {
       throw new LogFailedException("cannot repair the log of " + id, e);
@@ -361,17 +361,17 @@ public final class LogStore implements AutoCloseable {
     if (log != null) {
       log.segments().close();
     }
-    return damaged.remove(id) != null || log != null;
+    return corrupt.remove(id) != null || log != null;
   }
 
   /**
    * Makes all earlier appends to the given logs durable with a single flush of the journal (group commit). Appends may
    * continue concurrently.
    *
-   * @return the logs that the journal did not accept, on which the caller must call {@link PartitionLog#force}
+   * @return the logs that the journal did not accept, on which the caller must call {@link PartitionLog#flush}
    */
-  public List<PartitionLog> forceTogether(Collection<PartitionLog> appended) {
-    return journal.force(appended);
+  public List<PartitionLog> flushTogether(Collection<PartitionLog> appended) {
+    return journal.flush(appended);
   }
 
   /**
@@ -407,7 +407,7 @@ public final class LogStore implements AutoCloseable {
     try {
       highWatermarks.storeIfSpace(offsets);
     } catch (StorageFullException e) {
-      throw noRoom("for the high watermarks", e);
+      throw storageFull("for the high watermarks", e);
     } catch (IOException e) {
       throw new LogFailedException("cannot write the high watermarks", e);
     }
@@ -424,7 +424,7 @@ public final class LogStore implements AutoCloseable {
     try {
       recoveryPoints.refresh(logs.values());
     } catch (StorageFullException e) {
-      throw noRoom("for the recovery points", e);
+      throw storageFull("for the recovery points", e);
     } catch (IOException e) {
       throw new LogFailedException("cannot write the recovery points", e);
     }
@@ -436,7 +436,7 @@ public final class LogStore implements AutoCloseable {
    * the logs.
    */
   public void closeCleanly(long brokerEpoch) {
-    boolean clean = damaged.isEmpty();
+    boolean clean = corrupt.isEmpty();
     boolean journalEmpty = !clean && emptyJournal();
     closeJournal();
     for (PartitionLog log : logs.values()) {

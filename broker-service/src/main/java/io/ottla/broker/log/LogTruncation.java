@@ -98,7 +98,7 @@ final class LogTruncation {
     } finally {
       recoveryPointLimit = Long.MAX_VALUE;
     }
-    segments.cutFiles(before.segments(), i, position, newEnd);
+    segments.truncateFiles(before.segments(), i, position, newEnd);
   }
 
   /**
@@ -116,11 +116,11 @@ final class LogTruncation {
     segments.checkUsable();
     // Discard the journal entries before recording the intent, because a startup that completes the reset may create a
     // segment with the same name.
-    segments.force();
+    segments.flush();
     segments.leaveJournal();
     try {
       lowerCheckpoints(newStartOffset);
-      LogReset.intend(segments.directory(), newStartOffset);
+      LogReset.recordIntent(segments.directory(), newStartOffset);
       restart(newStartOffset);
     } catch (StorageFullException e) {
       throw segments.full(e);

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * of which those below {@link #durableOffset} are flushed.
  *
  * <p>The caller serializes all changes (appends, {@link #startEpoch}, truncations, {@link #close}) of one
- * log. Reads, queries and {@link #force} may run at any time on any thread; readers see an append only when it is
+ * log. Reads, queries and {@link #flush} may run at any time on any thread; readers see an append only when it is
  * complete.
  *
  * <p>Invalid batches from a producer or leader cause an {@link io.ottla.common.error.OttlaException} with
@@ -175,16 +175,16 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     prepareAppend(batches.remaining());
     LogView before = segments.view();
-    Writing writing = segments.write();
+    PendingAppend append = segments.write();
     try {
-      int count = writing.writeAll(batches);
+      int count = append.writeAll(batches);
       epochs.replace(nextEpochs);
       ProducerStates nextStates = producers.states().after(batches);
-      segments.publish(before, writing);
+      segments.publish(before, append);
       producers.appended(nextStates, before, segments.view(), batches.remaining());
       return new AppendResult(before.logEndOffset(), logEndOffset(), count, batches.remaining());
     } catch (StorageFullException e) {
-      segments.undo(writing, before, e);
+      segments.undo(append, before, e);
       throw segments.full(e);
     } catch (IOException e) {
       throw segments.failed("cannot append", e);
@@ -205,13 +205,13 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
   }
 
   /** Flushes the earlier appends and returns the new durable offset. Appends may continue concurrently. */
-  public long force() {
-    return segments.force();
+  public long flush() {
+    return segments.flush();
   }
 
   /** Returns whether the number of unflushed records has reached the topic's {@code flush.messages} limit. */
-  public boolean hasMuchToForce() {
-    return logEndOffset() - durableOffset() >= config().flushing().records();
+  public boolean isFlushDue() {
+    return logEndOffset() - durableOffset() >= config().flushPolicy().records();
   }
 
   // ---- reading
@@ -339,7 +339,7 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
       return logStartOffset();
     }
     // Flush first, because recovery treats a log that ends below its start offset as corrupt.
-    force();
+    flush();
     try {
       LogReset.startAt(segments.directory(), offset);
       segments.startAt(offset);
@@ -412,8 +412,8 @@ public final class PartitionLog implements ReplicaLog, AutoCloseable {
     }
     try {
       if (!hasFailed() && !truncation.isResetPending()) { // the next startup completes a pending reset
-        force();
-        segments.view().active().forceIndexes();
+        flush();
+        segments.view().active().flushIndexes();
         producers.close(logEndOffset());
       }
     } catch (IOException e) {

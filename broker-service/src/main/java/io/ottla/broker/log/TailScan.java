@@ -26,7 +26,7 @@ public final class TailScan {
   private int epoch = -1;
   private @Nullable String problem;
   private List<EpochEntry> epochs = List.of();
-  private @Nullable Unproven unproven;
+  private @Nullable UnflushedTail unflushedTail;
 
   /**
    * The start of the unflushed tail: the first valid batch that is not known to have been flushed completely.
@@ -34,7 +34,7 @@ public final class TailScan {
    * @param position the byte position of that batch in the segment
    * @param offset the base offset of that batch
    */
-  public record Unproven(int position, long offset) {}
+  public record UnflushedTail(int position, long offset) {}
 
   /**
    * Creates a scan that starts with the batch at {@code position}, whose base offset is {@code nextOffset}. All records
@@ -50,22 +50,22 @@ public final class TailScan {
 
   /** Scans to the end of the file or to the first invalid batch, and adds index entries for the valid batches. */
   void run(int indexIntervalBytes) throws IOException {
-    while (position < fileSize && isSound()) {
+    while (position < fileSize && isValidBatch()) {
       int at = position - chunkAt;
       int size = BatchFormat.sizeInBytes(chunk, at);
       long last = BatchFormat.lastOffset(chunk, at);
-      segment.indexBatch(last, Segment.latestRecord(chunk, at), position, size, indexIntervalBytes);
+      segment.indexBatch(last, Segment.maxRecordTimestamp(chunk, at), position, size, indexIntervalBytes);
       epoch = BatchFormat.partitionLeaderEpoch(chunk, at);
       epochs = LeaderEpochCache.with(epochs, epoch, nextOffset);
-      if (unproven == null && last >= knownDurable) {
-        unproven = new Unproven(position, nextOffset);
+      if (unflushedTail == null && last >= knownDurable) {
+        unflushedTail = new UnflushedTail(position, nextOffset);
       }
       nextOffset = last + 1;
       position += size;
     }
   }
 
-  private boolean isSound() throws IOException {
+  private boolean isValidBatch() throws IOException {
     fill(BatchFormat.RECORDS);
     problem = BatchValidator.headerProblem(chunk, position - chunkAt, chunk.limit());
     if (problem == null) {
@@ -120,8 +120,8 @@ public final class TailScan {
    * Returns the start of the batches that may not have reached the disk, or null if all are known to have been flushed.
    */
   @Nullable
-  Unproven unproven() {
-    return unproven;
+  UnflushedTail unflushedTail() {
+    return unflushedTail;
   }
 
   /**

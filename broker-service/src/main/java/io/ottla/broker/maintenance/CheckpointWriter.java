@@ -34,7 +34,7 @@ public final class CheckpointWriter implements AutoCloseable {
   private final List<LogDir> dirs;
   private final Supplier<Collection<LocalReplica>> replicas;
   private final LongSupplier time;
-  private final boolean forces;
+  private final boolean flushesLogs;
   private final int periodMs;
   private final StorageFailureHandler failures;
   private final Runnable periodicTasks;
@@ -56,8 +56,8 @@ public final class CheckpointWriter implements AutoCloseable {
     this.dirs = List.copyOf(dirs);
     this.replicas = replicas;
     this.time = time;
-    this.forces = settings.durability() == Durability.INTERVAL;
-    this.periodMs = forces ? Math.min(CHECKPOINT_MS, settings.flushIntervalMs()) : CHECKPOINT_MS;
+    this.flushesLogs = settings.durability() == Durability.INTERVAL;
+    this.periodMs = flushesLogs ? Math.min(CHECKPOINT_MS, settings.flushIntervalMs()) : CHECKPOINT_MS;
     this.failures = failures;
     this.periodicTasks = periodicTasks;
     this.fatal = fatal;
@@ -74,8 +74,8 @@ public final class CheckpointWriter implements AutoCloseable {
   private void run(LogDir dir) {
     LoopThread thread = Objects.requireNonNull(threads.get(dir));
     while (thread.pause(periodMs)) {
-      if (forces) {
-        replicas.get().stream().filter(replica -> replica.dir() == dir).forEach(LocalReplica::force);
+      if (flushesLogs) {
+        replicas.get().stream().filter(replica -> replica.dir() == dir).forEach(LocalReplica::flush);
       }
       checkpoint(dir);
     }
@@ -100,14 +100,14 @@ public final class CheckpointWriter implements AutoCloseable {
     if (!dir.isOnline()) {
       return;
     }
-    dir.noteSpace();
+    dir.measureSpace();
     try {
       if (dir.takeOffsetsMoved() || dir.isFull()) {
         dir.store().checkpointRecoveryPoints(); // This comes first because it empties the journal even on a full disk.
         checkpointHighWatermarks(dir);
       }
       forgetFailures(dir);
-      dir.manifest().noteTime(time.getAsLong());
+      dir.manifest().checkpointTime(time.getAsLong());
       dir.store().requireSpaceForAppends();
       dir.full(false);
     } catch (OttlaException e) {
@@ -139,7 +139,7 @@ public final class CheckpointWriter implements AutoCloseable {
    */
   private void forgetFailures(LogDir dir) {
     for (LogDir other : dirs) {
-      if (other.isOnline() && !other.store().hasDamaged()) {
+      if (other.isOnline() && !other.store().hasCorruptLogs()) {
         dir.manifest().forgetFailed(other.id());
       }
     }

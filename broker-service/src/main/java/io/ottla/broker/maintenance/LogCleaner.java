@@ -43,7 +43,7 @@ public final class LogCleaner implements AutoCloseable {
   public LogCleaner(Supplier<? extends Iterable<LocalReplica>> replicas, BrokerClock clock, int cleaners) {
     this.replicas = replicas;
     this.clock = clock;
-    this.limits = new CleaningLimits(KEY_MEMORY_BYTES / cleaners, this::took);
+    this.limits = new CleaningLimits(KEY_MEMORY_BYTES / cleaners, this::throttle);
     this.bytesPerSecond = BYTES_PER_SECOND / cleaners;
   }
 
@@ -54,7 +54,7 @@ public final class LogCleaner implements AutoCloseable {
   private void run() {
     while (thread.pause(PERIOD_MS)) {
       Set<LocalReplica> done = new HashSet<>();
-      for (LocalReplica next = mostDue(done); next != null && thread.pause(0); next = mostDue(done)) {
+      for (LocalReplica next = dirtiest(done); next != null && thread.pause(0); next = dirtiest(done)) {
         clean(next);
         // Clean each log at most once per round, so that a log that cannot be cleaned does not starve the others.
         done.add(next);
@@ -62,7 +62,7 @@ public final class LogCleaner implements AutoCloseable {
     }
   }
 
-  private @Nullable LocalReplica mostDue(Set<LocalReplica> done) {
+  private @Nullable LocalReplica dirtiest(Set<LocalReplica> done) {
     LocalReplica most = null;
     double ratio = -1;
     for (LocalReplica replica : replicas.get()) {
@@ -121,7 +121,7 @@ public final class LogCleaner implements AutoCloseable {
   }
 
   /** Sleeps as long as needed to stay within the I/O rate limit. Returns false if the cleaner has been closed. */
-  private boolean took(long bytes) {
+  private boolean throttle(long bytes) {
     sincePause += bytes;
     if (sincePause < bytesPerSecond / PAUSES_PER_SECOND) {
       return thread.pause(0);

@@ -17,11 +17,11 @@ final class LoopThread implements AutoCloseable {
   /**
    * Creates the thread without starting it.
    *
-   * @param maker creates the thread that runs {@code work}
+   * @param threadFactory creates the thread that runs {@code work}
    * @param work the loop, which must exit when {@link #pause} returns false
    */
-  LoopThread(Function<Runnable, Thread> maker, Runnable work) {
-    thread = maker.apply(work);
+  LoopThread(Function<Runnable, Thread> threadFactory, Runnable work) {
+    thread = threadFactory.apply(work);
   }
 
   void start() {

@@ -27,7 +27,7 @@ public final class MisplacedReplicas {
   /**
    * Compares the replica's actual directory with the partition's metadata, and tracks the replica only if they differ.
    */
-  public synchronized void note(TopicIdPartition id, UUID directory, PartitionState state) {
+  public synchronized void update(TopicIdPartition id, UUID directory, PartitionState state) {
     int replica = state.replicas().indexOf(brokerId);
     if (replica < 0 || state.directories().get(replica).equals(directory)) {
       replicas.remove(id);

@@ -95,7 +95,7 @@ public final class OfflineReplicas {
   }
 
   /** Updates an offline replica's state from the partition's metadata, and returns the action to take. */
-  public synchronized Verdict judge(TopicIdPartition id, PartitionState state) {
+  public synchronized Verdict evaluate(TopicIdPartition id, PartitionState state) {
     Offline replica = replicas.get(id);
     if (replica == null) {
       return Verdict.WAIT_FOR_REMOVAL;

@@ -41,7 +41,7 @@ public final class StorageFailureHandler {
   private final Consumer<Throwable> fatal;
   /** The failed directories whose replicas have all been marked offline. */
   private final Set<LogDir> settled = ConcurrentHashMap.newKeySet();
-  private volatile Runnable onNews = () -> {};
+  private volatile Runnable onFailure = () -> {};
 
   /**
    * Creates the handler.
@@ -60,8 +60,8 @@ public final class StorageFailureHandler {
   }
 
   /** Sets the callback to run when there is a new failure to report to the controllers. */
-  public void onNews(Runnable action) {
-    onNews = action;
+  public void onFailure(Runnable action) {
+    onFailure = action;
   }
 
   /**
@@ -108,10 +108,10 @@ public final class StorageFailureHandler {
     }
     settled.add(dir);
     if (dirs.stream().anyMatch(LogDir::isOnline)) {
-      onNews.run();
+      onFailure.run();
       recordFailure(dir, dir);
     } else {
-      recordFailureInTime(dir);
+      recordFailureWithTimeout(dir);
       fatal.accept(cause);
     }
   }
@@ -119,7 +119,7 @@ public final class StorageFailureHandler {
   /** Records the failure of directory {@code failed} in the manifest of directory {@code in}. */
   private void recordFailure(LogDir failed, LogDir in) {
     try {
-      in.manifest().noteFailed(failed.id());
+      in.manifest().recordFailed(failed.id());
     } catch (LogFailedException | OttlaException e) {
       if (in.isOnline()) {
         directoryFailed(in, e);
@@ -133,7 +133,7 @@ public final class StorageFailureHandler {
    * Tries to record the failure in the failed directory itself, with a timeout so that a hung disk does not hold up the
    * exit of the process.
    */
-  private void recordFailureInTime(LogDir dir) {
+  private void recordFailureWithTimeout(LogDir dir) {
     CompletableFuture<Void> recorded = new CompletableFuture<>();
     background.execute(() -> {
       recordFailure(dir, dir);
@@ -155,10 +155,10 @@ public final class StorageFailureHandler {
       return; // the topic has been deleted or the replica re-created in the meantime
     }
     offline.add(replica.id(), replica.goOffline(), replica.dir());
-    onNews.run();
+    onFailure.run();
     replica.abandonWaits();
     try {
-      replica.dir().store().giveUp(replica.log(), String.valueOf(cause.getMessage()));
+      replica.dir().store().markCorrupt(replica.log(), String.valueOf(cause.getMessage()));
     } catch (LogFailedException e) {
       directoryFailed(replica.dir(), e);
     }

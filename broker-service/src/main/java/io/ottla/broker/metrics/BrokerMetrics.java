@@ -57,8 +57,8 @@ public final class BrokerMetrics {
           .register(registry);
     }
     status("ottla.broker.fenced", "1 if this broker is fenced", now -> now.fenced() ? 1 : 0);
-    parked("fetch", BrokerActivity::waitingReads);
-    parked("produce", BrokerActivity::waitingWrites);
+    delayed("fetch", BrokerActivity::waitingReads);
+    delayed("produce", BrokerActivity::waitingWrites);
     FunctionCounter.builder("ottla.group.rebalances", source, from -> from.activity().rebalances())
         .description("Member joins, leaves and assignment changes in the groups that this broker coordinates")
         .register(registry);
@@ -66,7 +66,7 @@ public final class BrokerMetrics {
         from -> from.activity().clockAheadMs() / 1_000.0);
     gauge("ottla.producers", "Idempotent producers tracked by this broker's replicas",
         from -> from.producers().remembered());
-    FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicatesAnswered())
+    FunctionCounter.builder("ottla.produce.duplicates", source, from -> from.producers().duplicateBatches())
         .description("Duplicate batches that were acknowledged with the offsets of the originals").register(registry);
     for (BrokerState state : BrokerState.values()) {
       Gauge.builder("ottla.broker.state", source, from -> from.status().state() == state ? 1 : 0)
@@ -90,7 +90,7 @@ public final class BrokerMetrics {
         .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas on this broker, by state").register(registry);
   }
 
-  private void parked(String operation, ToDoubleFunction<BrokerActivity> value) {
+  private void delayed(String operation, ToDoubleFunction<BrokerActivity> value) {
     Gauge.builder("ottla.parked", source, from -> value.applyAsDouble(from.activity())).tag("operation", operation)
         .description("Delayed operations in the purgatory: reads and polls waiting for records, and batches waiting for acks")
         .register(registry);

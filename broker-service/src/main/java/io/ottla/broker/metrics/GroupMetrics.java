@@ -74,7 +74,7 @@ public final class GroupMetrics implements AutoCloseable {
     try {
       while (true) {
         Thread.sleep(PERIOD_MS);
-        lookAgain();
+        refreshQuietly();
       }
     } catch (InterruptedException e) {
       LOG.debug("event=group_metrics_ended");
@@ -85,33 +85,33 @@ public final class GroupMetrics implements AutoCloseable {
    * Refreshes the values and logs a failure. A failure must not stop the thread, because alerts depend on these
    * metrics.
    */
-  private void lookAgain() {
+  private void refreshQuietly() {
     try {
-      look();
+      refresh();
     } catch (RuntimeException e) {
       LOG.warn("event=group_metrics_failed", e);
     }
   }
 
   /** Refreshes the values once. A value that cannot be determined is omitted until the next refresh. */
-  void look() {
+  void refresh() {
     GroupCalls coordinators = groups.get();
-    List<Figure> present = new ArrayList<>();
-    List<Figure> behind = new ArrayList<>();
+    List<Measurement> present = new ArrayList<>();
+    List<Measurement> behind = new ArrayList<>();
     Map<String, Map<Integer, PartitionOffsets>> ranges = new HashMap<>();
     for (String group : coordinators == null ? List.<String>of() : coordinated(coordinators)) {
       try {
-        present.add(new Figure(Tags.of("group", group), ask(coordinators, new GroupCall.DescribeGroup(group)).members()
+        present.add(new Measurement(Tags.of("group", group), query(coordinators, new GroupCall.DescribeGroup(group)).members()
             .stream().filter(member -> !member.fenced()).count()));
         SortedMap<String, Long> lags = new TreeMap<>();
-        for (OffsetCommit one : ask(coordinators, new GroupCall.Committed(group, true))) {
+        for (OffsetCommit one : query(coordinators, new GroupCall.Committed(group, true))) {
           String topic = one.partition().topic();
           PartitionOffsets range = ranges.computeIfAbsent(topic, this::ranges).get(one.partition().partition());
           if (range != null) {
             lags.merge(topic, range.lag(one.position().offset()), Long::sum);
           }
         }
-        lags.forEach((topic, lag) -> behind.add(new Figure(Tags.of("group", group, "topic", topic), lag)));
+        lags.forEach((topic, lag) -> behind.add(new Measurement(Tags.of("group", group, "topic", topic), lag)));
       } catch (OttlaException e) {
         LOG.debug("event=group_unknown group={} reason=\"{}\"", group, e.getMessage());
       }
@@ -119,20 +119,20 @@ public final class GroupMetrics implements AutoCloseable {
     publish(present, behind);
   }
 
-  private void publish(List<Figure> present, List<Figure> behind) {
+  private void publish(List<Measurement> present, List<Measurement> behind) {
     members.register(rows(present, Tags.of("group", OTHER)), true);
     lags.register(rows(behind, Tags.of("group", OTHER, "topic", OTHER)), true);
   }
 
-  private record Figure(Tags tags, long value) {}
+  private record Measurement(Tags tags, long value) {}
 
   /**
    * Builds the rows of one metric. The overflow row is always included, so that the metric exists even without groups.
    */
-  private static List<Row<Number>> rows(List<Figure> figures, Tags others) {
+  private static List<Row<Number>> rows(List<Measurement> measurements, Tags others) {
     List<Row<Number>> rows = new ArrayList<>();
-    figures.stream().limit(MAX_SERIES).forEach(one -> rows.add(Row.of(one.tags, one.value)));
-    rows.add(Row.of(others, figures.stream().skip(MAX_SERIES).mapToLong(Figure::value).sum()));
+    measurements.stream().limit(MAX_SERIES).forEach(one -> rows.add(Row.of(one.tags, one.value)));
+    rows.add(Row.of(others, measurements.stream().skip(MAX_SERIES).mapToLong(Measurement::value).sum()));
     return rows;
   }
 
@@ -144,18 +144,18 @@ public final class GroupMetrics implements AutoCloseable {
     try {
       return led.isEmpty()
           ? List.of()
-          : ask(coordinators, new GroupCall.ListGroups(led)).stream().map(Summary::group).sorted().toList();
+          : query(coordinators, new GroupCall.ListGroups(led)).stream().map(Summary::group).sorted().toList();
     } catch (OttlaException e) {
       LOG.debug("event=groups_unknown reason=\"{}\"", e.getMessage());
       return List.of();
     }
   }
 
-  private static <A> A ask(GroupCalls coordinators, GroupCall<A> call) {
+  private static <A> A query(GroupCalls coordinators, GroupCall<A> call) {
     try {
       return coordinators.call(call, CALL_MS).join();
     } catch (CompletionException e) {
-      throw e.getCause() instanceof OttlaException refusal ? refusal : e;
+      throw e.getCause() instanceof OttlaException rejection ? rejection : e;
     }
   }
 

@@ -25,7 +25,7 @@ public final class PartitionMetrics implements PartitionObserver {
       .map(Duration::ofMillis).toArray(Duration[]::new);
 
   private final MeterRegistry registry;
-  private final Map<String, Timer> forces = new ConcurrentHashMap<>();
+  private final Map<String, Timer> flushTimers = new ConcurrentHashMap<>();
   private final Map<ReplicaAlarms.Kind, Counter> alarms = new EnumMap<>(ReplicaAlarms.Kind.class);
   private final Counter shrunk;
   private final Counter expanded;
@@ -41,7 +41,7 @@ public final class PartitionMetrics implements PartitionObserver {
   /** Registers all meters at zero, except for the per-topic counters. */
   public PartitionMetrics(MeterRegistry registry, List<Path> logDirs) {
     this.registry = registry;
-    logDirs.forEach(dir -> forces.put(dir.toString(), force(dir.toString())));
+    logDirs.forEach(dir -> flushTimers.put(dir.toString(), flushTimer(dir.toString())));
     for (ReplicaAlarms.Kind kind : ReplicaAlarms.Kind.values()) {
       alarms.put(kind, Counter.builder("ottla.replica.alarms").tag("kind", kind.name().toLowerCase(Locale.ROOT))
           .description("Replication anomalies that may indicate lost records").register(registry));
@@ -55,7 +55,7 @@ public final class PartitionMetrics implements PartitionObserver {
     this.read = phase("fetch", "local");
   }
 
-  private Timer force(String logDir) {
+  private Timer flushTimer(String logDir) {
     return Timer.builder("ottla.log.force").tag("dir", logDir).description("Time to flush records to disk (fsync)")
         .serviceLevelObjectives(BUCKETS).register(registry);
   }
@@ -93,8 +93,8 @@ public final class PartitionMetrics implements PartitionObserver {
   }
 
   @Override
-  public void forced(String logDir, long nanos) {
-    forces.computeIfAbsent(logDir, this::force).record(Duration.ofNanos(nanos));
+  public void flushed(String logDir, long nanos) {
+    flushTimers.computeIfAbsent(logDir, this::flushTimer).record(Duration.ofNanos(nanos));
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.ottla.broker.partition;
 
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.record.RefusedRecord;
+import io.ottla.common.record.RecordError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ public sealed interface AppendOutcome {
    * @param time the timestamp that the leader assigned to all records or to those without one; null if the leader
    *     assigned none or the value is no longer known
    */
-  record Ok(long baseOffset, int leaderEpoch, long logStartOffset, @Nullable GivenTime time)
+  record Ok(long baseOffset, int leaderEpoch, long logStartOffset, @Nullable AssignedTimestamp time)
       implements
         AppendOutcome {
     /** Creates the result for a batch whose records all have producer-supplied timestamps. */
@@ -32,7 +32,7 @@ public sealed interface AppendOutcome {
    * @param records the invalid records that caused the rejection, if the other records would be accepted; empty if the
    *     error applies to the whole batch
    */
-  record Failed(ErrorCode code, String message, List<RefusedRecord> records) implements AppendOutcome {
+  record Failed(ErrorCode code, String message, List<RecordError> records) implements AppendOutcome {
     public Failed {
       records = List.copyOf(records);
     }

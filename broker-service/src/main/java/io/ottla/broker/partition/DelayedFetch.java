@@ -7,42 +7,42 @@ import org.jspecify.annotations.Nullable;
 /** One partition of a follower's fetch that waits at the leader because there is no update to return yet. */
 public final class DelayedFetch {
   private final int follower;
-  private final FetchRequest.Partition asked;
-  private final FollowerNews news;
-  /** Whether this fetch is queued in its {@link FollowerNews}. Guarded by that object's monitor. */
-  boolean isNews;
+  private final FetchRequest.Partition requested;
+  private final PendingFetchUpdates updates;
+  /** Whether this fetch is queued in its {@link PendingFetchUpdates}. Guarded by that object's monitor. */
+  boolean queued;
 
   /**
-   * @param news notified when the partition has an update for the follower
+   * @param updates notified when the partition has an update for the follower
    */
-  public DelayedFetch(int follower, FetchRequest.Partition asked, FollowerNews news) {
+  public DelayedFetch(int follower, FetchRequest.Partition requested, PendingFetchUpdates updates) {
     this.follower = follower;
-    this.asked = asked;
-    this.news = news;
+    this.requested = requested;
+    this.updates = updates;
   }
 
   /** Returns the partition's entry in the fetch request, which holds the follower's position. */
-  public FetchRequest.Partition asked() {
-    return asked;
+  public FetchRequest.Partition requested() {
+    return requested;
   }
 
   /**
    * Reports to the leader the last time at which the follower was known to be waiting. This is done only when that time
    * becomes relevant for the follower's lag, so that an idle partition costs nothing.
    */
-  void noteWait(@Nullable LeaderReplica leader) {
-    if (leader != null && leader.leaderEpoch() == asked.currentLeaderEpoch()) {
-      leader.onFetchWaited(follower, news.heardMs());
+  void recordWait(@Nullable LeaderReplica leader) {
+    if (leader != null && leader.leaderEpoch() == requested.currentLeaderEpoch()) {
+      leader.onFetchWaited(follower, updates.lastRequestMs());
     }
   }
 
   /** Signals an update that must be sent to the follower immediately. */
   void wake() {
-    news.add(this, true);
+    updates.add(this, true);
   }
 
   /** Signals an update that may be sent to the follower after a short delay. */
   void wakeSoon() {
-    news.add(this, false);
+    updates.add(this, false);
   }
 }

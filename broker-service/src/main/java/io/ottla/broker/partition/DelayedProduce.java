@@ -1,7 +1,7 @@
 package io.ottla.broker.partition;
 
 /** A delayed operation for a batch that has been appended to the log and waits for acknowledgement. */
-final class DelayedProduce extends DelayedAnswer<AppendOutcome> {
+final class DelayedProduce extends DelayedOperation<AppendOutcome> {
   private final AppendOutcome.Ok success;
   private final long endOffset;
   private final int acks;

@@ -3,12 +3,12 @@ package io.ottla.broker.partition;
 import java.util.function.Consumer;
 
 /** A consumer's read that waits for records to be committed. */
-final class DelayedRead extends DelayedAnswer<ReadOutcome> {
+final class DelayedRead extends DelayedOperation<ReadOutcome> {
   private final Consumer<DelayedRead> resume;
 
   DelayedRead(Purgatory purgatory, Consumer<DelayedRead> resume) {
     super(purgatory);
-    purgatory.countRead(answer());
+    purgatory.countRead(result());
     this.resume = resume;
   }
 

@@ -19,8 +19,8 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
     long highWatermark, long logStartOffset, @Nullable EpochEnd diverged, @Nullable ByteBuffer records) {
 
   /** Returns an error result for the requested partition. */
-  public static FetchedPartition failed(FetchRequest.Partition asked, ErrorCode code) {
-    return new FetchedPartition(asked.topicId(), asked.partition(), code, asked.currentLeaderEpoch(), -1, -1, null,
+  public static FetchedPartition failed(FetchRequest.Partition requested, ErrorCode code) {
+    return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1, -1, null,
         null);
   }
 

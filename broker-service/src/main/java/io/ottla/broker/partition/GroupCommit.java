@@ -21,34 +21,34 @@ public final class GroupCommit {
    * Flushes the given replicas. Called by the flush loop, the event loop and the fetchers. If acknowledgements do not
    * wait for flushes, each replica is flushed separately, because flushes are then too rare to be shared.
    */
-  public static void force(Collection<LocalReplica> replicas) {
+  public static void flush(Collection<LocalReplica> replicas) {
     Map<LogDir, List<LocalReplica>> byDir = new LinkedHashMap<>();
     for (LocalReplica replica : replicas) {
-      if (replica.context().forceBeforeAck() && replica.serves()
+      if (replica.context().flushBeforeAck() && replica.serves()
           && replica.log().durableOffset() < replica.log().logEndOffset()) {
         byDir.computeIfAbsent(replica.dir(), _ -> new ArrayList<>()).add(replica);
-      } else if (replica.context().forceBeforeAck()) {
+      } else if (replica.context().flushBeforeAck()) {
         replica.onDurable();
       } else {
-        replica.force();
+        replica.flush();
       }
     }
-    byDir.forEach(GroupCommit::force);
+    byDir.forEach(GroupCommit::flush);
   }
 
-  private static void force(LogDir dir, List<LocalReplica> replicas) {
+  private static void flush(LogDir dir, List<LocalReplica> replicas) {
     List<PartitionLog> logs = new ArrayList<>(replicas.size());
     replicas.forEach(replica -> logs.add(replica.log()));
-    long begunNanos = System.nanoTime();
+    long startNanos = System.nanoTime();
     Set<PartitionLog> left;
     try {
-      left = Set.copyOf(dir.store().forceTogether(logs));
+      left = Set.copyOf(dir.store().flushTogether(logs));
     } catch (LogFailedException e) {
       replicas.stream().filter(LocalReplica::serves).findFirst().ifPresent(any -> any.failed(e));
       return;
     }
     if (left.size() < logs.size()) {
-      replicas.getFirst().forced(System.nanoTime() - begunNanos);
+      replicas.getFirst().recordFlushTime(System.nanoTime() - startNanos);
     }
     for (LocalReplica replica : replicas) {
       if (!left.contains(replica.log())) {
@@ -57,7 +57,7 @@ public final class GroupCommit {
     }
     for (LocalReplica replica : replicas) {
       if (left.contains(replica.log())) {
-        replica.force();
+        replica.flush();
       }
     }
   }

@@ -55,7 +55,7 @@ final class LocalLeadership implements Leadership {
         ByteBuffer batches = log.verified(log.read(offset, PAGE_BYTES, start));
         List<RecordBatch> found = RecordBatches.verified(batches);
         if (found.isEmpty()) {
-          throw over();
+          throw leadershipEnded();
         }
         RecordBatches.visit(batches, offset, start, record -> {
           reader.accept(record.record());
@@ -65,9 +65,9 @@ final class LocalLeadership implements Leadership {
       }
     } catch (LogFailedException e) {
       replica.failed(e);
-      throw over();
+      throw leadershipEnded();
     } catch (SliceGoneException e) {
-      throw over();
+      throw leadershipEnded();
     }
   }
 
@@ -78,21 +78,21 @@ final class LocalLeadership implements Leadership {
     long end = partition.appending(() -> {
       LeaderReplica leader = replica.requireLeader();
       if (leader.leaderEpoch() != epoch) {
-        throw over();
+        throw leadershipEnded();
       }
       AppendDecision decision = leader.append(stored, ALL, context.clock().forRecords());
       replica.settle();
       return switch (decision) {
         case AppendDecision.Appended appended -> appended.endOffset();
         case AppendDecision.Duplicate known -> known.endOffset();
-        case AppendDecision.Refused(ErrorCode code, String message) -> throw new OttlaException(code, message);
+        case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       };
     });
-    replica.forceIfDue();
+    replica.flushIfDue();
     return end;
   }
 
-  private OttlaException over() {
+  private OttlaException leadershipEnded() {
     return new OttlaException(ErrorCode.NOT_LEADER, "leader epoch " + epoch + " of " + replica.id() + " has ended");
   }
 
@@ -118,10 +118,10 @@ final class LocalLeadership implements Leadership {
     if (wait == null) {
       return CompletableFuture.completedFuture(isCommitted(offset));
     }
-    if (!wait.isAnswered()) {
+    if (!wait.isCompleted()) {
       wait.expireAfter(COMMIT_MS, () -> partition.expire(wait));
     }
-    return wait.answer().thenApply(AppendOutcome.Ok.class::isInstance);
+    return wait.result().thenApply(AppendOutcome.Ok.class::isInstance);
   }
 
   private boolean isCommitted(long offset) {

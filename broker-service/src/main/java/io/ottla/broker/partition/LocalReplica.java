@@ -2,10 +2,10 @@ package io.ottla.broker.partition;
 
 import io.ottla.broker.log.LogFailedException;
 import io.ottla.broker.log.PartitionLog;
-import io.ottla.broker.replica.FollowerAnswer;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
-import io.ottla.broker.replica.IsrAnswer;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.IsrProposal;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.PartitionReplica;
@@ -42,7 +42,7 @@ public final class LocalReplica {
   private final PartitionContext context;
   private final ReplicaLock lock;
   private final Waiters waiters;
-  private final UnforcedAge unforced;
+  private final UnflushedAge unflushed;
   private volatile boolean closed;
   private volatile boolean offline;
   private volatile boolean wasInSync;
@@ -65,7 +65,7 @@ public final class LocalReplica {
    * Whether ISR checks can be skipped: the last check found all followers fully caught up, and nothing has changed
    * since. Written under the lock.
    */
-  private volatile boolean atRest;
+  private volatile boolean idle;
 
   /** Creates a replica that has no role until {@link #apply} is called. */
   public LocalReplica(TopicIdPartition id, String topic, LogDir dir, PartitionLog log, PartitionReplica core,
@@ -78,7 +78,7 @@ public final class LocalReplica {
     this.context = context;
     this.waiters = new Waiters(core);
     this.lock = new ReplicaLock(dir.io(), waiters);
-    this.unforced = new UnforcedAge(log);
+    this.unflushed = new UnflushedAge(log);
   }
 
   // ---- metadata
@@ -111,8 +111,8 @@ public final class LocalReplica {
     } finally {
       lock.unlock();
     }
-    if (transition == Transition.BECAME_LEADER && context.forceBeforeAck()) {
-      context.forces().accept(this);
+    if (transition == Transition.BECAME_LEADER && context.flushBeforeAck()) {
+      context.flusher().accept(this);
     }
     return transition;
   }
@@ -152,18 +152,18 @@ public final class LocalReplica {
   }
 
   /** Applies a fetch response: appends to, truncates or resets the log. */
-  public FollowerStep onAnswer(FollowerAnswer answer) {
+  public FollowerStep onFetchResponse(LeaderResponse response) {
     return guarded(FollowerStep.BACK_OFF, () -> {
       FollowerReplica follower = follower();
       try {
-        FollowerStep step = follower == null ? FollowerStep.STALE : follower.onAnswer(answer);
+        FollowerStep step = follower == null ? FollowerStep.STALE : follower.onFetchResponse(response);
         diskFull = false;
         return step;
       } catch (OttlaException e) {
         boolean full = e.code() == ErrorCode.STORAGE_FULL;
         if (!full || !diskFull) { // log only the first of the retries: the broker's own log may be on the same disk
           LOG.error("event=fetched_records_refused partition={} epoch={} offset={} code={} reason=\"{}\"", id,
-              answer.leaderEpoch(), answer.fetchOffset(), e.code(), e.getMessage());
+              response.leaderEpoch(), response.fetchOffset(), e.code(), e.getMessage());
         }
         diskFull = full;
         return FollowerStep.BACK_OFF;
@@ -177,13 +177,13 @@ public final class LocalReplica {
 
   public void checkIsr() {
     followerLag = 0;
-    if (!leads || atRest) {
+    if (!leads || idle) {
       return;
     }
     lock.tryRun(() -> asLeader(leader -> {
       propose(leader);
       followerLag = leader.followerLag();
-      atRest = leader.isAtRest();
+      idle = leader.isIdle();
     }));
   }
 
@@ -193,9 +193,9 @@ public final class LocalReplica {
   }
 
   /** Applies the controller's response to a proposal. */
-  public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
+  public void onProposalResult(IsrProposal proposal, IsrProposalResult result) {
     lock.runOrDefer(() -> asLeader(leader -> {
-      leader.onProposalAnswer(proposal, answer);
+      leader.onProposalResult(proposal, result);
       settle();
     }));
   }
@@ -208,39 +208,39 @@ public final class LocalReplica {
   // ---- flushes and other work on the log
 
   /** Flushes the log's segment and completes the requests that waited for the flush. */
-  public void force() {
-    afterForce(() -> {
+  public void flush() {
+    flushAndComplete(() -> {
       long durable = log.durableOffset();
-      long begunNanos = System.nanoTime();
-      if (log.force() > durable) {
+      long startNanos = System.nanoTime();
+      if (log.flush() > durable) {
         dir.offsetsMoved();
-        forced(System.nanoTime() - begunNanos);
+        recordFlushTime(System.nanoTime() - startNanos);
       }
     });
   }
 
-  void forced(long nanos) {
-    dir.forces().forced(nanos);
-    context.observer().forced(dir.name(), nanos);
+  void recordFlushTime(long nanos) {
+    dir.flushLoop().recordFlushTime(nanos);
+    context.observer().flushed(dir.name(), nanos);
   }
 
   /** Completes the requests whose appends the journal has made durable. */
   void onDurable() {
-    afterForce(dir::offsetsMoved);
+    flushAndComplete(dir::offsetsMoved);
   }
 
   PartitionContext context() {
     return context;
   }
 
-  private void afterForce(Runnable force) {
+  private void flushAndComplete(Runnable flush) {
     if (!serves()) {
       return;
     }
     try {
-      force.run();
+      flush.run();
       asLeader(leader -> {
-        leader.onForced();
+        leader.onFlushed();
         settle();
       });
     } catch (LogFailedException e) {
@@ -256,16 +256,16 @@ public final class LocalReplica {
   /**
    * Requests a flush after an append if acknowledgements wait for one, or if {@code flush.messages} is reached.
    */
-  public void forceIfDue() {
-    if (context.forceBeforeAck() || log.hasMuchToForce()) {
-      context.forces().accept(this);
+  public void flushIfDue() {
+    if (context.flushBeforeAck() || log.isFlushDue()) {
+      context.flusher().accept(this);
     }
   }
 
   /** Requests a flush if {@code flush.ms} has elapsed and acknowledgements do not wait for flushes. */
-  public void forceIfOld() {
-    if (!context.forceBeforeAck() && serves() && unforced.isOver(context.clock().millis())) {
-      context.forces().accept(this);
+  public void flushIfOld() {
+    if (!context.flushBeforeAck() && serves() && unflushed.isFlushDue(context.clock().millis())) {
+      context.flusher().accept(this);
     }
   }
 
@@ -465,9 +465,9 @@ public final class LocalReplica {
   }
 
   /** Returns the error code for a follower that fetches in a leader epoch in which this replica is not the leader. */
-  ErrorCode notLeading(int askedEpoch) {
+  ErrorCode notLeading(int requestedEpoch) {
     ReplicaRole role = core.role();
-    return role == null || role.leaderEpoch() < askedEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER;
+    return role == null || role.leaderEpoch() < requestedEpoch ? ErrorCode.UNKNOWN_LEADER_EPOCH : ErrorCode.NOT_LEADER;
   }
 
   Waiters waiters() {
@@ -476,7 +476,7 @@ public final class LocalReplica {
 
   /** Completes the delayed requests that are satisfied after a change to the log, the high watermark or the role. */
   void settle() {
-    atRest = false;
+    idle = false;
     dir.offsetsMoved();
     waiters.settle(log.logStartOffset(), log.logEndOffset());
   }

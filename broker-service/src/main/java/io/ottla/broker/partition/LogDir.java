@@ -20,7 +20,7 @@ public final class LogDir {
   private final LogStore store;
   private final DirectoryState manifest;
   private final List<TopicIdPartition> found;
-  private final ForceLoop forces;
+  private final FlushLoop flushLoop;
   private final DirectoryIo io;
   private final AtomicInteger replicas = new AtomicInteger();
   private final AtomicBoolean offsetsMoved = new AtomicBoolean(true);
@@ -47,7 +47,7 @@ public final class LogDir {
     this.store = store;
     this.manifest = manifest;
     this.found = List.copyOf(found);
-    this.forces = new ForceLoop(name);
+    this.flushLoop = new FlushLoop(name);
   }
 
   public String name() {
@@ -70,8 +70,8 @@ public final class LogDir {
     return found;
   }
 
-  public ForceLoop forces() {
-    return forces;
+  public FlushLoop flushLoop() {
+    return flushLoop;
   }
 
   public DirectoryIo io() {
@@ -119,7 +119,7 @@ public final class LogDir {
   }
 
   /** Measures the total and free space of the disk. */
-  public void noteSpace() {
+  public void measureSpace() {
     File disk = new File(name);
     totalBytes = disk.getTotalSpace();
     freeBytes = disk.getUsableSpace();
@@ -141,12 +141,12 @@ public final class LogDir {
   }
 
   /** Increments the replica count after a log was opened in this directory. */
-  public void gained() {
+  public void replicaAdded() {
     replicas.incrementAndGet();
   }
 
   /** Decrements the replica count after a log was removed from this directory. */
-  public void lost() {
+  public void replicaRemoved() {
     replicas.decrementAndGet();
     offsetsMoved();
   }

@@ -16,7 +16,7 @@ import io.ottla.common.error.OttlaException;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.record.BatchFormat;
-import io.ottla.common.record.RecordsRefusedException;
+import io.ottla.common.record.RecordsRejectedException;
 import io.ottla.common.wire.replica.FetchRequest;
 import io.ottla.common.wire.replica.ForwardedMessages.ForwardReadRequest;
 import java.nio.ByteBuffer;
@@ -65,48 +65,48 @@ public final class Partition {
    */
   public CompletableFuture<AppendOutcome> append(ByteBuffer sent, int acks, long timeoutMs) {
     if (acks != -1 && BatchFormat.isIdempotent(sent, sent.position(), sent.limit())) {
-      return refused(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
+      return rejected(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
     if (acks != -1 && !context.session().leaseValid()) {
-      return refused(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
+      return rejected(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
     }
-    long begunNanos = System.nanoTime();
+    long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
     ByteBuffer batch = log.config().inStoredForm(sent, nowMs);
     if (!context.purgatory().admit()) {
-      return refused(ErrorCode.BUSY, "too many appends are waiting on this broker");
+      return rejected(ErrorCode.BUSY, "too many appends are waiting on this broker");
     }
     DelayedProduce produce = null;
     try {
       produce = forClient(() -> appending(() -> appendLocked(sent, batch, nowMs, acks)));
-    } catch (RecordsRefusedException e) {
+    } catch (RecordsRejectedException e) {
       return CompletableFuture.completedFuture(new AppendOutcome.Failed(e.code(), e.getMessage(), e.records()));
     } catch (OttlaException e) {
-      return refused(e.code(), e.getMessage());
+      return rejected(e.code(), e.getMessage());
     } finally {
       if (produce == null) {
         context.purgatory().release();
       }
     }
     long appendedNanos = System.nanoTime();
-    produce.answer().thenRun(
-        () -> context.observer().acknowledged(appendedNanos - begunNanos, System.nanoTime() - appendedNanos));
-    replica.forceIfDue();
-    if (!produce.isAnswered()) {
+    produce.result().thenRun(
+        () -> context.observer().acknowledged(appendedNanos - startNanos, System.nanoTime() - appendedNanos));
+    replica.flushIfDue();
+    if (!produce.isCompleted()) {
       DelayedProduce waiting = produce;
       produce.expireAfter(timeoutMs, () -> expire(waiting));
     }
-    return produce.answer();
+    return produce.result();
   }
 
   private DelayedProduce appendLocked(ByteBuffer sent, ByteBuffer batch, long nowMs, int acks) {
     LeaderReplica leader = replica.requireLeader();
     DelayedProduce produce = switch (io.request(() -> leader.append(batch, acks, context.clock().forRecords()))) {
-      case AppendDecision.Refused(ErrorCode code, String message) -> throw new OttlaException(code, message);
+      case AppendDecision.Rejected(ErrorCode code, String message) -> throw new OttlaException(code, message);
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
         yield new DelayedProduce(context.purgatory(),
-            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), GivenTime.ofAppend(sent, batch, nowMs)), end, acks);
+            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), AssignedTimestamp.ofAppend(sent, batch, nowMs)), end, acks);
       }
       case AppendDecision.Duplicate(long base, long end, int epoch) -> {
         context.duplicates().increment();
@@ -152,10 +152,10 @@ public final class Partition {
    * Returns the timestamp that this or an earlier leader assigned to the original of a duplicate batch. Returns null if
    * none was assigned or the records have been removed.
    */
-  private @Nullable GivenTime timeOfOriginal(ByteBuffer sent, long baseOffset) {
+  private @Nullable AssignedTimestamp timeOfOriginal(ByteBuffer sent, long baseOffset) {
     try {
       ByteBuffer stored = log.verified(log.read(baseOffset, 1, Long.MAX_VALUE));
-      return stored.hasRemaining() ? GivenTime.ofOriginal(sent, stored) : null;
+      return stored.hasRemaining() ? AssignedTimestamp.ofOriginal(sent, stored) : null;
     } catch (OttlaException | SliceGoneException e) {
       return null;
     }
@@ -167,7 +167,7 @@ public final class Partition {
     replica.lock().runOrDefer(() -> replica.waiters().remove(produce));
   }
 
-  private static CompletableFuture<AppendOutcome> refused(ErrorCode code, String message) {
+  private static CompletableFuture<AppendOutcome> rejected(ErrorCode code, String message) {
     return CompletableFuture.completedFuture(new AppendOutcome.Failed(code, message));
   }
 
@@ -201,12 +201,12 @@ public final class Partition {
       }
       Retry retry = (now, expired) -> find(now, offset, maxBytes, expired ? 0 : Math.max(1, minBytes), memory);
       DelayedRead read = new DelayedRead(context.purgatory(), waiting -> resume(waiting, retry, false));
-      if (park(read, committed.highWatermark())) {
+      if (delay(read, committed.highWatermark())) {
         read.expireAfter(maxWaitMs, () -> Thread.startVirtualThread(() -> resume(read, retry, true)));
       } else {
         resume(read, retry, false);
       }
-      return read.answer();
+      return read.result();
     } catch (OttlaException | LogFailedException | IllegalStateException e) {
       return CompletableFuture.completedFuture(readFailure(e));
     }
@@ -219,12 +219,12 @@ public final class Partition {
 
   private ReadOutcome.@Nullable Ok find(CommittedLog committed, long offset, int maxBytes, int minBytes,
       HeldMemory memory) {
-    long begunNanos = System.nanoTime();
+    long startNanos = System.nanoTime();
     ReadOutcome.Ok found = offset >= committed.highWatermark()
         ? committed.read(offset, maxBytes, minBytes, memory)
         : io.<ReadOutcome.@Nullable Ok>request(() -> committed.read(offset, maxBytes, minBytes, memory));
     if (found != null) {
-      context.observer().read(replica.topic(), found.batches().remaining(), System.nanoTime() - begunNanos);
+      context.observer().read(replica.topic(), found.batches().remaining(), System.nanoTime() - startNanos);
     }
     return found;
   }
@@ -241,7 +241,7 @@ public final class Partition {
    * Registers a delayed read and returns true, unless the high watermark has already advanced or the leadership has
    * ended.
    */
-  private boolean park(DelayedRead read, long knownHighWatermark) {
+  private boolean delay(DelayedRead read, long knownHighWatermark) {
     return replica.lock().call(() -> {
       boolean waits = replica.leader() != null && replica.highWatermark() <= knownHighWatermark;
       if (waits) {
@@ -257,35 +257,35 @@ public final class Partition {
    *
    * @return whether the wait was registered, in which case the caller must remove it later
    */
-  boolean await(DelayedNews news, long end) {
+  boolean await(DelayedPoll poll, long end) {
     boolean waits = replica.lock().unlessStalled(DirectoryIo.LONG_STALL_MS, () -> {
       boolean quiet = replica.leader() != null && replica.highWatermark() <= end;
       if (quiet) {
-        replica.waiters().add(news);
+        replica.waiters().add(poll);
       }
       return quiet;
     }, () -> false);
     if (!waits) {
-      news.tell();
+      poll.wake();
     }
     return waits;
   }
 
   /** Unregisters a wait that was registered with {@link #await}. */
-  void remove(DelayedNews news) {
-    replica.lock().runOrDefer(() -> replica.waiters().remove(news));
+  void remove(DelayedPoll poll) {
+    replica.lock().runOrDefer(() -> replica.waiters().remove(poll));
   }
 
   /** Retries a delayed read. Must run on a thread that may read files. */
   private void resume(DelayedRead read, Retry retry, boolean expired) {
     try {
-      while (!read.isAnswered()) {
+      while (!read.isCompleted()) {
         CommittedLog committed = committed();
         ReadOutcome.Ok found = retry.read(committed, expired);
         if (found != null) {
           replica.lock().runOrDefer(() -> replica.waiters().remove(read));
           read.complete(found);
-        } else if (park(read, committed.highWatermark())) {
+        } else if (delay(read, committed.highWatermark())) {
           return;
         }
       }
@@ -299,7 +299,7 @@ public final class Partition {
    */
   private ReadOutcome.Failed readFailure(RuntimeException e) {
     return switch (e) {
-      case OttlaException refusal -> new ReadOutcome.Failed(refusal.code(), refusal.getMessage());
+      case OttlaException rejection -> new ReadOutcome.Failed(rejection.code(), rejection.getMessage());
       case LogFailedException failure -> {
         replica.failed(failure);
         yield new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leader's log failed; another replica must take over");
@@ -346,44 +346,44 @@ public final class Partition {
    * Records a follower's position. Returns the result for this partition if one is available immediately, or null if
    * the fetch was registered as delayed.
    */
-  public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition asked, DelayedFetch fetch) {
+  public @Nullable FetchedPartition fetch(FetchRequest request, FetchRequest.Partition requested, DelayedFetch fetch) {
     return replica.lock().<@Nullable FetchedPartition>unlessStalled(DirectoryIo.SHORT_STALL_MS,
-        () -> fetchLocked(request, asked, fetch), () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
+        () -> fetchLocked(request, requested, fetch), () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
   }
 
-  private @Nullable FetchedPartition fetchLocked(FetchRequest request, FetchRequest.Partition asked,
+  private @Nullable FetchedPartition fetchLocked(FetchRequest request, FetchRequest.Partition requested,
       DelayedFetch fetch) {
-    return replica.guarded(FetchedPartition.failed(asked, ErrorCode.STORAGE_ERROR), () -> {
+    return replica.guarded(FetchedPartition.failed(requested, ErrorCode.STORAGE_ERROR), () -> {
       LeaderReplica leader = replica.leader();
       if (leader == null) {
-        return FetchedPartition.failed(asked, replica.notLeading(asked.currentLeaderEpoch()));
+        return FetchedPartition.failed(requested, replica.notLeading(requested.currentLeaderEpoch()));
       }
       FetchDecision decision = leader.onFetch(new FollowerFetch(request.brokerId(), request.brokerEpoch(),
-          request.requestSeq(), asked.replicaIncarnation(), asked.currentLeaderEpoch(), asked.fetchOffset(),
-          asked.lastFetchedEpoch(), asked.durableOffset()), context.brokers(), context.clock().millis());
+          request.requestSeq(), requested.replicaIncarnation(), requested.currentLeaderEpoch(), requested.fetchOffset(),
+          requested.lastFetchedEpoch(), requested.durableOffset()), context.brokers(), context.clock().millis());
       replica.settle();
       return switch (decision) {
-        case FetchDecision.Refused(ErrorCode code, String message) -> {
+        case FetchDecision.Rejected(ErrorCode code, String message) -> {
           LOG.debug("event=fetch_refused partition={} follower={} code={} reason=\"{}\"", id, request.brokerId(), code,
               message);
           // Include the log start offset in the error. Otherwise the follower would request the deleted offset forever.
-          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null) : FetchedPartition.failed(asked, code);
+          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null) : FetchedPartition.failed(requested, code);
         }
         case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, null, end);
         case FetchDecision.Serve(long from) -> {
           if (leader.maximalIsr().size() < leader.view().state().replicas().size()) {
             replica.propose(leader);
           }
-          yield log.logEndOffset() > from ? fetched(leader, null, null) : park(fetch);
+          yield log.logEndOffset() > from ? fetched(leader, null, null) : delay(fetch);
         }
       };
     });
   }
 
-  private @Nullable FetchedPartition park(DelayedFetch fetch) {
+  private @Nullable FetchedPartition delay(DelayedFetch fetch) {
     replica.waiters().add(fetch);
-    FetchRequest.Partition asked = fetch.asked();
-    if (replica.highWatermark() > asked.knownHighWatermark() || log.logStartOffset() > asked.logStartOffset()) {
+    FetchRequest.Partition requested = fetch.requested();
+    if (replica.highWatermark() > requested.knownHighWatermark() || log.logStartOffset() > requested.logStartOffset()) {
       fetch.wakeSoon();
     }
     return null;
@@ -395,13 +395,13 @@ public final class Partition {
   }
 
   /** Returns the current fetch result for a follower without the records, which are read later outside the lock. */
-  public FetchedPartition collect(FetchRequest.Partition asked) {
+  public FetchedPartition collect(FetchRequest.Partition requested) {
     return replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> {
       LeaderReplica leader = replica.leader();
-      return leader == null || leader.leaderEpoch() != asked.currentLeaderEpoch()
-          ? FetchedPartition.failed(asked, replica.notLeading(asked.currentLeaderEpoch()))
+      return leader == null || leader.leaderEpoch() != requested.currentLeaderEpoch()
+          ? FetchedPartition.failed(requested, replica.notLeading(requested.currentLeaderEpoch()))
           : fetched(leader, null, null);
-    }, () -> FetchedPartition.failed(asked, ErrorCode.BUSY));
+    }, () -> FetchedPartition.failed(requested, ErrorCode.BUSY));
   }
 
   /** Returns this partition's position in the round-robin order of fetch responses. */
@@ -417,9 +417,9 @@ public final class Partition {
   /**
    * Returns the fetch result with the records that start at {@code fromOffset}.
    *
-   * @param mostBytes if the records to send exceed this size, the method reads nothing and returns null
+   * @param abortAboveBytes if the records to send exceed this size, the method reads nothing and returns null
    */
-  public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int mostBytes) {
+  public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int abortAboveBytes) {
     if (!hasRecords(part, fromOffset)) {
       return part;
     }
@@ -428,7 +428,7 @@ public final class Partition {
     }
     try {
       LogSlice slice = log.read(fromOffset, maxBytes, Long.MAX_VALUE);
-      if (slice.sizeInBytes() > mostBytes) {
+      if (slice.sizeInBytes() > abortAboveBytes) {
         return null;
       }
       return slice.isEmpty() ? part : part.with(log.verified(slice));

@@ -13,8 +13,8 @@ import io.ottla.broker.replica.port.BrokerStates;
 /**
  * The broker services that all partitions share. None of them blocks, so they may be called under a partition's lock.
  *
- * @param forceBeforeAck whether acknowledgements wait until the records are flushed
- * @param forces requests a flush of a replica's log
+ * @param flushBeforeAck whether acknowledgements wait until the records are flushed
+ * @param flusher requests a flush of a replica's log
  * @param isr sends an ISR proposal to the controller
  * @param logFailures called when a log has failed
  * @param fatal called when an invariant is violated; the process must then exit
@@ -22,7 +22,7 @@ import io.ottla.broker.replica.port.BrokerStates;
  *     the originals
  * @param observer receives partition events for metrics
  */
-public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean forceBeforeAck,
-    Purgatory purgatory, Consumer<LocalReplica> forces, BiConsumer<LocalReplica, IsrProposal> isr,
+public record PartitionContext(BrokerClock clock, BrokerSession session, BrokerStates brokers, boolean flushBeforeAck,
+    Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
     BiConsumer<LocalReplica, LogFailedException> logFailures, Consumer<Throwable> fatal, LongAdder duplicates,
     PartitionObserver observer) {}

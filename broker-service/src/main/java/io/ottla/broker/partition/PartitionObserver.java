@@ -11,7 +11,7 @@ public interface PartitionObserver {
   PartitionObserver NONE = new PartitionObserver() {};
 
   /** Called after a flush, with its duration. */
-  default void forced(String logDir, long nanos) {
+  default void flushed(String logDir, long nanos) {
   }
 
   /** Called after the leader has appended a client's records. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 public interface PartitionService {
   /** The polling interval for cases in which no notification of new records is available. */
-  long LOOK_AGAIN_MS = 50;
+  long POLL_INTERVAL_MS = 50;
 
   /**
    * Appends one batch. The future completes once the batch is acknowledged or has failed.
@@ -77,8 +77,8 @@ public interface PartitionService {
    *
    * @param maxWaitMs the maximum time until the future completes
    */
-  default CompletableFuture<Boolean> awaitNews(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
-    return new CompletableFuture<Boolean>().completeOnTimeout(true, Math.min(maxWaitMs, LOOK_AGAIN_MS),
+  default CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+    return new CompletableFuture<Boolean>().completeOnTimeout(true, Math.min(maxWaitMs, POLL_INTERVAL_MS),
         TimeUnit.MILLISECONDS);
   }
 }

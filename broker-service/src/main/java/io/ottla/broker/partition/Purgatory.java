@@ -35,11 +35,11 @@ public class Purgatory implements AutoCloseable {
 
   /** Acquires a slot for one delayed operation. Returns false if the purgatory is full. */
   boolean admit() {
-    boolean room = waits.incrementAndGet() <= MAX_WAITS;
-    if (!room) {
+    boolean admitted = waits.incrementAndGet() <= MAX_WAITS;
+    if (!admitted) {
       release();
     }
-    return room;
+    return admitted;
   }
 
   /** Releases a slot acquired with {@link #admit}. */
@@ -48,9 +48,9 @@ public class Purgatory implements AutoCloseable {
   }
 
   /** Counts a delayed operation as a waiting read until its future completes. */
-  void countRead(CompletableFuture<?> answer) {
+  void countRead(CompletableFuture<?> result) {
     reads.incrementAndGet();
-    answer.whenComplete((_, _) -> reads.decrementAndGet());
+    result.whenComplete((_, _) -> reads.decrementAndGet());
   }
 
   /** Schedules a short task to run after the delay. The returned future can cancel it. */

@@ -79,8 +79,8 @@ public final class ReplicaLock {
   }
 
   void unlock() {
-    List<Runnable> answers = lock.getHoldCount() == 1 ? waiters.takeAnswers() : List.of();
+    List<Runnable> completions = lock.getHoldCount() == 1 ? waiters.takeCompletions() : List.of();
     lock.unlock();
-    answers.forEach(Runnable::run);
+    completions.forEach(Runnable::run);
   }
 }

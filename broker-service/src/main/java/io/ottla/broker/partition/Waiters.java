@@ -26,8 +26,8 @@ final class Waiters {
       Comparator.comparingLong(DelayedProduce::endOffset));
   private final List<DelayedFetch> fetches = new ArrayList<>();
   private List<DelayedRead> reads = new ArrayList<>();
-  private List<DelayedNews> news = new ArrayList<>();
-  private List<Runnable> answers = List.of();
+  private List<DelayedPoll> polls = new ArrayList<>();
+  private List<Runnable> completions = List.of();
   private long logStartOffset;
   private long logEndOffset;
   private long highWatermark;
@@ -53,7 +53,7 @@ final class Waiters {
   }
 
   void remove(DelayedFetch fetch) {
-    fetch.noteWait(replica.leader());
+    fetch.recordWait(replica.leader());
     fetches.remove(fetch);
   }
 
@@ -62,7 +62,7 @@ final class Waiters {
    */
   void beforeAppend() {
     for (DelayedFetch fetch : fetches) {
-      fetch.noteWait(replica.leader());
+      fetch.recordWait(replica.leader());
     }
   }
 
@@ -74,12 +74,12 @@ final class Waiters {
     reads.remove(read);
   }
 
-  void add(DelayedNews waiting) {
-    news.add(waiting);
+  void add(DelayedPoll waiting) {
+    polls.add(waiting);
   }
 
-  void remove(DelayedNews waiting) {
-    news.remove(waiting);
+  void remove(DelayedPoll waiting) {
+    polls.remove(waiting);
   }
 
   /** Completes the operations that are satisfied after a change to the log, the high watermark or the role. */
@@ -95,10 +95,10 @@ final class Waiters {
     if (committed && !reads.isEmpty()) {
       List<DelayedRead> ready = reads;
       reads = new ArrayList<>();
-      answer(() -> ready.forEach(read -> NodeThreads.startVirtual("ottla-read", read::resume)));
+      completeAfterUnlock(() -> ready.forEach(read -> NodeThreads.startVirtual("ottla-read", read::resume)));
     }
     if (committed) {
-      tellNews();
+      wakePolls();
     }
     logStartOffset = newLogStartOffset;
     logEndOffset = newLogEndOffset;
@@ -112,7 +112,7 @@ final class Waiters {
         return;
       }
       produces.remove();
-      answer(produce, outcome(state, produce));
+      completeAfterUnlock(produce, outcome(state, produce));
     }
   }
 
@@ -133,40 +133,40 @@ final class Waiters {
    */
   void abandon(String message) {
     AppendOutcome.Failed unknown = new AppendOutcome.Failed(ErrorCode.INDETERMINATE, message);
-    leaderAcks.forEach(produce -> answer(produce, unknown));
-    allAcks.forEach(produce -> answer(produce, unknown));
+    leaderAcks.forEach(produce -> completeAfterUnlock(produce, unknown));
+    allAcks.forEach(produce -> completeAfterUnlock(produce, unknown));
     leaderAcks.clear();
     allAcks.clear();
     fetches.forEach(DelayedFetch::wake);
     ReadOutcome.Failed moved = new ReadOutcome.Failed(ErrorCode.NOT_LEADER, "the leadership ended");
-    reads.forEach(read -> answer(() -> read.complete(moved)));
+    reads.forEach(read -> completeAfterUnlock(() -> read.complete(moved)));
     reads.clear();
-    tellNews();
+    wakePolls();
   }
 
-  private void tellNews() {
-    if (!news.isEmpty()) {
-      List<DelayedNews> told = news;
-      news = new ArrayList<>();
-      answer(() -> told.forEach(DelayedNews::tell));
+  private void wakePolls() {
+    if (!polls.isEmpty()) {
+      List<DelayedPoll> woken = polls;
+      polls = new ArrayList<>();
+      completeAfterUnlock(() -> woken.forEach(DelayedPoll::wake));
     }
   }
 
-  private void answer(DelayedProduce produce, AppendOutcome outcome) {
-    answer(() -> produce.complete(outcome));
+  private void completeAfterUnlock(DelayedProduce produce, AppendOutcome outcome) {
+    completeAfterUnlock(() -> produce.complete(outcome));
   }
 
-  private void answer(Runnable action) {
-    if (answers.isEmpty()) {
-      answers = new ArrayList<>();
+  private void completeAfterUnlock(Runnable action) {
+    if (completions.isEmpty()) {
+      completions = new ArrayList<>();
     }
-    answers.add(action);
+    completions.add(action);
   }
 
   /** Removes and returns the collected completions. The caller must run them without holding the lock. */
-  List<Runnable> takeAnswers() {
-    List<Runnable> taken = answers;
-    answers = List.of();
+  List<Runnable> takeCompletions() {
+    List<Runnable> taken = completions;
+    completions = List.of();
     return taken;
   }
 }

@@ -20,5 +20,5 @@ public sealed interface AppendDecision {
   record Duplicate(long baseOffset, long endOffset, int leaderEpoch) implements AppendDecision {}
 
   /** The batch was rejected, and nothing was appended. */
-  record Refused(ErrorCode code, String message) implements AppendDecision {}
+  record Rejected(ErrorCode code, String message) implements AppendDecision {}
 }

@@ -12,5 +12,5 @@ public sealed interface FetchDecision {
   record Diverged(EpochEnd end) implements FetchDecision {}
 
   /** The leader rejects the fetch with an error. */
-  record Refused(ErrorCode code, String message) implements FetchDecision {}
+  record Rejected(ErrorCode code, String message) implements FetchDecision {}
 }

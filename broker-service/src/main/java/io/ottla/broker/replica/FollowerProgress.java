@@ -52,7 +52,7 @@ final class FollowerProgress {
   }
 
   /** Treats the follower as caught up until {@code nowMs}, so that earlier time does not count as lag. */
-  void forgiveUntil(long nowMs) {
+  void markCaughtUpAt(long nowMs) {
     caughtUpAtMs = Math.max(caughtUpAtMs, nowMs);
   }
 

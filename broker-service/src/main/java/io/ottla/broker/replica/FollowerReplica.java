@@ -60,7 +60,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   public Position position() {
     long end = log.logEndOffset();
     return new Position(log.incarnation(), leaderEpoch(), end, log.lastEpoch(),
-        settings.forceBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset());
+        settings.flushBeforeAck() ? log.durableOffset() : end, highWatermark.value(), log.logStartOffset());
   }
 
   /**
@@ -70,44 +70,44 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * @throws OttlaException with CORRUPT_BATCH if the records are invalid, or with STORAGE_FULL if the disk is full, in
    *     which case the caller fetches again later
    */
-  public FollowerStep onAnswer(FollowerAnswer answer) {
-    if (!isForThisState(answer)) {
+  public FollowerStep onFetchResponse(LeaderResponse response) {
+    if (!isForThisState(response)) {
       return FollowerStep.STALE;
     }
-    if (answer.trimmed()) {
-      return restartAt(answer.logStartOffset());
+    if (response.trimmed()) {
+      return restartAt(response.logStartOffset());
     }
-    EpochEnd diverged = answer.diverged();
-    if (diverged != null && endsBefore(answer.logStartOffset(), diverged)) {
-      return beginAnewAt(answer.logStartOffset());
+    EpochEnd diverged = response.diverged();
+    if (diverged != null && endsBefore(response.logStartOffset(), diverged)) {
+      return resetLogTo(response.logStartOffset());
     }
     if (diverged != null) {
       return truncate(diverged);
     }
-    boolean records = answer.batches().hasRemaining();
+    boolean records = response.batches().hasRemaining();
     if (records) {
-      append(answer);
+      append(response);
     }
-    followOffsets(answer);
+    followOffsets(response);
     return records ? FollowerStep.APPENDED : FollowerStep.UNCHANGED;
   }
 
-  private void append(FollowerAnswer answer) {
+  private void append(LeaderResponse response) {
     try {
-      log.appendAsFollower(answer.batches(), leaderEpoch());
+      log.appendAsFollower(response.batches(), leaderEpoch());
     } catch (OttlaException e) {
       if (e.code() == ErrorCode.STORAGE_FULL) {
-        followOffsets(answer); // a follower frees disk space only by following its leader's log start
+        followOffsets(response); // a follower frees disk space only by following its leader's log start
       }
       throw e;
     }
   }
 
-  private void followOffsets(FollowerAnswer answer) {
-    highWatermark.advanceTo(Math.min(answer.highWatermark(), log.logEndOffset()));
+  private void followOffsets(LeaderResponse response) {
+    highWatermark.advanceTo(Math.min(response.highWatermark(), log.logEndOffset()));
     // The leader's log start offset may exceed this replica's high watermark. Later responses then raise the log start
     // further.
-    log.raiseLogStart(Math.min(answer.logStartOffset(), highWatermark.value()), highWatermark.value());
+    log.raiseLogStart(Math.min(response.logStartOffset(), highWatermark.value()), highWatermark.value());
   }
 
   /**
@@ -115,9 +115,9 @@ public non-sealed class FollowerReplica implements ReplicaRole {
    * an earlier state of the log, and truncating by it could remove records that the leader already counts as
    * replicated.
    */
-  boolean isForThisState(FollowerAnswer answer) {
-    return answer.leaderEpoch() == leaderEpoch() && answer.fetchOffset() == log.logEndOffset()
-        && answer.lastFetchedEpoch() == log.lastEpoch();
+  boolean isForThisState(LeaderResponse response) {
+    return response.leaderEpoch() == leaderEpoch() && response.fetchOffset() == log.logEndOffset()
+        && response.lastFetchedEpoch() == log.lastEpoch();
   }
 
   /**
@@ -129,7 +129,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     return leaderLogStart > 0 && leaderEnd.endOffset() <= leaderLogStart && log.logStartOffset() <= leaderLogStart;
   }
 
-  private FollowerStep beginAnewAt(long leaderLogStart) {
+  private FollowerStep resetLogTo(long leaderLogStart) {
     if (leaderLogStart < highWatermark.value()) {
       alarms.raise(Kind.TRUNCATED_BELOW_HIGH_WATERMARK, "resetting the log to " + leaderLogStart
           + " below high watermark " + highWatermark.value() + " in epoch " + leaderEpoch());
@@ -169,7 +169,7 @@ public non-sealed class FollowerReplica implements ReplicaRole {
   }
 
   /** Lets mutation tests inject the bug of adopting the leader's high watermark without validation. */
-  final void believe(long leaderHighWatermark) {
+  final void adoptHighWatermark(long leaderHighWatermark) {
     highWatermark.advanceTo(Math.min(leaderHighWatermark, log.logEndOffset()));
   }
 
@@ -177,6 +177,6 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     if (leaderLogStart <= log.logEndOffset()) {
       return FollowerStep.BACK_OFF;
     }
-    return beginAnewAt(leaderLogStart);
+    return resetLogTo(leaderLogStart);
   }
 }

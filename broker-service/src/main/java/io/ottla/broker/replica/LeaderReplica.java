@@ -5,7 +5,7 @@ import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.log.ReplicaLog;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.replica.FetchDecision.Diverged;
-import io.ottla.broker.replica.FetchDecision.Refused;
+import io.ottla.broker.replica.FetchDecision.Rejected;
 import io.ottla.broker.replica.FetchDecision.Serve;
 import io.ottla.broker.replica.port.BrokerStates;
 import io.ottla.broker.replica.port.ReplicaAlarms.Kind;
@@ -30,7 +30,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   private final long leaderEpochStart;
   private final long electedAtMs;
   private final Map<Integer, FollowerProgress> followers = new TreeMap<>();
-  private long forgivenUntilMs = Long.MIN_VALUE;
+  private long lastStallEndMs = Long.MIN_VALUE;
   private PartitionView view;
   private IsrState isr;
 
@@ -99,7 +99,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       return new AppendDecision.Duplicate(known.firstOffset(), known.lastOffset() + 1, leaderEpoch());
     }
     if (acks == -1 && belowMinIsr()) {
-      return new AppendDecision.Refused(ErrorCode.NOT_ENOUGH_REPLICAS,
+      return new AppendDecision.Rejected(ErrorCode.NOT_ENOUGH_REPLICAS,
           "in-sync replicas " + isr.committed() + " are fewer than min.insync.replicas=" + view.minIsr());
     }
     AppendResult appended = context.log().appendAsLeader(batch, leaderEpoch(), nowMs);
@@ -125,25 +125,25 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /** Advances the high watermark after a flush has moved the durable offset. */
-  public void onForced() {
+  public void onFlushed() {
     advanceHighWatermark();
   }
 
   /** Validates a follower's fetch and records the follower's progress, which may advance the high watermark. */
   public FetchDecision onFetch(FollowerFetch fetch, BrokerStates brokers, long nowMs) {
-    Refused refusal = refusal(fetch, brokers);
-    if (refusal != null) {
-      return refusal;
+    Rejected rejection = validateFetch(fetch, brokers);
+    if (rejection != null) {
+      return rejection;
     }
     EpochEnd end = context.log().endOffsetForEpoch(fetch.lastFetchedEpoch());
     if (diverges(fetch, end)) {
       return new Diverged(end);
     }
     if (fetch.fetchOffset() < context.log().logStartOffset()) {
-      return new Refused(ErrorCode.OFFSET_TRIMMED, "offset " + fetch.fetchOffset() + " is below log start "
+      return new Rejected(ErrorCode.OFFSET_TRIMMED, "offset " + fetch.fetchOffset() + " is below log start "
           + context.log().logStartOffset());
     }
-    noteProgress(fetch, nowMs);
+    recordProgress(fetch, nowMs);
     return new Serve(fetch.fetchOffset());
   }
 
@@ -169,27 +169,27 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   @Nullable
-  Refused refusal(FollowerFetch fetch, BrokerStates brokers) {
+  Rejected validateFetch(FollowerFetch fetch, BrokerStates brokers) {
     if (!view.isReplica(fetch.brokerId())) {
-      return new Refused(ErrorCode.INELIGIBLE_REPLICA, "broker " + fetch.brokerId() + " is not a replica");
+      return new Rejected(ErrorCode.INELIGIBLE_REPLICA, "broker " + fetch.brokerId() + " is not a replica");
     }
     if (fetch.leaderEpoch() < leaderEpoch()) {
-      return new Refused(ErrorCode.FENCED_LEADER_EPOCH,
+      return new Rejected(ErrorCode.FENCED_LEADER_EPOCH,
           "leader epoch " + fetch.leaderEpoch() + " is older than the current epoch " + leaderEpoch());
     }
     if (fetch.leaderEpoch() > leaderEpoch()) {
-      return new Refused(ErrorCode.UNKNOWN_LEADER_EPOCH,
+      return new Rejected(ErrorCode.UNKNOWN_LEADER_EPOCH,
           "leader epoch " + fetch.leaderEpoch() + " is newer than this broker's epoch " + leaderEpoch());
     }
     if (fetch.brokerEpoch() < brokers.brokerEpoch(fetch.brokerId())) {
-      return new Refused(ErrorCode.STALE_BROKER_EPOCH,
+      return new Rejected(ErrorCode.STALE_BROKER_EPOCH,
           "broker " + fetch.brokerId() + " has registered again with epoch "
               + brokers.brokerEpoch(fetch.brokerId()) + ", but the fetch has epoch " + fetch.brokerEpoch());
     }
     return null;
   }
 
-  final void noteProgress(FollowerFetch fetch, long nowMs) {
+  final void recordProgress(FollowerFetch fetch, long nowMs) {
     FollowerProgress progress = followers.get(fetch.brokerId());
     if (progress != null && progress.isNewerThan(fetch)) {
       return;
@@ -199,7 +199,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
       // time is measured from the election.
       progress = new FollowerProgress(fetch,
           progress == null ? electedAtMs : nowMs - context.settings().lagMaxMs() - 1);
-      progress.forgiveUntil(forgivenUntilMs);
+      progress.markCaughtUpAt(lastStallEndMs);
       followers.put(fetch.brokerId(), progress);
     }
     if (!progress.update(fetch, context.log().logEndOffset(), nowMs)) {
@@ -215,7 +215,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   public void onFetchWaited(int follower, long atMs) {
     FollowerProgress progress = followers.get(follower);
     if (progress != null && progress.fetchOffset() >= context.log().logEndOffset()) {
-      progress.forgiveUntil(atMs);
+      progress.markCaughtUpAt(atMs);
     }
   }
 
@@ -223,7 +223,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * Returns whether all replicas are in the ISR and have the whole log. In that state, the passage of time alone cannot
    * change the ISR.
    */
-  public boolean isAtRest() {
+  public boolean isIdle() {
     List<Integer> replicas = view.state().replicas();
     return isr instanceof IsrState.Committed && !view.recovering() && isr.committed().size() == replicas.size()
         && replicas.stream().allMatch(replica -> replica == context.brokerId() || followers.containsKey(replica))
@@ -235,13 +235,13 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * pause.
    */
   public void onOwnStall(long nowMs) {
-    forgivenUntilMs = nowMs;
-    followers.values().forEach(progress -> progress.forgiveUntil(nowMs));
+    lastStallEndMs = nowMs;
+    followers.values().forEach(progress -> progress.markCaughtUpAt(nowMs));
   }
 
   /**
    * Returns the ISR change to propose now, if any. The caller must send it and pass the result to
-   * {@link #onProposalAnswer}.
+   * {@link #onProposalResult}.
    */
   public Optional<IsrProposal> propose(BrokerStates brokers, long nowMs) {
     return switch (isr) {
@@ -295,7 +295,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   private boolean lags(int member, long nowMs) {
     FollowerProgress progress = followers.get(member);
     if (progress == null) {
-      return nowMs - Math.max(electedAtMs, forgivenUntilMs) > context.settings().lagMaxMs();
+      return nowMs - Math.max(electedAtMs, lastStallEndMs) > context.settings().lagMaxMs();
     }
     return !progress.isCaughtUp(context.log().logEndOffset(), nowMs, context.settings().lagMaxMs());
   }
@@ -329,16 +329,16 @@ public non-sealed class LeaderReplica implements ReplicaRole {
   }
 
   /** Applies the result of a proposal. Ignores the result unless it belongs to the in-flight proposal. */
-  public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
+  public void onProposalResult(IsrProposal proposal, IsrProposalResult result) {
     if (!(isr instanceof IsrState.Pending pending) || !isAwaited(pending, proposal)) {
       return;
     }
-    isr = switch (answer) {
-      case IsrAnswer.Accepted(int epoch) -> epoch > proposal.partitionEpoch()
+    isr = switch (result) {
+      case IsrProposalResult.Accepted(int epoch) -> epoch > proposal.partitionEpoch()
           ? afterAcceptance(pending)
           : afterNoChange(pending);
-      case IsrAnswer.Refused(ErrorCode code) -> afterRefusal(pending, code);
-      case IsrAnswer.Unknown() -> pending.wentUnknown();
+      case IsrProposalResult.Refused(ErrorCode code) -> afterRejection(pending, code);
+      case IsrProposalResult.Unknown() -> pending.wentUnknown();
     };
     advanceHighWatermark();
   }
@@ -347,8 +347,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * Returns whether the given proposal is the one in flight. A late response to another proposal refers to a different
    * state of the partition.
    */
-  boolean isAwaited(IsrState.Pending pending, IsrProposal answered) {
-    return pending.sending() && pending.proposal().equals(answered);
+  boolean isAwaited(IsrState.Pending pending, IsrProposal proposal) {
+    return pending.sending() && pending.proposal().equals(proposal);
   }
 
   /**
@@ -367,7 +367,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     return pending.uncertain() ? pending.wentUnknown() : new IsrState.Committed(pending.committed());
   }
 
-  private IsrState afterRefusal(IsrState.Pending pending, ErrorCode code) {
+  private IsrState afterRejection(IsrState.Pending pending, ErrorCode code) {
     if (code == ErrorCode.INELIGIBLE_REPLICA) {
       return confirming(pending);
     }
@@ -382,11 +382,11 @@ public non-sealed class LeaderReplica implements ReplicaRole {
    * committed ISR increments the partition epoch, which invalidates any such request.
    */
   private static IsrState confirming(IsrState.Pending pending) {
-    IsrProposal asked = pending.proposal();
-    List<IsrProposal.Member> members = asked.newIsr().stream()
+    IsrProposal rejected = pending.proposal();
+    List<IsrProposal.Member> members = rejected.newIsr().stream()
         .filter(member -> pending.committed().contains(member.brokerId())).toList();
     return new IsrState.Pending(pending.committed(), pending.counted(),
-        new IsrProposal(asked.leaderEpoch(), asked.partitionEpoch(), members, asked.recovered()), false, false, true);
+        new IsrProposal(rejected.leaderEpoch(), rejected.partitionEpoch(), members, rejected.recovered()), false, false, true);
   }
 
   /**
@@ -438,7 +438,7 @@ public non-sealed class LeaderReplica implements ReplicaRole {
 
   /** Returns the offset up to which a follower's log counts as replicated. */
   long replicationOffset(FollowerProgress progress) {
-    return context.settings().forceBeforeAck() ? progress.durableOffset() : progress.fetchOffset();
+    return context.settings().flushBeforeAck() ? progress.durableOffset() : progress.fetchOffset();
   }
 
   final IsrState isrState() {
@@ -451,6 +451,6 @@ public non-sealed class LeaderReplica implements ReplicaRole {
 
   /** Returns the offset up to which the leader's own log counts towards the high watermark. */
   long ownOffset() {
-    return context.settings().forceBeforeAck() ? context.log().durableOffset() : context.log().logEndOffset();
+    return context.settings().flushBeforeAck() ? context.log().durableOffset() : context.log().logEndOffset();
   }
 }

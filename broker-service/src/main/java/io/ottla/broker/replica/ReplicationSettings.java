@@ -3,7 +3,7 @@ package io.ottla.broker.replica;
 /**
  * The broker settings that control replication.
  *
- * @param forceBeforeAck whether only flushed records count as replicated ({@code sync} mode)
+ * @param flushBeforeAck whether only flushed records count as replicated ({@code sync} mode)
  * @param lagMaxMs a follower that has not caught up for this long is removed from the ISR
  */
-public record ReplicationSettings(boolean forceBeforeAck, long lagMaxMs) {}
+public record ReplicationSettings(boolean flushBeforeAck, long lagMaxMs) {}

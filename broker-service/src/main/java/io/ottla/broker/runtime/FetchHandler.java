@@ -31,20 +31,20 @@ final class FetchHandler {
   }
 
   CompletableFuture<FetchReply> handle(FetchRequest request, HeldMemory memory) {
-    FetchRequest.Session asked = request.session();
-    if (loop.inEventLoop() && (asked == null || asked.round() == 0)) {
+    FetchRequest.Session requested = request.session();
+    if (loop.inEventLoop() && (requested == null || requested.round() == 0)) {
       // Closing the previous session visits all of its partitions.
       return FetchSession.outside(loop, () -> handle(request, memory));
     }
-    if (asked == null) {
+    if (requested == null) {
       FetchSession once = create();
       return once.handle(request, false, memory).whenComplete((_, _) -> once.close());
     }
-    if (asked.round() == FetchRequest.Session.HURRY) {
-      return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(request.brokerId(), asked.id())));
+    if (requested.round() == FetchRequest.Session.HURRY) {
+      return CompletableFuture.completedFuture(new FetchReply(List.of(), hurry(request.brokerId(), requested.id())));
     }
-    FetchSession session = session(request.brokerId(), asked);
-    return session == null ? FetchSession.over() : session.handle(request, true, memory);
+    FetchSession session = session(request.brokerId(), requested);
+    return session == null ? FetchSession.sessionEnded() : session.handle(request, true, memory);
   }
 
   private synchronized boolean hurry(int follower, long id) {
@@ -64,18 +64,18 @@ final class FetchHandler {
    * Returns the request's session, which is created if the request starts a new one. Returns null if the request
    * continues an unknown session or is out of sequence.
    */
-  private synchronized @Nullable FetchSession session(int follower, FetchRequest.Session asked) {
+  private synchronized @Nullable FetchSession session(int follower, FetchRequest.Session requested) {
     Session current = sessions.get(follower);
-    if (asked.round() > 0) {
-      return current != null && current.id() == asked.id() && current.waits().isNext(asked.round())
+    if (requested.round() > 0) {
+      return current != null && current.id() == requested.id() && current.waits().isNext(requested.round())
           ? current.waits()
           : null;
     }
     if (current != null) {
       current.waits().close();
     }
-    FetchSession begun = create();
-    sessions.put(follower, new Session(asked.id(), begun));
-    return begun;
+    FetchSession created = create();
+    sessions.put(follower, new Session(requested.id(), created));
+    return created;
   }
 }

@@ -9,11 +9,11 @@ import java.util.List;
 /** A fetch response for a follower, consisting of a header and the records of all partitions. Immutable. */
 public final class FetchReply {
   private final List<FetchedPartition> parts;
-  private final boolean sessionGoesOn;
+  private final boolean sessionContinues;
 
-  FetchReply(List<FetchedPartition> parts, boolean sessionGoesOn) {
+  FetchReply(List<FetchedPartition> parts, boolean sessionContinues) {
     this.parts = List.copyOf(parts);
-    this.sessionGoesOn = sessionGoesOn;
+    this.sessionContinues = sessionContinues;
   }
 
   /** Returns the response header, which has one entry per partition. */
@@ -22,7 +22,7 @@ public final class FetchReply {
     for (FetchedPartition part : parts) {
       partitions.add(part.wire());
     }
-    return new FetchResponse(partitions, sessionGoesOn);
+    return new FetchResponse(partitions, sessionContinues);
   }
 
   /** Returns the records in the order of the header's entries. */

@@ -4,7 +4,7 @@ import io.ottla.broker.log.EpochEnd;
 import io.ottla.broker.partition.GroupCommit;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
-import io.ottla.broker.replica.FollowerAnswer;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
@@ -46,7 +46,7 @@ final class FetchRounds {
    * The initial back-off if the leader does not know of its leadership yet. It is short because the leader is about to
    * apply the same metadata.
    */
-  private static final long FIRST_BACKOFF_OF_A_NEW_LEADER_MS = 5;
+  private static final long NEW_LEADER_BACKOFF_MS = 5;
   /** How often the fetcher checks whether a stalled log directory has recovered. */
   private static final long STALLED_RETRY_MS = 100;
 
@@ -57,14 +57,14 @@ final class FetchRounds {
    * The partitions that must still be included in a request of this session. A round visits only these partitions, so
    * idle partitions cost nothing.
    */
-  private final SortedSet<TopicIdPartition> toAsk = new TreeSet<>();
+  private final SortedSet<TopicIdPartition> toSend = new TreeSet<>();
   private final Queue<TopicIdPartition> added = new ConcurrentLinkedQueue<>();
   private FetchRequest.Session session = new FetchRequest.Session(0, 0);
-  private boolean sessionGoesOn;
+  private boolean sessionContinues;
   private final DirectoryWrites writes = new DirectoryWrites();
 
   /** One partition of a response, with the position that the request had specified. */
-  private record Received(Followed followed, FollowerReplica.Position asked, FetchResponse.Partition part,
+  private record Received(Followed followed, FollowerReplica.Position requested, FetchResponse.Partition part,
       ByteBuffer records) {}
 
   FetchRounds(int leaderId, FetchServices services) {
@@ -88,25 +88,25 @@ final class FetchRounds {
    */
   @Nullable
   FetchRequest next(long nowMs) {
-    boolean anew = !sessionGoesOn;
-    if (anew) {
-      partitions.values().forEach(one -> one.asked = null);
-      toAsk.addAll(partitions.keySet());
+    boolean newSession = !sessionContinues;
+    if (newSession) {
+      partitions.values().forEach(one -> one.requested = null);
+      toSend.addAll(partitions.keySet());
     }
     for (TopicIdPartition id = added.poll(); id != null; id = added.poll()) {
-      toAsk.add(id);
+      toSend.add(id);
     }
     List<FetchRequest.Partition> parts = new ArrayList<>();
-    toAsk.removeIf(id -> ask(id, nowMs, parts));
-    boolean waits = !anew && partitions.size() > toAsk.size();
-    return parts.isEmpty() && !waits ? null : request(parts, anew, nowMs);
+    toSend.removeIf(id -> addIfDue(id, nowMs, parts));
+    boolean waits = !newSession && partitions.size() > toSend.size();
+    return parts.isEmpty() && !waits ? null : request(parts, newSession, nowMs);
   }
 
   /**
    * Adds a partition to the request if it is due. Returns true if the partition need not be sent again until the leader
    * has responded for it.
    */
-  private boolean ask(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
+  private boolean addIfDue(TopicIdPartition id, long nowMs, List<FetchRequest.Partition> parts) {
     Followed followed = partitions.get(id);
     if (followed == null || followed.isKnownToBeDurable()) {
       return true;
@@ -120,29 +120,29 @@ final class FetchRounds {
     };
     return writes.isWriting(followed.replica.dir())
         ? retryLater.get()
-        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> askNow(followed, parts), retryLater);
+        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> addToRequest(followed, parts), retryLater);
   }
 
-  private boolean askNow(Followed followed, List<FetchRequest.Partition> parts) {
+  private boolean addToRequest(Followed followed, List<FetchRequest.Partition> parts) {
     TopicIdPartition id = followed.replica.id();
     FollowerReplica.Position at = followed.replica.positionFor(leaderId);
     if (at == null) {
       partitions.remove(id, followed);
       return true;
     }
-    followed.asked = at;
+    followed.requested = at;
     parts.add(new FetchRequest.Partition(id.topicId(), id.partition(), at.incarnation(), at.leaderEpoch(),
         at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset(), at.highWatermark(), at.logStartOffset(),
         services.settings().maxPartitionBytes()));
     return followed.isKnownToBeDurable();
   }
 
-  private FetchRequest request(List<FetchRequest.Partition> parts, boolean anew, long nowMs) {
+  private FetchRequest request(List<FetchRequest.Partition> parts, boolean newSession, long nowMs) {
     FetchSettings settings = services.settings();
     long seq = services.nextRequestSeq();
-    session = anew ? new FetchRequest.Session(seq, 0)
+    session = newSession ? new FetchRequest.Session(seq, 0)
         : new FetchRequest.Session(session.id(), session.round() + 1);
-    sessionGoesOn = false;
+    sessionContinues = false;
     // Limit the wait, so that a partition that is backing off is retried on time.
     int waitMs = (int) Math.min(settings.maxWaitMs(), nextDueMs(nowMs) - nowMs);
     return new FetchRequest(services.session().clusterId(), services.session().brokerId(),
@@ -153,7 +153,7 @@ final class FetchRounds {
   /** Returns the earliest time at which a partition's back-off ends. */
   long nextDueMs(long nowMs) {
     long due = nowMs + Backoff.MAX_MS;
-    for (TopicIdPartition id : toAsk) {
+    for (TopicIdPartition id : toSend) {
       Followed followed = partitions.get(id);
       due = followed != null && followed.dueMs > nowMs ? Math.min(due, followed.dueMs) : due;
     }
@@ -162,7 +162,7 @@ final class FetchRounds {
 
   /**
    * Applies the response to the last request and returns the replicas that received records. The caller must pass them
-   * to {@link #force} before the next request.
+   * to {@link #flush} before the next request.
    */
   List<LocalReplica> append(LeaderFetchCalls.Reply reply) {
     return appendAll(receive(reply));
@@ -180,7 +180,7 @@ final class FetchRounds {
     Map<LogDir, Runnable> tasks = new LinkedHashMap<>();
     byDir.forEach((dir, received) -> {
       if (!writes.isWriting(dir)) {
-        tasks.put(dir, () -> force(appendAll(received)));
+        tasks.put(dir, () -> flush(appendAll(received)));
       }
     });
     writes.run(tasks);
@@ -189,7 +189,7 @@ final class FetchRounds {
   private List<LocalReplica> appendAll(List<Received> received) {
     List<LocalReplica> appended = new ArrayList<>();
     for (Received one : received) {
-      if (applyPart(one.followed(), one.asked(), one.part(), one.records()) == FollowerStep.APPENDED) {
+      if (applyPart(one.followed(), one.requested(), one.part(), one.records()) == FollowerStep.APPENDED) {
         appended.add(one.followed().replica);
       }
     }
@@ -210,14 +210,14 @@ final class FetchRounds {
       ByteBuffer records = batches.slice(batches.position(), part.recordsLength());
       batches.position(batches.position() + part.recordsLength());
       Followed followed = partitions.get(new TopicIdPartition(part.topicId(), Math.max(0, part.partition())));
-      FollowerReplica.Position asked = followed == null ? null : followed.asked;
-      if (followed != null && asked != null) {
-        followed.asked = null;
-        toAsk.add(followed.replica.id());
-        received.add(new Received(followed, asked, part, records));
+      FollowerReplica.Position requested = followed == null ? null : followed.requested;
+      if (followed != null && requested != null) {
+        followed.requested = null;
+        toSend.add(followed.replica.id());
+        received.add(new Received(followed, requested, part, records));
       }
     }
-    sessionGoesOn = reply.header().sessionGoesOn();
+    sessionContinues = reply.header().sessionGoesOn();
     return received;
   }
 
@@ -225,26 +225,26 @@ final class FetchRounds {
    * Flushes the replicas unless they are already durable, so that the next request can report the records as durable.
    * If acknowledgements do not wait for flushes, only requests the flushes that are due.
    */
-  void force(List<LocalReplica> appended) {
-    if (services.settings().forceBeforeAck()) {
-      GroupCommit.force(appended);
+  void flush(List<LocalReplica> appended) {
+    if (services.settings().flushBeforeAck()) {
+      GroupCommit.flush(appended);
     } else {
-      appended.forEach(LocalReplica::forceIfDue);
+      appended.forEach(LocalReplica::flushIfDue);
     }
   }
 
-  private FollowerStep applyPart(Followed followed, FollowerReplica.Position asked, FetchResponse.Partition part,
+  private FollowerStep applyPart(Followed followed, FollowerReplica.Position requested, FetchResponse.Partition part,
       ByteBuffer records) {
     ErrorCode error = part.error();
     if (error != null && error != ErrorCode.OFFSET_TRIMMED) {
       LOG.debug("event=fetch_refused partition={} leader={} code={}", followed.replica.id(), leaderId, error);
       boolean newLeader = error == ErrorCode.NOT_LEADER || error == ErrorCode.UNKNOWN_LEADER_EPOCH;
-      followed.backOff(services.clock().millis(), newLeader ? FIRST_BACKOFF_OF_A_NEW_LEADER_MS : Backoff.FIRST_MS);
+      followed.backOff(services.clock().millis(), newLeader ? NEW_LEADER_BACKOFF_MS : Backoff.FIRST_MS);
       return FollowerStep.BACK_OFF;
     }
     FetchResponse.Diverging diverging = part.diverging();
-    FollowerStep step = followed.replica.onAnswer(new FollowerAnswer(asked.leaderEpoch(),
-        asked.fetchOffset(), asked.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
+    FollowerStep step = followed.replica.onFetchResponse(new LeaderResponse(requested.leaderEpoch(),
+        requested.fetchOffset(), requested.lastFetchedEpoch(), part.highWatermark(), part.logStartOffset(),
         diverging == null ? null : new EpochEnd(diverging.epoch(), diverging.endOffset()), error != null, records));
     if (step == FollowerStep.BACK_OFF) {
       followed.backOff(services.clock().millis(), Backoff.FIRST_MS);
@@ -260,7 +260,7 @@ final class FetchRounds {
     private final Backoff backoff = new Backoff();
     private volatile long dueMs = Long.MIN_VALUE;
     /** The position last sent to the leader, or null once the leader has responded for this partition. */
-    private FollowerReplica.@Nullable Position asked;
+    private FollowerReplica.@Nullable Position requested;
 
     Followed(LocalReplica replica) {
       this.replica = replica;
@@ -271,7 +271,7 @@ final class FetchRounds {
      * change until the leader responds.
      */
     boolean isKnownToBeDurable() {
-      FollowerReplica.Position at = asked;
+      FollowerReplica.Position at = requested;
       return at != null && at.durableOffset() >= at.fetchOffset();
     }
 

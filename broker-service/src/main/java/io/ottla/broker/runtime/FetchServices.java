@@ -29,10 +29,10 @@ record FetchServices(MonotonicClock clock, BrokerSession session, FetchSettings 
    * @param maxWaitMs how long a leader may delay a fetch
    * @param maxPartitionBytes the size limit for one partition's records in a response
    * @param maxBytes the size limit for a response
-   * @param forceBeforeAck whether fetched records are flushed before the next fetch
+   * @param flushBeforeAck whether fetched records are flushed before the next fetch
    * @param severalDirectories whether the broker has more than one log directory, so that a fetcher must not block in
    *     any of them
    */
-  record FetchSettings(int maxWaitMs, int maxPartitionBytes, int maxBytes, boolean forceBeforeAck,
+  record FetchSettings(int maxWaitMs, int maxPartitionBytes, int maxBytes, boolean flushBeforeAck,
       boolean severalDirectories) {}
 }

@@ -3,7 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.partition.DelayedFetch;
 import io.ottla.broker.partition.FetchRotation;
 import io.ottla.broker.partition.FetchedPartition;
-import io.ottla.broker.partition.FollowerNews;
+import io.ottla.broker.partition.PendingFetchUpdates;
 import io.ottla.broker.partition.Partition;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
@@ -36,23 +36,23 @@ final class FetchSession {
   private final MonotonicClock clock;
   private final AtomicLong served;
   private final Map<TopicIdPartition, DelayedFetch> waiting = new HashMap<>();
-  private final FollowerNews news;
+  private final PendingFetchUpdates updates;
   private final EventLoop loop;
   private long refreshedMs;
   private long brokerEpoch;
   private int nextRound = 1;
   private boolean closed;
 
-  private record Answer(FetchRequest.Partition asked, FetchedPartition part) {}
+  private record PartitionResult(FetchRequest.Partition requested, FetchedPartition part) {}
 
-  private record Ranked(Answer answer, FetchRotation.Rank rank) {}
+  private record Ranked(PartitionResult result, FetchRotation.Rank rank) {}
 
   /**
    * @param served the counter, shared by all sessions, that assigns the sequence numbers for {@link FetchRotation}
    */
   FetchSession(HostedPartitions partitions, MonotonicClock clock, AtomicLong served, EventLoop loop) {
     this.loop = loop;
-    this.news = new FollowerNews(loop);
+    this.updates = new PendingFetchUpdates(loop);
     this.served = served;
     this.partitions = partitions;
     this.clock = clock;
@@ -65,7 +65,7 @@ final class FetchSession {
   }
 
   /** Returns the response to a request whose session does not exist or has been closed. */
-  static CompletableFuture<FetchReply> over() {
+  static CompletableFuture<FetchReply> sessionEnded() {
     return CompletableFuture.completedFuture(new FetchReply(List.of(), false));
   }
 
@@ -73,15 +73,15 @@ final class FetchSession {
    * Records the follower's progress and returns the response, which completes immediately or when a partition has an
    * update. No thread blocks during the wait.
    */
-  CompletableFuture<FetchReply> handle(FetchRequest request, boolean goesOn, HeldMemory memory) {
+  CompletableFuture<FetchReply> handle(FetchRequest request, boolean sessionContinues, HeldMemory memory) {
     if (loop.inEventLoop() && isLong(request)) {
-      return outside(loop, () -> handle(request, goesOn, memory));
+      return outside(loop, () -> handle(request, sessionContinues, memory));
     }
     long nowNanos = System.nanoTime();
-    List<Answer> answers = new ArrayList<>();
-    begin(request, answers);
-    return news.dueBy(nowNanos + (answers.isEmpty() ? request.maxWaitMs() * 1_000_000L : 0))
-        .thenCompose(_ -> addNews(answers) ? reply(request, answers, goesOn, memory) : over());
+    List<PartitionResult> results = new ArrayList<>();
+    begin(request, results);
+    return updates.dueBy(nowNanos + (results.isEmpty() ? request.maxWaitMs() * 1_000_000L : 0))
+        .thenCompose(_ -> addUpdates(results) ? reply(request, results, sessionContinues, memory) : sessionEnded());
   }
 
   /** Runs work on a worker thread because it would take too long in the event loop. */
@@ -98,10 +98,10 @@ final class FetchSession {
   }
 
   /** Adds the results of the delayed partitions that have an update. Returns false if the session has been closed. */
-  private synchronized boolean addNews(List<Answer> answers) {
-    for (DelayedFetch fetch : news.take()) {
-      if (waiting.remove(id(fetch.asked()), fetch)) {
-        answers.add(new Answer(fetch.asked(), collect(fetch)));
+  private synchronized boolean addUpdates(List<PartitionResult> results) {
+    for (DelayedFetch fetch : updates.take()) {
+      if (waiting.remove(id(fetch.requested()), fetch)) {
+        results.add(new PartitionResult(fetch.requested(), collect(fetch)));
       }
     }
     return !closed;
@@ -111,7 +111,7 @@ final class FetchSession {
    * Returns the partitions to validate for this request. These include all delayed partitions if the follower has a new
    * broker epoch, and also periodically, because the follower may no longer be a replica.
    */
-  private List<FetchRequest.Partition> asked(FetchRequest request) {
+  private List<FetchRequest.Partition> requested(FetchRequest request) {
     long nowMs = clock.millis();
     if (!isRefreshDue(request, nowMs)) {
       return request.partitions();
@@ -122,93 +122,93 @@ final class FetchSession {
       return request.partitions();
     }
     Map<TopicIdPartition, FetchRequest.Partition> all = new LinkedHashMap<>();
-    waiting.forEach((id, fetch) -> all.put(id, fetch.asked()));
-    request.partitions().forEach(asked -> all.put(id(asked), asked));
+    waiting.forEach((id, fetch) -> all.put(id, fetch.requested()));
+    request.partitions().forEach(requested -> all.put(id(requested), requested));
     return new ArrayList<>(all.values());
   }
 
-  private synchronized void begin(FetchRequest request, List<Answer> answers) {
-    news.heard(clock.millis());
-    for (FetchRequest.Partition asked : asked(request)) {
-      FetchedPartition part = begin(request, asked);
+  private synchronized void begin(FetchRequest request, List<PartitionResult> results) {
+    updates.onRequest(clock.millis());
+    for (FetchRequest.Partition requested : requested(request)) {
+      FetchedPartition part = begin(request, requested);
       if (part != null) {
-        answers.add(new Answer(asked, part));
+        results.add(new PartitionResult(requested, part));
       }
     }
   }
 
-  private @Nullable FetchedPartition begin(FetchRequest request, FetchRequest.Partition asked) {
-    if (asked.partition() < 0) {
-      return unknown(asked);
+  private @Nullable FetchedPartition begin(FetchRequest request, FetchRequest.Partition requested) {
+    if (requested.partition() < 0) {
+      return unknown(requested);
     }
-    DelayedFetch before = waiting.remove(id(asked));
-    Partition hosted = hosted(asked);
+    DelayedFetch before = waiting.remove(id(requested));
+    Partition hosted = hosted(requested);
     if (hosted == null) {
-      return unknown(asked);
+      return unknown(requested);
     }
     if (before != null) {
       hosted.remove(before);
     }
-    DelayedFetch fetch = new DelayedFetch(request.brokerId(), asked, news);
-    FetchedPartition part = closed ? unknown(asked) : hosted.fetch(request, asked, fetch);
+    DelayedFetch fetch = new DelayedFetch(request.brokerId(), requested, updates);
+    FetchedPartition part = closed ? unknown(requested) : hosted.fetch(request, requested, fetch);
     if (part == null) {
-      waiting.put(id(asked), fetch);
+      waiting.put(id(requested), fetch);
     }
     return part;
   }
 
   private FetchedPartition collect(DelayedFetch fetch) {
-    Partition hosted = hosted(fetch.asked());
+    Partition hosted = hosted(fetch.requested());
     if (hosted == null) {
-      return unknown(fetch.asked());
+      return unknown(fetch.requested());
     }
     hosted.remove(fetch);
-    return hosted.collect(fetch.asked());
+    return hosted.collect(fetch.requested());
   }
 
   /**
    * Reads the records and builds the response. A virtual thread must not read files, and the event loop reads only
    * small amounts. Otherwise the reads of all partitions are handed off together to an I/O thread.
    */
-  private CompletableFuture<FetchReply> reply(FetchRequest request, List<Answer> answers, boolean goesOn,
+  private CompletableFuture<FetchReply> reply(FetchRequest request, List<PartitionResult> results, boolean sessionContinues,
       HeldMemory memory) {
-    Partition first = firstWithRecords(answers);
+    Partition first = firstWithRecords(results);
     if (first == null) {
-      return CompletableFuture.completedFuture(new FetchReply(answers.stream().map(Answer::part).toList(), goesOn));
+      return CompletableFuture.completedFuture(new FetchReply(results.stream().map(PartitionResult::part).toList(), sessionContinues));
     }
     List<FetchedPartition> parts = Thread.currentThread().isVirtual()
         ? null
-        : read(request, answers, memory, loop.inEventLoop() ? EventLoop.MAX_BYTES : Integer.MAX_VALUE);
+        : read(request, results, memory, loop.inEventLoop() ? EventLoop.MAX_BYTES : Integer.MAX_VALUE);
     return parts == null
-        ? first.replica().dir().io().start(() -> reply(request, answers, goesOn, memory)).thenCompose(reply -> reply)
-        : CompletableFuture.completedFuture(new FetchReply(parts, goesOn));
+        ? first.replica().dir().io().start(() -> reply(request, results, sessionContinues, memory)).thenCompose(reply -> reply)
+        : CompletableFuture.completedFuture(new FetchReply(parts, sessionContinues));
   }
 
-  private @Nullable Partition firstWithRecords(List<Answer> answers) {
-    for (Answer answer : answers) {
-      Partition hosted = answer.part().error() == null ? hosted(answer.asked()) : null;
-      if (hosted != null && hosted.hasRecords(answer.part(), answer.asked().fetchOffset())) {
+  private @Nullable Partition firstWithRecords(List<PartitionResult> results) {
+    for (PartitionResult result : results) {
+      Partition hosted = result.part().error() == null ? hosted(result.requested()) : null;
+      if (hosted != null && hosted.hasRecords(result.part(), result.requested().fetchOffset())) {
         return hosted;
       }
     }
     return null;
   }
 
-  /** Returns the results with their records, or null if the records exceed {@code mostBytes}. */
-  private @Nullable List<FetchedPartition> read(FetchRequest request, List<Answer> answers, HeldMemory memory,
-      int mostBytes) {
-    List<FetchedPartition> parts = new ArrayList<>(answers.size());
-    int room = memory.page(request.maxBytes());
+  /** Returns the results with their records, or null if the records exceed {@code abortAboveBytes}. */
+  private @Nullable List<FetchedPartition> read(FetchRequest request, List<PartitionResult> results, HeldMemory memory,
+      int abortAboveBytes) {
+    List<FetchedPartition> parts = new ArrayList<>(results.size());
+    int limit = memory.page(request.maxBytes());
     long heldBefore = memory.bytes();
     int bytes = 0;
     List<Partition> withRecords = new ArrayList<>();
-    for (Answer answer : inRotation(request.brokerId(), answers)) {
-      FetchRequest.Partition asked = answer.asked();
-      FetchedPartition part = answer.part();
-      Partition hosted = part.error() == null ? hosted(asked) : null;
-      if (hosted != null && bytes < room) {
-        part = hosted.withRecords(part, asked.fetchOffset(), Math.min(room - bytes, asked.maxBytes()),
-            mostBytes - bytes);
+    for (PartitionResult result : inRotation(request.brokerId(), results)) {
+      FetchRequest.Partition requested = result.requested();
+      FetchedPartition part = result.part();
+      Partition hosted = part.error() == null ? hosted(requested) : null;
+      if (hosted != null && bytes < limit) {
+        part = hosted.withRecords(part, requested.fetchOffset(), Math.min(limit - bytes, requested.maxBytes()),
+            abortAboveBytes - bytes);
         if (part == null) {
           memory.holdAnyway(heldBefore); // release the memory, because the records will be read again
           return null;
@@ -228,43 +228,43 @@ final class FetchSession {
   /**
    * Sorts the partitions into the order in which they get the limited space of a response; see {@link FetchRotation}.
    */
-  private List<Answer> inRotation(int follower, List<Answer> answers) {
-    if (answers.size() < 2) {
-      return answers;
+  private List<PartitionResult> inRotation(int follower, List<PartitionResult> results) {
+    if (results.size() < 2) {
+      return results;
     }
-    return answers.stream().map(answer -> {
-      Partition hosted = answer.part().error() == null ? hosted(answer.asked()) : null;
-      return new Ranked(answer, hosted == null ? FetchRotation.Rank.NO_RECORDS : hosted.rotation().rank(follower));
-    }).sorted(Comparator.comparing(Ranked::rank)).map(Ranked::answer).toList();
+    return results.stream().map(result -> {
+      Partition hosted = result.part().error() == null ? hosted(result.requested()) : null;
+      return new Ranked(result, hosted == null ? FetchRotation.Rank.NO_RECORDS : hosted.rotation().rank(follower));
+    }).sorted(Comparator.comparing(Ranked::rank)).map(Ranked::result).toList();
   }
 
   /** Completes the current request, or else the next one, without waiting for updates. Thread-safe. */
   void hurry() {
-    news.wake();
+    updates.wake();
   }
 
   /** Closes the session because the follower has stopped fetching or has started another session. */
   synchronized void close() {
     closed = true;
     waiting.values().forEach(fetch -> {
-      Partition hosted = hosted(fetch.asked());
+      Partition hosted = hosted(fetch.requested());
       if (hosted != null) {
         hosted.remove(fetch);
       }
     });
     waiting.clear();
-    news.wake();
+    updates.wake();
   }
 
-  private @Nullable Partition hosted(FetchRequest.Partition asked) {
-    return partitions.get(id(asked));
+  private @Nullable Partition hosted(FetchRequest.Partition requested) {
+    return partitions.get(id(requested));
   }
 
-  private static TopicIdPartition id(FetchRequest.Partition asked) {
-    return new TopicIdPartition(asked.topicId(), asked.partition());
+  private static TopicIdPartition id(FetchRequest.Partition requested) {
+    return new TopicIdPartition(requested.topicId(), requested.partition());
   }
 
-  private static FetchedPartition unknown(FetchRequest.Partition asked) {
-    return FetchedPartition.failed(asked, ErrorCode.UNKNOWN_LEADER_EPOCH);
+  private static FetchedPartition unknown(FetchRequest.Partition requested) {
+    return FetchedPartition.failed(requested, ErrorCode.UNKNOWN_LEADER_EPOCH);
   }
 }

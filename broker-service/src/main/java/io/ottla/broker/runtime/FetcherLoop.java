@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 final class FetcherLoop implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(FetcherLoop.class);
-  private static final int ANSWER_GRACE_MS = 1_500;
+  private static final int RESPONSE_GRACE_MS = 1_500;
 
   private final int leaderId;
   private final FetchServices services;
@@ -46,7 +46,7 @@ final class FetcherLoop implements AutoCloseable {
 
   /** The remainder of a round, which must run on the fetcher's thread. */
   @FunctionalInterface
-  private interface Rest {
+  private interface Continuation {
 
     /** Completes the round and returns how long to pause before the next one, or 0 for no pause. */
     long pauseMs();
@@ -100,14 +100,14 @@ final class FetcherLoop implements AutoCloseable {
    */
   private void hurry(Call current) {
     FetchRequest request = current.request();
-    FetchRequest.Session asked = request.session();
-    if (stopping || asked == null || asked.round() == 0) {
+    FetchRequest.Session session = request.session();
+    if (stopping || session == null || session.round() == 0) {
       current.reply().cancel(false);
       return;
     }
     services.calls().fetch(current.leader(), new FetchRequest(request.clusterId(), request.brokerId(),
         request.brokerEpoch(), services.nextRequestSeq(), 0, 1, request.maxBytes(), List.of(),
-        new FetchRequest.Session(asked.id(), FetchRequest.Session.HURRY)), Duration.ofMillis(ANSWER_GRACE_MS));
+        new FetchRequest.Session(session.id(), FetchRequest.Session.HURRY)), Duration.ofMillis(RESPONSE_GRACE_MS));
   }
 
   @Override
@@ -122,9 +122,9 @@ final class FetcherLoop implements AutoCloseable {
   private void run() {
     while (!isStopping()) {
       try {
-        CompletableFuture<Rest> rest = new CompletableFuture<>();
-        ask(rest);
-        pause(rest.join().pauseMs());
+        CompletableFuture<Continuation> continuation = new CompletableFuture<>();
+        startRound(continuation);
+        pause(continuation.join().pauseMs());
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) {
@@ -160,38 +160,38 @@ final class FetcherLoop implements AutoCloseable {
     }
   }
 
-  /** Starts a round. The fetcher's thread must not access {@link #rounds} until {@code rest} completes. */
-  private void ask(CompletableFuture<Rest> rest) {
+  /** Starts a round. The fetcher's thread must not access {@link #rounds} until {@code continuation} completes. */
+  private void startRound(CompletableFuture<Continuation> continuation) {
     long nowMs = services.clock().millis();
     FetchRequest request = rounds.next(nowMs);
     if (request == null) {
-      rest.complete(() -> Math.max(1, rounds.nextDueMs(nowMs) - nowMs));
+      continuation.complete(() -> Math.max(1, rounds.nextDueMs(nowMs) - nowMs));
       return;
     }
     Optional<Endpoint> leader = services.endpoints().apply(leaderId);
     if (leader.isEmpty()) {
-      rest.complete(() -> leaderBackoff.next(Backoff.FIRST_MS));
+      continuation.complete(() -> leaderBackoff.next(Backoff.FIRST_MS));
       return;
     }
-    send(leader.get(), request).whenComplete((reply, failure) -> step(rest, () -> {
+    send(leader.get(), request).whenComplete((reply, failure) -> step(continuation, () -> {
       synchronized (monitor) {
         call = null;
       }
       if (failure != null) {
-        rest.complete(() -> unanswered(failure));
+        continuation.complete(() -> onFetchFailed(failure));
         return;
       }
       leaderBackoff.reset();
       if (services.settings().severalDirectories() || !isShort(reply)
-          || !services.loop().offer(() -> step(rest, () -> appendInLoop(reply, rest)))) {
-        rest.complete(() -> apply(reply));
+          || !services.loop().offer(() -> step(continuation, () -> appendInLoop(reply, continuation)))) {
+        continuation.complete(() -> apply(reply));
       }
     }));
   }
 
   private CompletableFuture<LeaderFetchCalls.Reply> send(Endpoint leader, FetchRequest request) {
     CompletableFuture<LeaderFetchCalls.Reply> current = services.calls().fetch(leader, request,
-        Duration.ofMillis((long) request.maxWaitMs() + ANSWER_GRACE_MS));
+        Duration.ofMillis((long) request.maxWaitMs() + RESPONSE_GRACE_MS));
     synchronized (monitor) {
       call = new Call(leader, request, current);
       if (changed) {
@@ -202,15 +202,15 @@ final class FetcherLoop implements AutoCloseable {
   }
 
   /** Runs a step and passes any failure to the fetcher's thread, which would otherwise wait forever. */
-  private static void step(CompletableFuture<Rest> rest, Runnable step) {
+  private static void step(CompletableFuture<Continuation> continuation, Runnable step) {
     try {
       step.run();
     } catch (RuntimeException | Error e) {
-      rest.completeExceptionally(e);
+      continuation.completeExceptionally(e);
     }
   }
 
-  private long unanswered(Throwable failure) {
+  private long onFetchFailed(Throwable failure) {
     if (!(failure instanceof CancellationException)) {
       LOG.debug("event=fetch_failed leader={} reason=\"{}\"", leaderId,
           failure.getCause() == null ? failure : failure.getCause().getMessage());
@@ -236,34 +236,34 @@ final class FetcherLoop implements AutoCloseable {
         rounds.writeByDirectory(reply);
         return 0;
       }
-      return force(rounds.append(reply));
+      return flush(rounds.append(reply));
     }
   }
 
-  private long force(List<LocalReplica> appended) {
-    rounds.force(appended);
+  private long flush(List<LocalReplica> appended) {
+    rounds.flush(appended);
     return 0;
   }
 
-  private void appendInLoop(LeaderFetchCalls.Reply reply, CompletableFuture<Rest> rest) {
+  private void appendInLoop(LeaderFetchCalls.Reply reply, CompletableFuture<Continuation> continuation) {
     List<LocalReplica> appended = rounds.append(reply);
-    boolean quick = !services.settings().forceBeforeAck()
-        || appended.stream().allMatch(replica -> replica.dir().forces().isQuick());
+    boolean quick = !services.settings().flushBeforeAck()
+        || appended.stream().allMatch(replica -> replica.dir().flushLoop().isQuick());
     if (quick && services.loop().inEventLoop()) {
-      appended.forEach(LocalReplica::forceIfDue); // all appends of this iteration share one flush
-      if (services.loop().defer(Phase.FLUSH, () -> step(rest, () -> askAgain(appended, rest)))) {
+      appended.forEach(LocalReplica::flushIfDue); // all appends of this iteration share one flush
+      if (services.loop().defer(Phase.FLUSH, () -> step(continuation, () -> flushAndContinue(appended, continuation)))) {
         return;
       }
     }
-    rest.complete(() -> force(appended));
+    continuation.complete(() -> flush(appended));
   }
 
-  private void askAgain(List<LocalReplica> appended, CompletableFuture<Rest> rest) {
+  private void flushAndContinue(List<LocalReplica> appended, CompletableFuture<Continuation> continuation) {
     if (services.loop().inEventLoop() && !isChanged()) {
-      rounds.force(appended);
-      ask(rest);
+      rounds.flush(appended);
+      startRound(continuation);
     } else {
-      rest.complete(() -> force(appended));
+      continuation.complete(() -> flush(appended));
     }
   }
 

@@ -152,18 +152,18 @@ final class HostedPartitions {
       Set<LogDir> failed) {
     List<TopicIdPartition> left = new ArrayList<>();
     List<LogDir> candidates = dirs.stream().filter(dir -> acceptsLogs(dir) && !failed.contains(dir)).toList();
-    Map<LogDir, List<TopicIdPartition>> places = new LinkedHashMap<>();
+    Map<LogDir, List<TopicIdPartition>> placements = new LinkedHashMap<>();
     for (TopicIdPartition id : wanted) {
       if (tasks.isInFlight(id)) {
         left.add(id);
       } else if (!hosted.containsKey(id) && !offline.contains(id) && !isUnusable(id)) {
         Optional.ofNullable(directoryOf(id))
             .or(() -> candidates.stream().min(Comparator.comparing(LogDir::isFull)
-                .thenComparingInt(dir -> dir.replicas() + places.getOrDefault(dir, List.of()).size())))
-            .ifPresentOrElse(dir -> places.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id), () -> left.add(id));
+                .thenComparingInt(dir -> dir.replicas() + placements.getOrDefault(dir, List.of()).size())))
+            .ifPresentOrElse(dir -> placements.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id), () -> left.add(id));
       }
     }
-    places.forEach((dir, ids) -> {
+    placements.forEach((dir, ids) -> {
       boolean completed = tasks.run(dir, ids, () -> openIn(dir, ids, image));
       if (left.addAll(ids.stream().filter(id -> !completed || !hosted.containsKey(id)).toList())) {
         failed.add(dir);
@@ -185,12 +185,12 @@ final class HostedPartitions {
     List<LocalReplica> opened = new ArrayList<>();
     for (TopicIdPartition id : ids) {
       TopicImage topic = image.topic(id.topicId()).orElseThrow();
-      problems.tried(id, topic.name(), () -> dir.store().log(id).or(() -> createOne(dir, id, topic, image))
+      problems.tryRun(id, topic.name(), () -> dir.store().log(id).or(() -> createOne(dir, id, topic, image))
           .filter(_ -> dir.isOnline()).ifPresent(log -> opened.add(host(dir, topic, image, log))));
     }
     if (!opened.isEmpty() && !serve(dir, opened)) {
       Set<TopicIdPartition> created = Set.copyOf(missing);
-      touched(dir, () -> dir.store().delete(opened.stream().map(LocalReplica::id).filter(created::contains).toList()));
+      runIfOnline(dir, () -> dir.store().delete(opened.stream().map(LocalReplica::id).filter(created::contains).toList()));
     }
   }
 
@@ -203,11 +203,11 @@ final class HostedPartitions {
       return false;
     }
     for (LogDir dir : dirs) {
-      boolean damaged = dir.isOnline() && dir.store().isKnownDamaged(id);
-      if (damaged || dir.manifest().lists(id)) {
+      boolean corrupt = dir.isOnline() && dir.store().isKnownCorrupt(id);
+      if (corrupt || dir.manifest().lists(id)) {
         LOG.error("event=replica_unusable partition={} directory={} reason=\"{}\"", id, dir,
-            damaged ? "the log is corrupt" : "the log is missing");
-        offline.add(id, OfflineReplicas.NEVER_SERVED, damaged ? dir : null);
+            corrupt ? "the log is corrupt" : "the log is missing");
+        offline.add(id, OfflineReplicas.NEVER_SERVED, corrupt ? dir : null);
         return true;
       }
     }
@@ -252,14 +252,14 @@ final class HostedPartitions {
   private List<PartitionLog> create(LogDir dir, List<TopicIdPartition> ids, MetadataImage image) {
     List<PartitionLog> logs = dir.store().create(ids.stream().map(id -> newLog(id, image)).toList());
     logs.forEach(log -> checkpointedHighWatermarks.remove(log.id()));
-    numbers(ids)
+    partitionsByTopic(ids)
         .forEach((topic, partitions) -> LOG.info("event=logs_created topic={} topicId={} partitions={} directory={}",
             image.topic(topic).map(TopicImage::name).orElse(""), topic, partitions, dir));
     return logs;
   }
 
   /** Groups partition numbers by topic id, so that one line is logged per topic instead of per partition. */
-  private static Map<UUID, List<Integer>> numbers(Collection<TopicIdPartition> ids) {
+  private static Map<UUID, List<Integer>> partitionsByTopic(Collection<TopicIdPartition> ids) {
     return ids.stream().collect(Collectors.groupingBy(TopicIdPartition::topicId, TreeMap::new,
         Collectors.mapping(TopicIdPartition::partition, Collectors.toList())));
   }
@@ -280,10 +280,10 @@ final class HostedPartitions {
       context.observer().alarm(kind);
       LOG.error("event=alarm kind={} partition={} topic={} detail=\"{}\"", kind, id, topic.name(), detail);
     };
-    PartitionReplica core = cores.make(context.session().brokerId(),
+    PartitionReplica core = cores.create(context.session().brokerId(),
         log,
         checkpointedHighWatermarks.getOrDefault(id, 0L), replication, alarms);
-    dir.gained();
+    dir.replicaAdded();
     return new LocalReplica(id, topic.name(), dir, log, core, context);
   }
 
@@ -294,7 +294,7 @@ final class HostedPartitions {
     Set<TopicIdPartition> all = replicasIn(dir);
     replicas.forEach(replica -> all.add(replica.id()));
     if (!writeManifest(dir, all)) {
-      replicas.forEach(replica -> dir.lost());
+      replicas.forEach(replica -> dir.replicaRemoved());
       return false;
     }
     replicas.forEach(replica -> hosted.put(replica.id(), new Partition(replica, context)));
@@ -335,7 +335,7 @@ final class HostedPartitions {
     LogDir old = offline.dirOf(id);
     return inOldDirectory(old, id, () -> {
       retire(id);
-      if (old != null && !touched(old, () -> old.store().setAside(id))) {
+      if (old != null && !runIfOnline(old, () -> old.store().setAside(id))) {
         LOG.info("event=old_log_left partition={} directory={}", id, old);
       }
     }) && replaceWithNewLog(id, image.topic(id.topicId()).orElseThrow(), image);
@@ -345,21 +345,21 @@ final class HostedPartitions {
    * Puts an offline replica back into service with the recoverable part of its log, or with an empty log if nothing
    * remains.
    */
-  boolean serveTheRest(TopicIdPartition id, MetadataImage image) {
+  boolean serveRemainingLog(TopicIdPartition id, MetadataImage image) {
     LogDir old = offline.dirOf(id);
-    AtomicBoolean damaged = new AtomicBoolean();
+    AtomicBoolean corrupt = new AtomicBoolean();
     if (!inOldDirectory(old, id, () -> {
       retire(id);
       giveUp(id, old);
-      damaged.set(old != null && old.isOnline() && old.store().isDamaged(id));
+      corrupt.set(old != null && old.isOnline() && old.store().isCorrupt(id));
     })) {
       return false;
     }
     TopicImage topic = image.topic(id.topicId()).orElseThrow();
-    if (old != null && damaged.get()) {
+    if (old != null && corrupt.get()) {
       return succeeds(old, id, () -> {
         LocalReplica[] repaired = new LocalReplica[1];
-        boolean done = touched(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
+        boolean done = runIfOnline(old, () -> repaired[0] = host(old, topic, image, old.store().repair(id)));
         return done && replace(id, repaired[0]);
       });
     }
@@ -402,7 +402,7 @@ final class HostedPartitions {
     boolean replaced = replace(id, fresh);
     if (fresh != null && !replaced) {
       // The disk had no space for the manifest. Delete the log, or the next attempt would fail because it exists.
-      touched(dir, () -> dir.store().delete(List.of(id)));
+      runIfOnline(dir, () -> dir.store().delete(List.of(id)));
     }
     return replaced;
   }
@@ -427,7 +427,7 @@ final class HostedPartitions {
    */
   private void giveUp(TopicIdPartition id, @Nullable LogDir dir) {
     if (dir != null && dir.isOnline()) {
-      touched(dir, () -> dir.store().log(id).ifPresent(log -> dir.store().giveUp(log, "its replica is offline")));
+      runIfOnline(dir, () -> dir.store().log(id).ifPresent(log -> dir.store().markCorrupt(log, "its replica is offline")));
     }
   }
 
@@ -435,7 +435,7 @@ final class HostedPartitions {
     Partition failed = hosted.remove(id);
     if (failed != null) {
       failed.replica().close();
-      failed.replica().dir().lost();
+      failed.replica().dir().replicaRemoved();
     }
   }
 
@@ -455,7 +455,7 @@ final class HostedPartitions {
    * Runs an action if the directory is online, and returns whether it succeeded. A log failure takes the directory
    * offline.
    */
-  private boolean touched(LogDir dir, Runnable action) {
+  private boolean runIfOnline(LogDir dir, Runnable action) {
     if (!dir.isOnline()) {
       return false;
     }
@@ -511,8 +511,8 @@ final class HostedPartitions {
     if (dir.isOnline()) {
       writeManifest(dir, replicasIn(dir));
     }
-    boolean done = touched(dir, () -> dir.store().delete(ids));
-    numbers(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} directory={}"
+    boolean done = runIfOnline(dir, () -> dir.store().delete(ids));
+    partitionsByTopic(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} directory={}"
         + " done={}", topic, partitions, dir, done));
   }
 
@@ -526,7 +526,7 @@ final class HostedPartitions {
     writeManifest(dir, mine);
     for (TopicIdPartition id : strays) {
       LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"the metadata does not assign this replica to this broker\"", id, dir);
-      touched(dir, () -> dir.store().setAside(id));
+      runIfOnline(dir, () -> dir.store().setAside(id));
     }
   }
 }

@@ -3,7 +3,7 @@ package io.ottla.broker.runtime;
 import io.ottla.broker.lifecycle.BrokerSession;
 import io.ottla.broker.lifecycle.ControllerCalls;
 import io.ottla.broker.partition.LocalReplica;
-import io.ottla.broker.replica.IsrAnswer;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.IsrProposal;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
@@ -108,34 +108,34 @@ final class IsrLoop implements AutoCloseable {
       AlterPartitionsResponse response = controllers.alterPartitions(new AlterPartitionsRequest(session.clusterId(),
           session.brokerId(), session.brokerEpoch(), sent.stream().map(IsrLoop::wire).toList()));
       for (int i = 0; i < sent.size(); i++) {
-        answer(sent.get(i),
-            i < response.partitions().size() ? answer(response.partitions().get(i)) : new IsrAnswer.Unknown());
+        result(sent.get(i),
+            i < response.partitions().size() ? result(response.partitions().get(i)) : new IsrProposalResult.Unknown());
       }
     } catch (OttlaException e) {
       LOG.info("event=isr_proposals_failed count={} code={} reason=\"{}\"", sent.size(), e.code(), e.getMessage());
-      sent.forEach(one -> answer(one, answer(e)));
+      sent.forEach(one -> result(one, result(e)));
     } catch (RuntimeException e) {
       LOG.error("event=isr_proposals_failed count={}", sent.size(), e);
-      sent.forEach(one -> answer(one, new IsrAnswer.Unknown()));
+      sent.forEach(one -> result(one, new IsrProposalResult.Unknown()));
     }
   }
 
   /** Returns the result that a failed request implies for each of its proposals. */
-  static IsrAnswer answer(OttlaException failure) {
+  static IsrProposalResult result(OttlaException failure) {
     return failure.code().outcome() == Outcome.REFUSED
-        ? new IsrAnswer.Refused(failure.code())
-        : new IsrAnswer.Unknown();
+        ? new IsrProposalResult.Refused(failure.code())
+        : new IsrProposalResult.Unknown();
   }
 
-  static void answer(Sent sent, IsrAnswer answer) {
+  static void result(Sent sent, IsrProposalResult result) {
     LOG.info("event=isr_proposal partition={} newIsr={} partitionEpoch={} answer={}", sent.replica().id(),
-        sent.proposal().newIsr(), sent.proposal().partitionEpoch(), answer);
-    sent.replica().onProposalAnswer(sent.proposal(), answer);
+        sent.proposal().newIsr(), sent.proposal().partitionEpoch(), result);
+    sent.replica().onProposalResult(sent.proposal(), result);
   }
 
-  static IsrAnswer answer(AlterPartitionsResponse.Item item) {
+  static IsrProposalResult result(AlterPartitionsResponse.Item item) {
     ErrorCode error = item.error();
-    return error == null ? new IsrAnswer.Accepted(item.partitionEpoch()) : new IsrAnswer.Refused(error);
+    return error == null ? new IsrProposalResult.Accepted(item.partitionEpoch()) : new IsrProposalResult.Refused(error);
   }
 
   static AlterPartitionsRequest.Item wire(Sent sent) {

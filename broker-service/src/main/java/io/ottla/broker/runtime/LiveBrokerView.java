@@ -16,7 +16,7 @@ public final class LiveBrokerView implements BrokerView {
   @FunctionalInterface
   public interface Progress {
     /** Returns the commit index, or a negative value if no controller responds within {@code maxWaitMs}. */
-    long ask(long maxWaitMs) throws InterruptedException;
+    long fetchCommitIndex(long maxWaitMs) throws InterruptedException;
   }
 
   public LiveBrokerView(BrokerSession session, MetadataCatalog catalog, Progress progress) {
@@ -57,7 +57,7 @@ public final class LiveBrokerView implements BrokerView {
 
   @Override
   public boolean catchUp(Duration timeout) throws InterruptedException {
-    long committed = progress.ask(timeout.toMillis());
+    long committed = progress.fetchCommitIndex(timeout.toMillis());
     return committed >= 0 && catalog.await(committed, timeout);
   }
 

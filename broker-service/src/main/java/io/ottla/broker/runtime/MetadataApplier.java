@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * earlier entries refer to a previous incarnation of the broker.
  *
  * <p>File I/O runs in {@link DirectoryTasks}. Changes to replicas in a hung log directory are deferred, and
- * {@link #retryUndone} later applies the latest metadata to them.
+ * {@link #retryDeferred} later applies the latest metadata to them.
  */
 public final class MetadataApplier implements MetadataListener {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataApplier.class);
@@ -56,11 +56,11 @@ public final class MetadataApplier implements MetadataListener {
    * Replicas whose metadata change must be retried, because the disk was full or the change failed or was deferred.
    * Guarded by {@code this}.
    */
-  private final Set<TopicIdPartition> unplaced = new TreeSet<>();
+  private final Set<TopicIdPartition> pendingRetry = new TreeSet<>();
   /** Replicas that have just become followers, with the ids of their leaders. Guarded by {@code this}. */
   private final Map<LocalReplica, Integer> newFollowers = new LinkedHashMap<>();
   /** Replicas to delete once their log directory is no longer hung. Guarded by {@code this}. */
-  private final Set<TopicIdPartition> undeleted = new TreeSet<>();
+  private final Set<TopicIdPartition> pendingDeletion = new TreeSet<>();
   private volatile MetadataImage image = MetadataImage.EMPTY;
   private volatile boolean reconciled;
 
@@ -100,16 +100,16 @@ public final class MetadataApplier implements MetadataListener {
    * Retries the changes that were deferred, for example for lack of disk space or because a log failure was not known
    * yet. Also enforces {@code flush.ms}. Called about once a second.
    */
-  synchronized void retryUndone() {
+  synchronized void retryDeferred() {
     if (!reconciled) {
       return;
     }
-    partitions.replicas().forEach(LocalReplica::forceIfOld);
+    partitions.replicas().forEach(LocalReplica::flushIfOld);
     tasks.collectCompleted();
     partitions.updateManifests();
-    delete(List.copyOf(undeleted));
-    Set<TopicIdPartition> again = new TreeSet<>(unplaced);
-    unplaced.clear();
+    delete(List.copyOf(pendingDeletion));
+    Set<TopicIdPartition> again = new TreeSet<>(pendingRetry);
+    pendingRetry.clear();
     again.addAll(offline.all());
     SortedMap<TopicIdPartition, PartitionState> states = new TreeMap<>();
     for (TopicIdPartition id : again) {
@@ -118,7 +118,7 @@ public final class MetadataApplier implements MetadataListener {
     }
     open(states.keySet(), image);
     states.forEach((id, state) -> tryToApply(id, state, image));
-    beginToFollow();
+    startFollowing();
   }
 
   /** Waits for the file I/O that a hung log directory has left in flight. */
@@ -127,7 +127,7 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   private void open(Collection<TopicIdPartition> wanted, MetadataImage now) {
-    unplaced.addAll(partitions.open(wanted, now));
+    pendingRetry.addAll(partitions.open(wanted, now));
   }
 
   /** Returns whether the replicas have applied metadata that includes this process's registration. */
@@ -145,14 +145,14 @@ public final class MetadataApplier implements MetadataListener {
     });
     open(mine.keySet(), now);
     dirs.forEach(partitions::setAsideStrays);
-    beginToLead(mine, now);
+    becomeLeader(mine, now);
     mine.forEach((id, state) -> tryToApply(id, state, now));
-    beginToFollow();
+    startFollowing();
     // Waits are unbounded until here, because a log that is not open yet would be mistaken for a stray.
     tasks.boundWaits();
     reconciled = true;
-    TopicProblems.tellUnusable(ConfigResource.CLUSTER, now);
-    hostedTopics().forEach(topic -> TopicProblems.tellUnusable(ConfigResource.topic(topic), now));
+    TopicProblems.logUnusableConfigs(ConfigResource.CLUSTER, now);
+    hostedTopics().forEach(topic -> TopicProblems.logUnusableConfigs(ConfigResource.topic(topic), now));
     LOG.info("event=replicas_ready count={} appliedIndex={}", mine.size(), now.index());
   }
 
@@ -170,14 +170,14 @@ public final class MetadataApplier implements MetadataListener {
     });
     removeReassigned(left, now);
     open(mine.keySet(), now);
-    beginToLead(mine, now);
+    becomeLeader(mine, now);
     mine.forEach((id, state) -> tryToApply(id, state, now));
     configuredTopics(delta).forEach(topic -> applySettings(topic, now));
-    beginToFollow();
+    startFollowing();
     Set<String> here = delta.changedConfigs().isEmpty() ? Set.of() : hostedTopics();
     delta.changedConfigs().stream()
         .filter(resource -> resource.equals(ConfigResource.CLUSTER) || here.contains(resource.name()))
-        .forEach(resource -> TopicProblems.tellUnusable(resource, now));
+        .forEach(resource -> TopicProblems.logUnusableConfigs(resource, now));
   }
 
   /**
@@ -185,14 +185,14 @@ public final class MetadataApplier implements MetadataListener {
    * serves. After a broker failure, many leaderships start together and clients wait for all of them. A replica that
    * fails here is retried when its state is applied individually.
    */
-  private void beginToLead(SortedMap<TopicIdPartition, PartitionState> mine, MetadataImage now) {
+  private void becomeLeader(SortedMap<TopicIdPartition, PartitionState> mine, MetadataImage now) {
     Map<LogDir, Map<TopicIdPartition, Runnable>> begins = new LinkedHashMap<>();
     mine.forEach((id, state) -> {
       LocalReplica hosted = partitions.replica(id);
       TopicImage topic = now.topic(id.topicId()).orElse(null);
       if (topic != null && hosted != null && !isDeferred(id) && startsToLead(hosted, state) && !offline.contains(id)) {
         PartitionView view = new PartitionView(state, now.effectiveMinIsr(topic, state));
-        begins.computeIfAbsent(hosted.dir(), _ -> new LinkedHashMap<>()).put(id, () -> beginToLead(hosted, view));
+        begins.computeIfAbsent(hosted.dir(), _ -> new LinkedHashMap<>()).put(id, () -> becomeLeader(hosted, view));
       }
     });
     List<LogDir> started = new ArrayList<>();
@@ -214,7 +214,7 @@ public final class MetadataApplier implements MetadataListener {
             () -> hosted.snapshot().leaderEpoch() < state.leaderEpoch(), () -> true);
   }
 
-  private void beginToLead(LocalReplica hosted, PartitionView view) {
+  private void becomeLeader(LocalReplica hosted, PartitionView view) {
     try {
       lead(hosted, view);
     } catch (LogFailedException | ReplicaInvariantException e) {
@@ -233,7 +233,7 @@ public final class MetadataApplier implements MetadataListener {
   }
 
   /** Hands all new followers to the fetchers together, so that each fetcher needs only one request for them. */
-  private void beginToFollow() {
+  private void startFollowing() {
     fetchers.follow(newFollowers);
     newFollowers.clear();
   }
@@ -290,8 +290,8 @@ public final class MetadataApplier implements MetadataListener {
 
   /** Deletes replicas. A replica in a hung log directory only stops serving, and is deleted later. */
   private void delete(Collection<TopicIdPartition> ids) {
-    ids.forEach(undeleted::remove);
-    undeleted.addAll(partitions.delete(ids));
+    ids.forEach(pendingDeletion::remove);
+    pendingDeletion.addAll(partitions.delete(ids));
   }
 
   /** Returns whether this broker has the replica, or may have it once an in-flight task completes. */
@@ -302,7 +302,7 @@ public final class MetadataApplier implements MetadataListener {
   /** Returns whether a change to the replica must wait for an earlier change or for a hung log directory. */
   private boolean isDeferred(TopicIdPartition id) {
     LocalReplica hosted = partitions.replica(id);
-    return undeleted.contains(id) || tasks.isInFlight(id)
+    return pendingDeletion.contains(id) || tasks.isInFlight(id)
         || (hosted != null && hosted.dir().isOnline() && tasks.isBlocked(hosted.dir()));
   }
 
@@ -311,7 +311,7 @@ public final class MetadataApplier implements MetadataListener {
     if (hosted != null) {
       hosted.metadataDeferred(state.leaderEpoch());
     }
-    unplaced.add(id);
+    pendingRetry.add(id);
   }
 
   /**
@@ -324,7 +324,7 @@ public final class MetadataApplier implements MetadataListener {
       fetchers.stopFollowing(id);
       misplaced.forget(id);
       problems.forget(id);
-      unplaced.remove(id);
+      pendingRetry.remove(id);
     });
     delete(left.keySet());
   }
@@ -337,8 +337,8 @@ public final class MetadataApplier implements MetadataListener {
     }
     String topic = now.topic(id.topicId()).map(TopicImage::name).orElse("");
     boolean opened = partitions.get(id) != null || offline.contains(id);
-    if (opened && !problems.tried(id, topic, () -> apply(id, state, now))) {
-      unplaced.add(id);
+    if (opened && !problems.tryRun(id, topic, () -> apply(id, state, now))) {
+      pendingRetry.add(id);
     }
   }
 
@@ -382,7 +382,7 @@ public final class MetadataApplier implements MetadataListener {
         case UPDATED, IGNORED -> {
         }
       }
-      misplaced.note(hosted.id(), hosted.dir().id(), state);
+      misplaced.update(hosted.id(), hosted.dir().id(), state);
     });
   }
 
@@ -411,9 +411,9 @@ public final class MetadataApplier implements MetadataListener {
    */
   private void applyOffline(TopicIdPartition id, PartitionView view, MetadataImage now) {
     misplaced.forget(id);
-    boolean back = switch (offline.judge(id, view.state())) {
+    boolean back = switch (offline.evaluate(id, view.state())) {
       case REBUILD -> partitions.rebuild(id, now);
-      case LEAD_WITH_THE_REST -> partitions.serveTheRest(id, now);
+      case LEAD_WITH_THE_REST -> partitions.serveRemainingLog(id, now);
       case WAIT_FOR_REMOVAL -> false;
       case KEEP -> keep(id);
     };

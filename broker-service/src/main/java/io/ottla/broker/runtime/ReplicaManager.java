@@ -15,7 +15,7 @@ import io.ottla.broker.maintenance.MisplacedReplicas;
 import io.ottla.broker.maintenance.OfflineReplicas;
 import io.ottla.broker.maintenance.StorageFailureHandler;
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.DelayedNews;
+import io.ottla.broker.partition.DelayedPoll;
 import io.ottla.broker.partition.Leadership;
 import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
@@ -107,13 +107,13 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.offline = new OfflineReplicas(session.brokerId());
     this.misplaced = new MisplacedReplicas(session.brokerId());
     BrokerSettings settings = parts.settings();
-    boolean sync = settings.durability().forcesBeforeAck();
+    boolean sync = settings.durability().flushesBeforeAck();
     this.isrLoop = new IsrLoop(parts.controllers(), session, parts.clock(), settings.replicaLagMs(), this::hosted);
     Workers workers = instead == null ? threads(parts, sync) : instead;
     this.failures = new StorageFailureHandler(dirs, offline, this::hosted, workers.background(), parts.fatal());
     this.purgatory = workers.purgatory();
     this.fetchers = workers.fetchers();
-    PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.forces(),
+    PartitionContext context = new PartitionContext(parts.clock(), session, this, sync, purgatory, workers.flusher(),
         workers.isr(), failures::logFailed, parts.fatal(), duplicates, parts.observer());
     TopicProblems problems = new TopicProblems();
     DirectoryTasks tasks = new DirectoryTasks(workers.disk());
@@ -123,8 +123,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     this.metadata = new MetadataApplier(session, dirs, partitions, offline, misplaced, fetchers, problems,
         tasks);
     this.fetchHandler = new FetchHandler(partitions, parts.clock(), parts.loop());
-    this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::believedMs, settings, failures,
-        metadata::retryUndone,
+    this.checkpoints = new CheckpointWriter(dirs, this::hosted, parts.clock()::trustedMs, settings, failures,
+        metadata::retryDeferred,
         parts.fatal());
     this.retention = dirs.stream().map(dir -> new LogRetention(() -> hostedIn(dir), parts.clock())).toList();
     this.cleaners = dirs.stream().map(dir -> new LogCleaner(() -> hostedIn(dir), parts.clock(), dirs.size())).toList();
@@ -136,14 +136,14 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1);
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop()), FetcherLoop::start);
-    return new Workers(new Purgatory(), replica -> replica.dir().forces().request(replica, parts.loop()), isrLoop::send,
+    return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()), isrLoop::send,
         threads,
         action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), DirectoryTasks::onThreads,
         PartitionReplica::new);
   }
 
   public void start() {
-    dirs.forEach(dir -> dir.forces().start());
+    dirs.forEach(dir -> dir.flushLoop().start());
     isrLoop.start();
     checkpoints.start();
     retention.forEach(LogRetention::start);
@@ -160,8 +160,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   /** Registers a callback that runs when the next heartbeat has a new storage failure to report. */
-  public void onStorageNews(Runnable action) {
-    failures.onNews(action);
+  public void onStorageChange(Runnable action) {
+    failures.onFailure(action);
   }
 
   /** Returns the state of the logs for the next heartbeat. */
@@ -209,7 +209,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
   }
 
   @Override
-  public CompletableFuture<Boolean> awaitNews(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
     Map<Partition, Long> ends = new LinkedHashMap<>();
     for (ReadPosition one : positions) {
       Partition hosted = partitions.get(new TopicIdPartition(topicId, one.partition()));
@@ -218,8 +218,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
       }
       ends.put(hosted, end);
     }
-    CompletableFuture<Boolean> news = DelayedNews.await(ends, maxWaitMs, purgatory);
-    return news == null ? PartitionService.super.awaitNews(topicId, positions, maxWaitMs) : news;
+    CompletableFuture<Boolean> wait = DelayedPoll.await(ends, maxWaitMs, purgatory);
+    return wait == null ? PartitionService.super.awaitRecords(topicId, positions, maxWaitMs) : wait;
   }
 
   @Override
@@ -369,7 +369,7 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
     retention.forEach(LogRetention::close);
     cleaners.forEach(LogCleaner::close);
     partitions.replicas().forEach(LocalReplica::close);
-    dirs.forEach(dir -> dir.forces().close());
+    dirs.forEach(dir -> dir.flushLoop().close());
     checkpoints.close();
     metadata.drain();
     purgatory.close();

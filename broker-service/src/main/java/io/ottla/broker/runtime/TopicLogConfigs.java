@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class TopicLogConfigs {
   private final LogConfig defaults;
   /** Caches the last result, because the partitions of a topic are configured consecutively. */
-  private volatile @Nullable Answer last;
+  private volatile @Nullable CachedConfig last;
 
   /** The log configuration of a topic in one metadata image. */
-  private record Answer(TopicImage topic, MetadataImage image, LogConfig config) {}
+  private record CachedConfig(TopicImage topic, MetadataImage image, LogConfig config) {}
 
   /**
    * @param defaults the log configuration from the broker's own settings
@@ -32,9 +32,9 @@ final class TopicLogConfigs {
   /** Returns the effective configuration for the logs of a topic. */
   @SuppressWarnings("ReferenceEquality") // the cache is keyed by identity
   LogConfig configOf(TopicImage topic, MetadataImage image) {
-    Answer known = last;
+    CachedConfig known = last;
     if (known == null || known.topic() != topic || known.image() != image) {
-      known = new Answer(topic, image, read(topic, image));
+      known = new CachedConfig(topic, image, read(topic, image));
       last = known;
     }
     return known.config();
@@ -52,8 +52,8 @@ final class TopicLogConfigs {
    * Returns the effective value if the setting is set for the topic or the cluster, and otherwise the broker's default.
    * The segment size and the index interval have per-broker defaults.
    */
-  private static int ownOr(int ofBroker, int inForce, TopicImage topic, MetadataImage image, String name) {
-    return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? ofBroker : inForce;
+  private static int ownOr(int brokerDefault, int effective, TopicImage topic, MetadataImage image, String name) {
+    return image.topicConfig(topic, name).source() == ConfigValue.Source.DEFAULT ? brokerDefault : effective;
   }
 
   static LogConfig configOf(TopicSettings settings, int segmentBytes, int indexIntervalBytes) {
@@ -63,7 +63,7 @@ final class TopicLogConfigs {
         new AppendLimits(settings.maxMessageBytes(), times, settings.compacts()), settings.segmentMs(),
         settings.segmentIndexBytes(), retentionOf(settings),
         Compression.ofTopicSetting(settings.compressionType()).orElse(null), compactionOf(settings),
-        settings.segmentJitterMs(), new LogConfig.Flushing(settings.flushMessages(), settings.flushMs()));
+        settings.segmentJitterMs(), new LogConfig.FlushPolicy(settings.flushMessages(), settings.flushMs()));
   }
 
   private static @Nullable Compaction compactionOf(TopicSettings settings) {

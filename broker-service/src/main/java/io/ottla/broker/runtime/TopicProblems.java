@@ -33,7 +33,7 @@ final class TopicProblems {
    *
    * @return false if the action failed with any other exception
    */
-  boolean tried(TopicIdPartition id, String topic, Runnable action) {
+  boolean tryRun(TopicIdPartition id, String topic, Runnable action) {
     try {
       action.run();
       if (replicas.remove(id) != null) {
@@ -57,7 +57,7 @@ final class TopicProblems {
   }
 
   /** Logs the stored settings of a topic or of the cluster that are invalid and therefore ignored. */
-  static void tellUnusable(ConfigResource resource, MetadataImage image) {
+  static void logUnusableConfigs(ConfigResource resource, MetadataImage image) {
     image.unusableConfigs(resource).forEach((name, problem) -> LOG.warn(
         "event=topic_setting_unusable topic={} setting={} action=\"the setting is ignored\" reason=\"{}\"",
         nameOf(resource), name, problem));

@@ -17,20 +17,20 @@ import io.ottla.broker.replica.port.ReplicaAlarms;
  * drives them itself.
  *
  * @param purgatory expires delayed operations
- * @param forces requests a flush of a replica's log
+ * @param flusher requests a flush of a replica's log
  * @param isr sends ISR proposals to the controller
  * @param fetchers replicate partitions from their leaders
  * @param background runs tasks that must not block the caller
  * @param disk runs the file I/O of metadata changes
  * @param replicas creates the replication state machines
  */
-record Workers(Purgatory purgatory, Consumer<LocalReplica> forces, BiConsumer<LocalReplica, IsrProposal> isr,
+record Workers(Purgatory purgatory, Consumer<LocalReplica> flusher, BiConsumer<LocalReplica, IsrProposal> isr,
     Fetchers fetchers, Executor background, DirectoryTasks.Starter disk, ReplicaFactory replicas) {
 
   /** Creates the replication state machine of a replica; see {@link PartitionReplica}. */
   @FunctionalInterface
   interface ReplicaFactory {
-    PartitionReplica make(int brokerId, ReplicaLog log, long highWatermark, ReplicationSettings settings,
+    PartitionReplica create(int brokerId, ReplicaLog log, long highWatermark, ReplicationSettings settings,
         ReplicaAlarms alarms);
   }
 }

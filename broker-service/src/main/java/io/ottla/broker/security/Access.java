@@ -14,16 +14,16 @@ import java.util.function.Supplier;
 
 /** Authorizes operations for a {@link RequestContext} against the current ACLs. Thread-safe. */
 public final class Access {
-  private final AclEnforcer rights;
-  private final boolean knowsCallers;
+  private final AclEnforcer enforcer;
+  private final boolean isAuthenticationEnabled;
   private final Supplier<SecurityImage> image;
 
   /**
    * @param image supplies the current ACLs
    */
   public Access(ClientSecurity settings, Supplier<SecurityImage> image, MeterRegistry meters) {
-    this.rights = new AclEnforcer(settings, operation -> denied(meters, operation).increment());
-    this.knowsCallers = !settings.mechanisms().isEmpty();
+    this.enforcer = new AclEnforcer(settings, operation -> denied(meters, operation).increment());
+    this.isAuthenticationEnabled = !settings.mechanisms().isEmpty();
     this.image = image;
     for (AclOperation operation : AclOperation.values()) {
       denied(meters, operation);
@@ -36,18 +36,18 @@ public final class Access {
   }
 
   /** Returns whether ACLs are enforced. If not, every client may perform every operation. */
-  public boolean isLimited() {
-    return rights.areLimited();
+  public boolean enforcesAcls() {
+    return enforcer.isEnabled();
   }
 
   /** Returns whether authentication is enabled, so that clients have distinct principals. */
-  public boolean knowsCallers() {
-    return knowsCallers;
+  public boolean isAuthenticationEnabled() {
+    return isAuthenticationEnabled;
   }
 
   /** Returns whether the ACLs allow the client to perform the operation on the resource. */
   public boolean allows(RequestContext context, AclOperation operation, ResourceType type, String name) {
-    return !isLimited() || rights.allow(image.get(), context.caller(), operation, type, name);
+    return !enforcesAcls() || enforcer.allow(image.get(), context.caller(), operation, type, name);
   }
 
   /**
@@ -59,8 +59,8 @@ public final class Access {
    */
   public void require(RequestContext context, AclOperation operation, ResourceType type, String name) {
     context.authentication().revalidate();
-    if (isLimited()) {
-      rights.require(image.get(), context.caller(), operation, type, name);
+    if (enforcesAcls()) {
+      enforcer.require(image.get(), context.caller(), operation, type, name);
     }
   }
 
@@ -72,10 +72,10 @@ public final class Access {
   /** Checks the credentials and the ACLs for an admin request. */
   void require(RequestContext context, AdminRequest<?> request) {
     context.authentication().revalidate();
-    if (isLimited()) {
-      rights.require(image.get(), context.caller(), request);
+    if (enforcesAcls()) {
+      enforcer.require(image.get(), context.caller(), request);
       if (!context.authentication().byPassword()) {
-        rights.requireWithoutPassword(image.get(), context.caller(), request);
+        enforcer.requireWithoutPassword(image.get(), context.caller(), request);
       }
     }
   }

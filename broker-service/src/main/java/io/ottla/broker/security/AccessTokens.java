@@ -80,7 +80,7 @@ public final class AccessTokens {
    * @throws OttlaException AUTHENTICATION_FAILED, or BUSY if the token's key is unknown and the issuer's keys cannot be
    *     fetched
    */
-  Login check(String token, long wallMs) {
+  VerifiedIdentity check(String token, long wallMs) {
     Jwt verified;
     try {
       verified = decoder.decode(token);
@@ -90,7 +90,7 @@ public final class AccessTokens {
       }
       throw new RejectedCredentials(TokenClaims.INVALID, "", String.valueOf(e.getMessage()));
     }
-    return TokenClaims.login(verified, issuer, Instant.ofEpochMilli(wallMs));
+    return TokenClaims.identity(verified, issuer, Instant.ofEpochMilli(wallMs));
   }
 
   private List<PublicKey> keysFor(JWSHeader header) {

@@ -48,7 +48,7 @@ public final class Authenticator implements AutoCloseable {
   private final PasswordAuthenticator passwords;
   private final CertificateNames certificateNames;
   private final Mac hmac = newHmac();
-  private final LoginCache cache = new LoginCache(CACHE_BYTES);
+  private final IdentityCache cache = new IdentityCache(CACHE_BYTES);
 
   /** The parts that identify credentials. Only the mechanism and the name may be logged. */
   private record Claim(String mechanism, String name, String secret) {
@@ -111,30 +111,30 @@ public final class Authenticator implements AutoCloseable {
       }
       return new Authentication(Caller.anonymous(host), false, () -> true);
     }
-    Login login = login(credentials, host, connection);
-    return new Authentication(caller(login, host), login.isByPassword(), () -> isValid(login));
+    VerifiedIdentity identity = identity(credentials, host, connection);
+    return new Authentication(caller(identity, host), identity.isByPassword(), () -> isValid(identity));
   }
 
-  private static Caller caller(Login login, String host) {
-    return new Caller("User:" + login.name(), login.groups(), host);
+  private static Caller caller(VerifiedIdentity identity, String host) {
+    return new Caller("User:" + identity.name(), identity.groups(), host);
   }
 
-  private boolean isValid(Login login) {
-    return login.isValid(image.get(), wallClock.getAsLong());
+  private boolean isValid(VerifiedIdentity identity) {
+    return identity.isValid(image.get(), wallClock.getAsLong());
   }
 
   /** Returns the cached result, or verifies the credentials and updates the cache, the metrics and the audit log. */
-  private Login login(Credentials credentials, String host, Object connection) {
+  private VerifiedIdentity identity(Credentials credentials, String host, Object connection) {
     Claim claim = Claim.of(credentials);
     ByteBuffer fingerprint = fingerprint(claim);
-    Login login = cache.get(fingerprint);
-    if (login != null && isValid(login)
-        && (!login.isByPassword() || passwords.admits(login.name(), fingerprint, host, connection))) {
-      return login;
+    VerifiedIdentity identity = cache.get(fingerprint);
+    if (identity != null && isValid(identity)
+        && (!identity.isByPassword() || passwords.admits(identity.name(), fingerprint, host, connection))) {
+      return identity;
     }
     String mechanism = claim.mechanism();
     try {
-      login = switch (credentials) {
+      identity = switch (credentials) {
         case Password password -> password(password, fingerprint, host, connection);
         case Bearer bearer -> bearer(bearer.token());
         case Certificate _ -> certificate(claim.name());
@@ -143,17 +143,17 @@ public final class Authenticator implements AutoCloseable {
     } catch (OttlaException e) {
       counter(mechanism, false).increment();
       if (e instanceof RejectedCredentials rejected) {
-        Audit.notLoggedIn(rejected.user().isEmpty() ? claim.name() : rejected.user(), host, mechanism,
+        Audit.authenticationFailed(rejected.user().isEmpty() ? claim.name() : rejected.user(), host, mechanism,
             rejected.reason());
       } else {
-        Audit.notLoggedIn(claim.name(), host, mechanism, e.getMessage());
+        Audit.authenticationFailed(claim.name(), host, mechanism, e.getMessage());
       }
       throw e;
     }
     counter(mechanism, true).increment();
-    Audit.loggedIn(caller(login, host), mechanism);
-    cache.put(fingerprint, login);
-    return login;
+    Audit.authenticated(caller(identity, host), mechanism);
+    cache.put(fingerprint, identity);
+    return identity;
   }
 
   private ByteBuffer fingerprint(Claim claim) {
@@ -167,13 +167,13 @@ public final class Authenticator implements AutoCloseable {
     }
   }
 
-  private Login certificate(String subject) {
+  private VerifiedIdentity certificate(String subject) {
     String user = certificateNames.user(subject).orElseThrow(() -> new RejectedCredentials(
         "No rule in ssl.principal.mapping.rules matches the subject of this certificate."));
-    return enabled(Login.external(user, Set.of(), Long.MAX_VALUE));
+    return enabled(VerifiedIdentity.external(user, Set.of(), Long.MAX_VALUE));
   }
 
-  private Login password(Password given, ByteBuffer fingerprint, String host, Object connection) {
+  private VerifiedIdentity password(Password given, ByteBuffer fingerprint, String host, Object connection) {
     String name = given.name();
     if (name.length() > MAX_NAME) {
       throw new RejectedCredentials("The user name is longer than " + MAX_NAME + " characters.");
@@ -189,7 +189,7 @@ public final class Authenticator implements AutoCloseable {
     return passwords.verify(name, user, given.secret(), fingerprint, host, connection);
   }
 
-  private Login bearer(String value) {
+  private VerifiedIdentity bearer(String value) {
     int dot = value.indexOf('.');
     ApiKey key = dot < 0 ? null : image.get().keys().get(value.substring(0, dot));
     if (key != null) {
@@ -201,7 +201,7 @@ public final class Authenticator implements AutoCloseable {
     return enabled(tokens.check(value, wallClock.getAsLong()));
   }
 
-  private Login enabled(Login external) {
+  private VerifiedIdentity enabled(VerifiedIdentity external) {
     if (image.get().user(external.name()).filter(user -> !user.enabled()).isPresent()) {
       throw new RejectedCredentials("User " + external.name() + " is disabled.", external.name(),
           "the user is disabled");
@@ -209,16 +209,16 @@ public final class Authenticator implements AutoCloseable {
     return external;
   }
 
-  private Login apiKey(ApiKey key, String secret) {
+  private VerifiedIdentity apiKey(ApiKey key, String secret) {
     if (!key.matches(secret)) {
       throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "wrong secret for the API key");
     }
-    Login login = image.get().user(key.user()).filter(User::enabled).map(user -> Login.of(user, key)).orElseThrow(
+    VerifiedIdentity identity = image.get().user(key.user()).filter(User::enabled).map(user -> VerifiedIdentity.of(user, key)).orElseThrow(
         () -> new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "user " + key.user() + " is disabled"));
-    if (!isValid(login)) {
+    if (!isValid(identity)) {
       throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "the API key has expired");
     }
-    return login;
+    return identity;
   }
 
   private Counter counter(String mechanism, boolean success) {

@@ -59,7 +59,7 @@ public final class AuthorizedAdmin {
 
   /** Returns the metadata with only the topics that the caller may describe. */
   public MetadataImage visibleImage() {
-    return access.isLimited() ? image().showing(topic -> allows(AclOperation.DESCRIBE, topic)) : image();
+    return access.enforcesAcls() ? image().withVisibleTopics(topic -> allows(AclOperation.DESCRIBE, topic)) : image();
   }
 
   /** Returns the unfiltered metadata. An operation must authorize its caller before it reveals any of this metadata. */

@@ -59,9 +59,9 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   private void require(GroupCall<?> call) {
-    boolean byAnybody = call instanceof GroupCall.CreateMember || call instanceof GroupCall.DescribeMember
+    boolean skipsOwnerCheck = call instanceof GroupCall.CreateMember || call instanceof GroupCall.DescribeMember
         || call instanceof GroupCall.BeginPoll;
-    if (!byAnybody && call instanceof GroupCall.OfMember<?> ofMember && access.knowsCallers()) {
+    if (!skipsOwnerCheck && call instanceof GroupCall.OfMember<?> ofMember && access.isAuthenticationEnabled()) {
       // fails unless the caller owns the consumer
       call(new GroupCall.DescribeMember(ofMember.group(), ofMember.member()));
     }
@@ -109,7 +109,7 @@ final class AuthorizedGroups implements GroupGateway {
   }
 
   private GroupCall.CreateMember owned(GroupCall.CreateMember create) {
-    if (!access.knowsCallers()) {
+    if (!access.isAuthenticationEnabled()) {
       return create;
     }
     return new GroupCall.CreateMember(create.group(), create.member(),
@@ -121,9 +121,9 @@ final class AuthorizedGroups implements GroupGateway {
    * restore writes the groups of all users.
    */
   private @Nullable String limitedUser() {
-    boolean administrator = access.isLimited()
+    boolean administrator = access.enforcesAcls()
         && access.allows(context, AclOperation.ALTER, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
-    return access.knowsCallers() && !administrator ? context.caller().principal() : null;
+    return access.isAuthenticationEnabled() && !administrator ? context.caller().principal() : null;
   }
 
   private MemberDescription own(MemberDescription member) {

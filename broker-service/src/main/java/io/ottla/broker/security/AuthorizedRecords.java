@@ -119,7 +119,7 @@ final class AuthorizedRecords implements RecordGateway {
 
     @Override
     public long untilNextMs(long waitMs) {
-      return Math.min(waitMs, access.isLimited() || access.knowsCallers() ? INTERVAL_MS : CONNECTION_CHECK_MS);
+      return Math.min(waitMs, access.enforcesAcls() || access.isAuthenticationEnabled() ? INTERVAL_MS : CONNECTION_CHECK_MS);
     }
 
     @Override
@@ -129,15 +129,15 @@ final class AuthorizedRecords implements RecordGateway {
   }
 
   @Override
-  public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
+  public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     require(READ, command.topic());
-    return records.look(command, memory);
+    return records.readNow(command, memory);
   }
 
   @Override
-  public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return records.awaitNews(command,
-        access.isLimited() ? Math.min(maxWaitMs, AccessCheck.INTERVAL_MS) : maxWaitMs);
+  public CompletableFuture<Object> awaitRecords(TopicReadCommand command, long maxWaitMs) {
+    return records.awaitRecords(command,
+        access.enforcesAcls() ? Math.min(maxWaitMs, AccessCheck.INTERVAL_MS) : maxWaitMs);
   }
 
   @Override

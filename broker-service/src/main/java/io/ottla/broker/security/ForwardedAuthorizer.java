@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * class blocks to catch up with the metadata before it denies a request. Thread-safe.
  */
 public final class ForwardedAuthorizer {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMillis(200);
 
-  private final AclEnforcer rights;
+  private final AclEnforcer enforcer;
   private final BrokerView view;
 
-  public ForwardedAuthorizer(AclEnforcer rights, BrokerView view) {
-    this.rights = rights;
+  public ForwardedAuthorizer(AclEnforcer enforcer, BrokerView view) {
+    this.enforcer = enforcer;
     this.view = view;
   }
 
@@ -62,7 +62,7 @@ public final class ForwardedAuthorizer {
     }
     SecurityImage acls = view.image().security();
     clients.forEach(
-        client -> actions.get().forEach(one -> rights.require(acls, client, one.operation(), one.type(), one.name())));
+        client -> actions.get().forEach(one -> enforcer.require(acls, client, one.operation(), one.type(), one.name())));
   }
 
   /** Returns whether this broker's current ACLs allow the operation for all of these clients. Never blocks. */
@@ -78,12 +78,12 @@ public final class ForwardedAuthorizer {
   private boolean allow(List<Caller> clients, List<Action> actions) {
     SecurityImage acls = view.image().security();
     return clients.stream().allMatch(client -> actions.stream()
-        .allMatch(one -> rights.allow(acls, client, one.operation(), one.type(), one.name())));
+        .allMatch(one -> enforcer.allow(acls, client, one.operation(), one.type(), one.name())));
   }
 
   private boolean catchUp() {
     try {
-      return view.catchUp(PATIENCE);
+      return view.catchUp(CATCH_UP_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -1,6 +1,6 @@
 package io.ottla.broker.security;
 
-import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.group.MemberSettings;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.security.Caller;
@@ -32,10 +32,10 @@ public final class MemberOwner {
   }
 
   /** Returns a filter for the topics that a consumer's owner may read from any address. */
-  public static ReadRights readRights(AclEnforcer rights) {
+  public static ReadAuthorizer readAuthorizer(AclEnforcer enforcer) {
     return (image, consumer, topic) -> {
-      Caller owner = rights.areLimited() ? of(consumer) : null;
-      return owner == null || rights.allow(image, owner, AclOperation.READ, ResourceType.TOPIC, topic);
+      Caller owner = enforcer.isEnabled() ? of(consumer) : null;
+      return owner == null || enforcer.allow(image, owner, AclOperation.READ, ResourceType.TOPIC, topic);
     };
   }
 

@@ -24,7 +24,7 @@ final class PasswordAuthenticator implements AutoCloseable {
 
   private final Passwords passwords;
   private final MonotonicClock clock;
-  private final FailedLogins failures = new FailedLogins();
+  private final FailedAttempts failures = new FailedAttempts();
   private final Map<Check, CompletableFuture<Boolean>> checks = new ConcurrentHashMap<>();
   /** The users whose passwords were verified and are therefore accepted from the cache. */
   private final Map<String, User> verified = new ConcurrentHashMap<>();
@@ -67,7 +67,7 @@ final class PasswordAuthenticator implements AutoCloseable {
    * @throws OttlaException AUTHENTICATION_FAILED; THROTTLED during back-off; BUSY if too many passwords are waiting to
    *     be verified
    */
-  Login verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
+  VerifiedIdentity verify(String name, @Nullable User user, String password, ByteBuffer fingerprint, String host,
       Object connection) {
     // Forget the connection's password, or a client could test guesses on a connection that a proxy has authenticated
     // for another client.
@@ -92,7 +92,7 @@ final class PasswordAuthenticator implements AutoCloseable {
     }
     verified.put(name, user);
     connections.put(connection, new Accepted(fingerprint, host));
-    return Login.of(user);
+    return VerifiedIdentity.of(user);
   }
 
   private CompletableFuture<Boolean> start(String name, @Nullable User user, String password, String host) {
@@ -124,7 +124,7 @@ final class PasswordAuthenticator implements AutoCloseable {
    * failure doubles the wait before the next attempt from that address. Other addresses can still authenticate as that
    * user. Thread-safe.
    */
-  static final class FailedLogins {
+  static final class FailedAttempts {
     private static final int FREE = 3;
     private static final long FIRST_MS = 1_000;
     private static final long LONGEST_MS = 60_000;

@@ -24,25 +24,25 @@ final class Passwords implements AutoCloseable {
   /**
    * A dummy hash that is checked for unknown users, so that the response time does not reveal whether a user exists.
    */
-  private static final String NOBODY = "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
+  private static final String DUMMY_VERIFIER = "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
       + Base64.getEncoder().encodeToString(new byte[32]);
   private static final int WAITING_PER_THREAD = 8;
   /** The pause after a wrong password, as a multiple of the time that the check took. */
-  private static final int REST_AFTER_A_WRONG_ONE = 2;
+  private static final int FAILURE_PAUSE_FACTOR = 2;
 
   private final ExecutorService threads;
 
-  Passwords(int processors) {
-    this(pool(Math.max(1, processors / 2)));
+  Passwords(int cpus) {
+    this(pool(Math.max(1, cpus / 2)));
   }
 
   Passwords(ExecutorService threads) {
     this.threads = threads;
   }
 
-  private static ExecutorService pool(int places) {
-    ThreadPoolExecutor threads = new ThreadPoolExecutor(places, places, 10, TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(places * WAITING_PER_THREAD), NodeThreads.daemons("ottla-passwords"));
+  private static ExecutorService pool(int size) {
+    ThreadPoolExecutor threads = new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS,
+        new ArrayBlockingQueue<>(size * WAITING_PER_THREAD), NodeThreads.daemons("ottla-passwords"));
     threads.allowCoreThreadTimeOut(true);
     return threads;
   }
@@ -54,28 +54,28 @@ final class Passwords implements AutoCloseable {
    * @throws OttlaException BUSY if the queue of pending checks is full
    */
   CompletableFuture<Boolean> matches(@Nullable User user, String password) {
-    String verifier = user == null ? NOBODY : user.verifier();
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    String verifier = user == null ? DUMMY_VERIFIER : user.verifier();
+    CompletableFuture<Boolean> result = new CompletableFuture<>();
     try {
-      threads.execute(() -> check(verifier, password, user != null, answer));
+      threads.execute(() -> check(verifier, password, user != null, result));
     } catch (RejectedExecutionException e) {
       throw new OttlaException(ErrorCode.BUSY, "Too many passwords are waiting to be verified. Retry the request.");
     }
-    return answer;
+    return result;
   }
 
-  private static void check(String verifier, String password, boolean exists, CompletableFuture<Boolean> answer) {
+  private static void check(String verifier, String password, boolean exists, CompletableFuture<Boolean> result) {
     long startNanos = System.nanoTime();
-    boolean right;
+    boolean correct;
     try {
-      right = PasswordVerifier.matches(verifier, password) && exists;
+      correct = PasswordVerifier.matches(verifier, password) && exists;
     } catch (RuntimeException e) {
-      answer.completeExceptionally(e);
+      result.completeExceptionally(e);
       return;
     }
-    answer.complete(right);
-    if (!right) {
-      LockSupport.parkNanos(REST_AFTER_A_WRONG_ONE * (System.nanoTime() - startNanos));
+    result.complete(correct);
+    if (!correct) {
+      LockSupport.parkNanos(FAILURE_PAUSE_FACTOR * (System.nanoTime() - startNanos));
     }
   }
 

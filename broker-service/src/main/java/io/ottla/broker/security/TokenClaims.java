@@ -29,7 +29,7 @@ final class TokenClaims {
    *
    * @throws RejectedCredentials if a claim is invalid; the reason names the claim
    */
-  static Login login(Jwt token, Issuer issuer, Instant now) {
+  static VerifiedIdentity identity(Jwt token, Issuer issuer, Instant now) {
     String name = find(token.getClaims(), issuer.principalClaim()) instanceof String text ? text : "";
     String problem = problem(token, issuer, now);
     if (problem != null) {
@@ -38,7 +38,7 @@ final class TokenClaims {
     if (name.isBlank()) {
       throw new RejectedCredentials("The access token has no claim '" + issuer.principalClaim() + "'.");
     }
-    return Login.external(name, groups(find(token.getClaims(), issuer.groupsClaim())),
+    return VerifiedIdentity.external(name, groups(find(token.getClaims(), issuer.groupsClaim())),
         Objects.requireNonNull(token.getExpiresAt()).plus(CLOCK_SKEW).toEpochMilli());
   }
 

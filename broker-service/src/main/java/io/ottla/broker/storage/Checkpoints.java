@@ -52,13 +52,13 @@ class Checkpoints implements CheckpointDirectory {
       reserve.release(e);
       replaceIfSpace(name, content);
     }
-    force();
+    flush();
   }
 
   @Override
   public synchronized void writeOptionalCheckpoint(String name, byte[] content) throws IOException {
     replaceIfSpace(name, content);
-    force();
+    flush();
   }
 
   /**
@@ -69,7 +69,7 @@ class Checkpoints implements CheckpointDirectory {
     try {
       replace(name, content);
     } catch (IOException e) {
-      throw Refusal.or(e, "writing " + name, directory);
+      throw StorageErrors.classify(e, "writing " + name, directory);
     }
   }
 
@@ -106,12 +106,12 @@ class Checkpoints implements CheckpointDirectory {
   @Override
   public synchronized void deleteCheckpoint(String name) throws IOException {
     if (Files.deleteIfExists(directory.resolve(name))) {
-      force();
+      flush();
     }
   }
 
   /** Flushes the directory, which makes its entries durable. */
-  void force() throws IOException {
+  void flush() throws IOException {
     try (FileChannel channel = opened(() -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
     }
@@ -122,6 +122,6 @@ class Checkpoints implements CheckpointDirectory {
    * waits for a file descriptor if necessary.
    */
   private <T> T opened(Reserve.Attempt<T> attempt) throws IOException {
-    return reserve == null ? attempt.run() : reserve.insist(attempt);
+    return reserve == null ? attempt.run() : reserve.runWithRetry(attempt);
   }
 }

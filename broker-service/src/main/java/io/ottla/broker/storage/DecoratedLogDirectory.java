@@ -161,8 +161,8 @@ abstract class DecoratedLogDirectory implements LogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
-      run(Access.FLUSH, partition::force);
+    public void flush() throws IOException {
+      run(Access.FLUSH, partition::flush);
     }
 
     @Override

@@ -17,7 +17,7 @@ final class FaultyJournalFile implements JournalFile {
   private final JournalFile disk;
   private final NodeFaults faults;
   private final UUID directory;
-  private final List<Write> unforced = new ArrayList<>();
+  private final List<Write> unflushed = new ArrayList<>();
 
   private record Write(ByteBuffer bytes, long position) {}
 
@@ -44,7 +44,7 @@ final class FaultyJournalFile implements JournalFile {
       throw new StorageFullException("no disk space for writing the journal",
           new IOException("No space left on device (fault)"));
     }
-    unforced.add(new Write(ByteBuffer.allocate(source.remaining()).put(source).flip(), position));
+    unflushed.add(new Write(ByteBuffer.allocate(source.remaining()).put(source).flip(), position));
     if (!faults.storage().dropUnforced()) {
       writeBack();
     }
@@ -57,15 +57,15 @@ final class FaultyJournalFile implements JournalFile {
   }
 
   @Override
-  public void force() throws IOException {
-    faults.beforeForce();
+  public void flush() throws IOException {
+    faults.beforeFlush();
     writeBack();
-    disk.force();
+    disk.flush();
   }
 
   private synchronized void writeBack() throws IOException {
-    while (!unforced.isEmpty()) {
-      Write next = unforced.removeFirst();
+    while (!unflushed.isEmpty()) {
+      Write next = unflushed.removeFirst();
       disk.write(next.bytes(), next.position());
     }
   }

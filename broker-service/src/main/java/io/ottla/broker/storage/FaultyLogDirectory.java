@@ -32,7 +32,7 @@ public final class FaultyLogDirectory extends DecoratedLogDirectory {
       faults.beforeWrite(directoryId());
     }
     if (access == Access.FLUSH || access == Access.WRITE_AND_FLUSH) {
-      faults.beforeForce();
+      faults.beforeFlush();
     }
     return operation.run();
   }

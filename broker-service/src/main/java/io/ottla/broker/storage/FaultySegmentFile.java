@@ -116,13 +116,13 @@ final class FaultySegmentFile implements SegmentFile {
   }
 
   @Override
-  public void force() throws IOException {
-    faults.beforeForce();
+  public void flush() throws IOException {
+    faults.beforeFlush();
     synchronized (this) {
       requireOpen();
       writeBack();
     }
-    disk.force();
+    disk.flush();
   }
 
   private void requireOpen() throws ClosedChannelException {

@@ -68,8 +68,8 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
-      io.run(disk::force);
+    public void flush() throws IOException {
+      io.run(disk::flush);
     }
 
     @Override
@@ -100,8 +100,8 @@ public final class IsolatedLogDirectory extends DecoratedLogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
-      io.run(disk::force);
+    public void flush() throws IOException {
+      io.run(disk::flush);
     }
 
     @Override

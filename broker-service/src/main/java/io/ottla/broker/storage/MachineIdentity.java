@@ -52,13 +52,13 @@ public final class MachineIdentity {
       return OptionalLong.empty();
     }
     try (Arena memory = Arena.ofConfined()) {
-      MemorySegment answer = memory.allocate(STATX_BYTES, Long.BYTES);
+      MemorySegment result = memory.allocate(STATX_BYTES, Long.BYTES);
       int failed = (int) linker.downcallHandle(statx,
           FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT,
               ValueLayout.JAVA_INT, ValueLayout.ADDRESS))
-          .invokeExact(CURRENT_DIRECTORY, memory.allocateFrom(directory.toString()), 0, UNIQUE_MOUNT_ID, answer);
-      boolean told = failed == 0 && (answer.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT_ID) != 0;
-      return told ? OptionalLong.of(answer.get(ValueLayout.JAVA_LONG, MOUNT_ID_AT)) : OptionalLong.empty();
+          .invokeExact(CURRENT_DIRECTORY, memory.allocateFrom(directory.toString()), 0, UNIQUE_MOUNT_ID, result);
+      boolean hasUniqueId = failed == 0 && (result.get(ValueLayout.JAVA_INT, 0) & UNIQUE_MOUNT_ID) != 0;
+      return hasUniqueId ? OptionalLong.of(result.get(ValueLayout.JAVA_LONG, MOUNT_ID_AT)) : OptionalLong.empty();
     } catch (Throwable e) { // invokeExact declares Throwable, but the native function throws nothing
       throw new IllegalStateException("cannot call statx", e);
     }

@@ -51,12 +51,12 @@ final class NewDirectories {
    * @param wanted the content of each directory, by path; only the files in {@link NewPartition#checkpoints} have data
    *     written to them
    */
-  static void make(Map<Path, NewPartition> wanted) throws IOException {
+  static void create(Map<Path, NewPartition> wanted) throws IOException {
     NewDirectories all = new NewDirectories(wanted);
     // Create all files first: one flush then also commits the changes in the other directories.
     all.each(all::createFiles);
     all.each(all::linkFiles);
-    all.each(all::force);
+    all.each(all::flush);
   }
 
   private void createFiles(Path path, NewPartition content) throws IOException {
@@ -94,16 +94,16 @@ final class NewDirectories {
     }
   }
 
-  private void force(Path path, NewPartition content) throws IOException {
+  private void flush(Path path, NewPartition content) throws IOException {
     for (Map.Entry<String, byte[]> file : content.checkpoints().entrySet()) {
       if (path.equals(original(file))) {
-        force(path.resolve(file.getKey()), StandardOpenOption.WRITE);
+        flush(path.resolve(file.getKey()), StandardOpenOption.WRITE);
       }
     }
-    force(path, StandardOpenOption.READ);
+    flush(path, StandardOpenOption.READ);
   }
 
-  private static void force(Path path, StandardOpenOption how) throws IOException {
+  private static void flush(Path path, StandardOpenOption how) throws IOException {
     try (FileChannel channel = FileChannel.open(path, how)) {
       channel.force(true);
     }

@@ -151,8 +151,8 @@ public final class NioLogDirectory implements LogDirectory {
    * Rejects a directory that has corrupt metadata or logs of unknown origin. The broker must neither adopt such logs
    * nor add its own next to them.
    */
-  private static void requireNoLogs(Path root, boolean metadataDamaged) throws IOException {
-    if (metadataDamaged || !directories(root).isEmpty()) {
+  private static void requireNoLogs(Path root, boolean metadataCorrupt) throws IOException {
+    if (metadataCorrupt || !directories(root).isEmpty()) {
       throw new ForeignDirectoryException("data directory " + root + " is not new, but its " + DIRECTORY_METADATA
           + " is missing or corrupt");
     }
@@ -164,7 +164,7 @@ public final class NioLogDirectory implements LogDirectory {
         "directory.id", id.toString(), "cluster.id", clusterId, BROKER_ID, Integer.toString(brokerId)))));
     Path parent = root.toAbsolutePath().getParent();
     if (parent != null) {
-      new Checkpoints(parent).force();
+      new Checkpoints(parent).flush();
     }
   }
 
@@ -247,15 +247,15 @@ public final class NioLogDirectory implements LogDirectory {
     }
     try {
       for (Path path : unfinished.keySet()) {
-        removeIfThere(path);
+        removeIfExists(path);
       }
-      NewDirectories.make(unfinished);
+      NewDirectories.create(unfinished);
       return publish(partitions);
     } catch (IOException e) {
       for (NewPartition one : partitions) {
         removeUnfinished(one.metadata().id());
       }
-      throw Refusal.or(e, "creating a log in " + root, root);
+      throw StorageErrors.classify(e, "creating a log in " + root, root);
     }
   }
 
@@ -267,18 +267,18 @@ public final class NioLogDirectory implements LogDirectory {
       Files.move(unfinished(path), path, StandardCopyOption.ATOMIC_MOVE);
       created.add(new NioPartitionDirectory(path, one.metadata(), reserve, openFiles));
     }
-    checkpoints.force();
+    checkpoints.flush();
     return created;
   }
 
   private void removeUnfinished(TopicIdPartition id) throws IOException {
-    removeIfThere(unfinished(pathOf(id)));
+    removeIfExists(unfinished(pathOf(id)));
     if (Files.exists(pathOf(id))) {
       delete(List.of(id));
     }
   }
 
-  private void removeIfThere(Path path) throws IOException {
+  private void removeIfExists(Path path) throws IOException {
     if (Files.exists(path)) {
       remove(path);
     }
@@ -296,7 +296,7 @@ public final class NioLogDirectory implements LogDirectory {
     for (TopicIdPartition id : ids) {
       moved.add(rename(pathOf(id), DELETED_SUFFIX));
     }
-    checkpoints.force();
+    checkpoints.flush();
     for (Path path : moved) {
       remove(path);
     }
@@ -310,7 +310,7 @@ public final class NioLogDirectory implements LogDirectory {
   /** Renames a directory durably, and returns the new name. */
   private String moveAway(Path path, String suffix) throws IOException {
     Path target = rename(path, suffix);
-    checkpoints.force();
+    checkpoints.flush();
     return name(target);
   }
 
@@ -327,7 +327,7 @@ public final class NioLogDirectory implements LogDirectory {
   }
 
   private void remove(Path path) throws IOException {
-    for (Path file : reserve.insist(() -> filesIn(path))) {
+    for (Path file : reserve.runWithRetry(() -> filesIn(path))) {
       Files.delete(file);
     }
     Files.delete(path);
@@ -397,7 +397,7 @@ public final class NioLogDirectory implements LogDirectory {
       return file;
     } catch (IOException e) {
       if (file == null) {
-        throw Refusal.or(e, "opening " + name + " in " + root, root);
+        throw StorageErrors.classify(e, "opening " + name + " in " + root, root);
       }
       file.close();
       throw e;

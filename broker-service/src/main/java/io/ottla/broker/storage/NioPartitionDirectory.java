@@ -33,7 +33,7 @@ final class NioPartitionDirectory implements PartitionDirectory {
 
   @Override
   public List<String> list() throws IOException {
-    return reserve.insist(() -> {
+    return reserve.runWithRetry(() -> {
       try (Stream<Path> files = Files.list(path)) {
         return files.map(file -> String.valueOf(file.getFileName())).toList();
       }
@@ -45,7 +45,7 @@ final class NioPartitionDirectory implements PartitionDirectory {
     try {
       return new NioSegmentFile(path.resolve(name), reserve, openFiles);
     } catch (IOException e) {
-      throw Refusal.or(e, "opening " + name, path);
+      throw StorageErrors.classify(e, "opening " + name, path);
     }
   }
 
@@ -55,8 +55,8 @@ final class NioPartitionDirectory implements PartitionDirectory {
   }
 
   @Override
-  public void force() throws IOException {
-    checkpoints.force();
+  public void flush() throws IOException {
+    checkpoints.flush();
   }
 
   @Override

@@ -48,13 +48,13 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private volatile long size;
   /** Whether a write or truncation has completed since the last flush started. */
   private volatile boolean dirty;
-  private volatile boolean cutSinceForce;
+  private volatile boolean truncatedSinceFlush;
   /**
    * Serializes flushes. Linux reports a write-back error to only one of several threads that flush a file, and not to
    * later flushes.
    */
-  private final ReentrantLock forcing = new ReentrantLock();
-  private @Nullable IOException forceFailure;
+  private final ReentrantLock flushLock = new ReentrantLock();
+  private @Nullable IOException flushFailure;
 
   /** Opens or creates a file that is never evicted. */
   NioSegmentFile(Path path, Reserve reserve) throws IOException {
@@ -66,7 +66,7 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     this.reserve = reserve;
     this.openFiles = openFiles;
     this.path = path;
-    openFiles.makeRoom();
+    openFiles.ensureCapacity();
     FileChannel first = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE,
         StandardOpenOption.CREATE);
     this.channel = first;
@@ -105,14 +105,14 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
         return position;
       }));
     } catch (IOException e) {
-      throw Refusal.or(e, "writing " + path, path);
+      throw StorageErrors.classify(e, "writing " + path, path);
     }
   }
 
   @Override
   public int read(ByteBuffer target, long position) throws IOException {
     int from = target.position();
-    return (int) insist(source -> {
+    return (int) runWithRetry(source -> {
       target.position(from);
       long at = position;
       while (target.hasRemaining()) {
@@ -136,34 +136,34 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     if (newSize > size) {
       throw new IllegalArgumentException("cannot truncate " + path + " of " + size + " bytes to " + newSize);
     }
-    cutSinceForce = true;
-    insist(changing(target -> target.truncate(newSize).size()));
+    truncatedSinceFlush = true;
+    runWithRetry(changing(target -> target.truncate(newSize).size()));
     size = newSize;
   }
 
   @Override
-  public void force() throws IOException {
-    forcing.lock();
+  public void flush() throws IOException {
+    flushLock.lock();
     try {
-      if (forceFailure != null) {
-        throw new IOException("an earlier flush of " + path + " has failed", forceFailure);
+      if (flushFailure != null) {
+        throw new IOException("an earlier flush of " + path + " has failed", flushFailure);
       }
-      forceAlone();
+      flushLocked();
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
-      forceFailure = forceFailure == null ? e : forceFailure;
+      flushFailure = flushFailure == null ? e : flushFailure;
       throw e;
     } finally {
-      forcing.unlock();
+      flushLock.unlock();
     }
   }
 
-  private void forceAlone() throws IOException {
+  private void flushLocked() throws IOException {
     // After appends only, flushing the data and the length is enough. After a truncation, all metadata must be flushed
     // too.
-    boolean metadata = cutSinceForce;
-    cutSinceForce = false;
+    boolean metadata = truncatedSinceFlush;
+    truncatedSinceFlush = false;
     dirty = false;
     // Clear a pending interrupt, which would abort the flush before it starts.
     boolean interrupted = Thread.interrupted();
@@ -229,29 +229,29 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
 
   /**
    * Closes the descriptor unless the file is in use. Unflushed writes are flushed first, because the kernel may forget
-   * a write-back error of a file that is not open. If the flush or the close fails, the next {@link #force} reports the
+   * a write-back error of a file that is not open. If the flush or the close fails, the next {@link #flush} reports the
    * failure.
    */
   boolean evict() {
-    if (!forcing.tryLock()) {
+    if (!flushLock.tryLock()) {
       return false;
     }
     try {
-      if (dirty && forceFailure == null) {
-        force();
+      if (dirty && flushFailure == null) {
+        flush();
       }
       synchronized (stateLock) {
-        boolean unused = users == 0 && (!dirty || forceFailure != null);
+        boolean unused = users == 0 && (!dirty || flushFailure != null);
         if (unused) {
           closeChannel();
         }
         return unused;
       }
     } catch (IOException e) {
-      forceFailure = forceFailure == null && !closed ? e : forceFailure;
+      flushFailure = flushFailure == null && !closed ? e : flushFailure;
       return false;
     } finally {
-      forcing.unlock();
+      flushLock.unlock();
     }
   }
 
@@ -276,8 +276,8 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
     };
   }
 
-  private long insist(Operation operation) throws IOException {
-    return reserve.insist(() -> run(operation));
+  private long runWithRetry(Operation operation) throws IOException {
+    return reserve.runWithRetry(() -> run(operation));
   }
 
   /** Runs the operation, and retries it if an interrupt closes the channel. */
@@ -304,8 +304,8 @@ final class NioSegmentFile implements SegmentFile, JournalFile {
   private long use(Operation operation) throws IOException {
     FileChannel current = acquireIfOpen();
     if (current == null) {
-      openFiles.makeRoom();
-      current = reserve.insist(this::acquire);
+      openFiles.ensureCapacity();
+      current = reserve.runWithRetry(this::acquire);
     }
     try {
       return operation.on(current);

@@ -39,7 +39,7 @@ class OpenFiles {
   }
 
   /** Evicts files until one more can be opened within the limit. The caller must not hold the lock of any file. */
-  void makeRoom() {
+  void ensureCapacity() {
     boolean evicted = true;
     while (evicted && count() >= limit) {
       evicted = evictOne();

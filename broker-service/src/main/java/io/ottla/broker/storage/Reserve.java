@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Reserve {
   static final String FILE = ".reserve";
   static final int BYTES = 1024 * 1024;
-  private static final long WANTED_ROOM_BYTES = 16L * BYTES;
+  private static final long MIN_FREE_BYTES = 16L * BYTES;
   private static final long RETRY_NANOS = 1_000_000;
 
   private final Path directory;
@@ -43,7 +43,7 @@ final class Reserve {
    * Runs an operation that cannot be deferred, and retries it until a file descriptor and memory are available.
    * Releases the reserved descriptor if necessary.
    */
-  <T> T insist(Attempt<T> attempt) throws IOException {
+  <T> T runWithRetry(Attempt<T> attempt) throws IOException {
     while (true) {
       try {
         return attempt.run();
@@ -69,14 +69,14 @@ final class Reserve {
 
   /** Creates the file if it is missing and enough space is free, and opens it if a file descriptor is available. */
   synchronized void fill() throws IOException {
-    if (!Files.exists(file) && directory.toFile().getUsableSpace() >= WANTED_ROOM_BYTES) {
+    if (!Files.exists(file) && directory.toFile().getUsableSpace() >= MIN_FREE_BYTES) {
       write();
     }
     if (descriptor == null && Files.exists(file)) {
       try {
         descriptor = FileChannel.open(file, StandardOpenOption.READ);
       } catch (IOException e) {
-        requirePassing(e);
+        requireTransient(e);
       }
     }
   }
@@ -93,11 +93,11 @@ final class Reserve {
       channel.force(true);
     } catch (IOException e) {
       Files.deleteIfExists(file);
-      requirePassing(e);
+      requireTransient(e);
     }
   }
 
-  private void requirePassing(IOException e) throws IOException {
+  private void requireTransient(IOException e) throws IOException {
     if (DiskTrouble.of(e, directory) == DiskTrouble.BROKEN) {
       throw e;
     }

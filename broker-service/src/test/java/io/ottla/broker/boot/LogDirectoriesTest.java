@@ -76,7 +76,7 @@ class LogDirectoriesTest {
       batch.add(1_000, null, new byte[10], List.of());
       log.appendAsLeader(batch.build(), 0, 1_000);
     }
-    log.force();
+    log.flush();
     return log;
   }
 
@@ -148,7 +148,7 @@ class LogDirectoriesTest {
     assertThat(restartClass(after)).isEqualTo(RestartClass.LOSSY);
     LogStore shorter = after.dirs().getFirst().store();
     assertThat(shorter.log(ONE)).isEmpty();
-    assertThat(shorter.isDamaged(ONE)).isTrue();
+    assertThat(shorter.isCorrupt(ONE)).isTrue();
     assertThat(after.dirs().getLast().store().log(ONE).orElseThrow().logEndOffset()).isEqualTo(3);
     close(after);
   }
@@ -161,11 +161,11 @@ class LogDirectoriesTest {
     LogDir good = before.dirs().getFirst();
     LogDir failed = before.dirs().getLast();
     create(failed, ONE, 2);
-    good.manifest().noteFailed(failed.id());
+    good.manifest().recordFailed(failed.id());
     close(before);
 
     LogDirectories after = open(1, a(), b());
-    assertThat(after.dirs().getLast().store().isDamaged(ONE)).isTrue();
+    assertThat(after.dirs().getLast().store().isCorrupt(ONE)).isTrue();
     assertThat(restartClass(after)).as("its replica is nowhere else").isEqualTo(RestartClass.LOSSY);
     create(after.dirs().getFirst(), ONE, 3);
     close(after);

@@ -22,7 +22,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.security.node.Refusal;
+import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import java.io.IOException;
@@ -149,10 +149,10 @@ class NodeTlsTest {
     opened.add(reading);
     new StreamServer(MemoryBudget.unlimited(), reading).route(CLAIM, MemoryUse.REPLICATION, 1, (call, body, _) -> {
       call.caller().require("c", Role.BROKER, body[0]);
-      call.answer();
+      call.respond();
     }).route(ECHO, MemoryUse.REPLICATION, 10_000_000, (call, body, _) -> {
       assertThat(Thread.currentThread().getName()).isEqualTo("internal-stream");
-      call.answer(ByteBuffer.wrap(body));
+      call.respond(ByteBuffer.wrap(body));
     }).addTo(server);
     return server;
   }
@@ -337,7 +337,7 @@ class NodeTlsTest {
         }
       }
     }
-    assertThat(server.refused(Refusal.CERTIFICATE)).isEqualTo(2);
+    assertThat(server.refused(NodeAuthFailure.CERTIFICATE)).isEqualTo(2);
   }
 
   @Test

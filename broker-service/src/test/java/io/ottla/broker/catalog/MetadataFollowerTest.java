@@ -148,7 +148,7 @@ class MetadataFollowerTest {
     MetadataFollower follower = follower(slow, new Controller(log));
     follower.round();
     log.create("a", 1, 1, 2, 3);
-    catalog.committedIs(log.end());
+    catalog.updateCommitIndex(log.end());
     assertThat(follower.round()).isFalse();
     assertThat(follower.round()).isTrue();
     checkCaughtUp();

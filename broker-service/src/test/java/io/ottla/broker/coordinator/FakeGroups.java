@@ -1,6 +1,6 @@
 package io.ottla.broker.coordinator;
 
-import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.gateway.GroupGateway;
 import io.ottla.broker.group.GroupDescription;
 import io.ottla.broker.group.GroupMemory;
@@ -31,7 +31,7 @@ public final class FakeGroups implements GroupGateway {
   }
 
   /** With the topics of an image. */
-  public FakeGroups(MetadataImage image, ReadRights rights) {
+  public FakeGroups(MetadataImage image, ReadAuthorizer rights) {
     known = KnownTopics.none(rights).after(MetadataDelta.between(MetadataImage.EMPTY, image));
     shard.load(() -> true);
   }

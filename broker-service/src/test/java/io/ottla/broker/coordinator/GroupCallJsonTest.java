@@ -72,7 +72,7 @@ class GroupCallJsonTest {
   }
 
   private static <A> void arrives(GroupCall<A> call, A answer) throws Exception {
-    assertThat(GroupCallJson.readAnswer(call, sent(GroupCallJson.write(answer)))).isEqualTo(answer);
+    assertThat(GroupCallJson.readResponse(call, sent(GroupCallJson.write(answer)))).isEqualTo(answer);
     assertThat(sent(GroupCallJson.writeLarge(answer, HeldMemory.unlimited())))
         .isEqualTo(sent(GroupCallJson.write(answer)));
   }
@@ -122,7 +122,7 @@ class GroupCallJsonTest {
         MAPPER.readTree("{\"call\":\"poll\",\"group\":\"g\",\"member\":\"m\",\"poll\":1,\"server\":7,\"withinMs\":5}")))
         .isEqualTo(call);
     assertThat(GroupCallJson
-        .readAnswer(call, MAPPER.readTree("{\"id\":1,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[]}}"))
+        .readResponse(call, MAPPER.readTree("{\"id\":1,\"assignment\":{\"epoch\":9,\"complete\":true,\"parts\":[]}}"))
         .checksReceipt()).isFalse();
   }
 

@@ -71,10 +71,10 @@ class GroupCoordinatorServiceTest {
   @Test
   void aNewLeadershipGoesOnWithWhatTheLastCommitted() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.look();
+    service.reconcile();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     leadership = leadership.next();
-    service.look();
+    service.reconcile();
     assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
   }
 
@@ -82,20 +82,20 @@ class GroupCoordinatorServiceTest {
   @Test
   void aCoordinatorThatHadToGiveUpIsReplacedInTheSameLeadership() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.look();
+    service.reconcile();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     leadership.over = true;
     OffsetCommit late = new OffsetCommit(COMMIT.partition(), new Position(8, -1), "");
     assertThat(service.call(new GroupCall.CommitForGroup("g", List.of(late)), 0)).isCompletedExceptionally();
     leadership = leadership.again();
-    service.look();
+    service.reconcile();
     assertThat(gateway.call(new GroupCall.Committed("g"))).containsExactly(COMMIT);
   }
 
   @Test
   void aCommitWhoseClientHasDisconnectedDoesNotOverwriteANewerOne() {
     service.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
-    service.look();
+    service.reconcile();
     assertThat(gateway.call(new GroupCall.CommitForGroup("g", List.of(COMMIT)))).isTrue();
     GroupGateway stalled = new ClusterGroupGateway(new FixedView(1, 1, image), () -> service, _ -> service,
         new NoAdministration(), MonotonicClock.system(), () -> false);
@@ -143,7 +143,7 @@ class GroupCoordinatorServiceTest {
     }, () -> new Now(nowMs.get(), nowMs.get()), (_, _, _) -> true, GroupMemory.unlimited());
     coordinators.onDelta(MetadataDelta.between(MetadataImage.EMPTY, image));
     Callable<Boolean> created = () -> {
-      coordinators.look();
+      coordinators.reconcile();
       return !coordinators.call(new GroupCall.CreateMember("g", "m", new MemberSettings(false, new TreeMap<>())), 0)
           .isCompletedExceptionally();
     };
@@ -151,14 +151,14 @@ class GroupCoordinatorServiceTest {
 
     await().atMost(PATIENCE).until(() -> {
       nowMs.addAndGet(Duration.ofHours(1).toMillis());
-      coordinators.look();
+      coordinators.reconcile();
       return coordinators.call(new GroupCall.DescribeMember("g", "m"), 0).isCompletedExceptionally();
     });
     assertThat(hungLookups).hasValue(1);
 
     recovery.complete(null);
     await().atMost(PATIENCE).until(() -> {
-      coordinators.look();
+      coordinators.reconcile();
       return !coordinators.call(new GroupCall.ListGroups(List.of(hung)), 0).isCompletedExceptionally();
     });
   }
@@ -176,7 +176,7 @@ class GroupCoordinatorServiceTest {
         new NoAdministration(), clock(1_000), () -> true);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(impatient::groups)
         .matches(refusal -> refusal.code() == ErrorCode.LEADER_NOT_AVAILABLE);
-    service.look();
+    service.reconcile();
     List<String> names = IntStream.range(0, 10).mapToObj(i -> "g" + i).toList();
     names.forEach(name -> gateway.call(new GroupCall.CommitForGroup(name, List.of(COMMIT))));
     assertThat(gateway.groups()).extracting(GroupDescription.Summary::group).isEqualTo(names);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.ottla.broker.catalog.MetadataLog;
-import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.group.GroupMemory;
 import io.ottla.broker.group.GroupMemory.Kind;
 import io.ottla.broker.group.MemberSettings;
@@ -42,7 +42,7 @@ class OversizedGroupStateTest {
   private long nowMs;
   private int loads;
   private GroupMemory memory = GroupMemory.unlimited();
-  private ReadRights rights = (_, _, _) -> true;
+  private ReadAuthorizer rights = (_, _, _) -> true;
   private GroupCoordinatorService service = start();
 
   /** Like a real partition, a leadership that is asked for again starts at the current end of the log. */
@@ -63,7 +63,7 @@ class OversizedGroupStateTest {
         }, Runnable::run);
     started.onDelta(MetadataDelta.between(MetadataImage.EMPTY, log.image()));
     for (int i = 0; i < 2 * PARTITIONS; i++) {
-      started.look();
+      started.reconcile();
     }
     return started;
   }
@@ -73,7 +73,7 @@ class OversizedGroupStateTest {
     CompletableFuture<A> answer = service.call(call, 0);
     if (answer.isCompletedExceptionally()
         && ((OttlaException) answer.exceptionNow()).code() == ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) {
-      service.look();
+      service.reconcile();
       answer = service.call(call, 0);
     }
     if (answer.isCompletedExceptionally()) {
@@ -108,7 +108,7 @@ class OversizedGroupStateTest {
       assertThat(call(new GroupCall.Committed(group))).isEqualTo(LARGE);
       call(new GroupCall.DeleteGroup(group));
     }
-    IntStream.range(0, PARTITIONS).forEach(_ -> service.look());
+    IntStream.range(0, PARTITIONS).forEach(_ -> service.reconcile());
     assertThat(service.unloadedPartitions()).isZero();
     assertThat(memory.used(Kind.OFFSETS)).isZero();
     call(new GroupCall.CommitForGroup("new", LARGE));
@@ -120,7 +120,7 @@ class OversizedGroupStateTest {
     int before = loads;
     for (String group : GROUPS) {
       assertThat(service.forMonitoring().call(new GroupCall.Committed(group), 0)).isDone();
-      service.look();
+      service.reconcile();
     }
     assertThat(loads).isEqualTo(before);
   }
@@ -129,10 +129,10 @@ class OversizedGroupStateTest {
   void theLimitAndTheUsageFollowTheLeaderships() {
     restartWithTooMuch();
     led = PARTITIONS / 4;
-    service.look();
+    service.reconcile();
     assertThat(memory.limit()).isEqualTo(LIMIT / 4);
     led = 0;
-    service.look();
+    service.reconcile();
     assertThat(memory.used(Kind.OFFSETS)).isZero();
   }
 
@@ -144,7 +144,7 @@ class OversizedGroupStateTest {
     service = start();
     call(new GroupCall.CreateMember("g", "m", new MemberSettings(true, new TreeMap<>())));
     assertFails(new GroupCall.Subscribe("g", "m", new Subscription.Pattern(".*")), ErrorCode.INTERNAL);
-    service.look();
+    service.reconcile();
     GROUPS.forEach(group -> assertThat(call(new GroupCall.CommitForGroup(group, LARGE))).isTrue());
   }
 }

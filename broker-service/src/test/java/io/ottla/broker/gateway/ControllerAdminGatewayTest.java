@@ -28,7 +28,7 @@ import io.ottla.common.wire.admin.ElectLeadersResponse.Failure;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
-import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
 import io.ottla.common.wire.broker.AlterPartitionsRequest;
@@ -165,8 +165,8 @@ class ControllerAdminGatewayTest {
     ReassignPartitionsResponse response = gateway.administer(new ReassignPartitionsRequest(List.of(
         new Target("t", 0, List.of(1)), new Target("gone", 1, List.of(1)), new Target("t", 2, List.of(1)),
         new Target("t", 3, List.of(1)), new Target("gone", 4, List.of(1)))));
-    assertThat(response.answers()).extracting(Answer::partition).containsExactly(0, 1, 2, 3, 4);
-    assertThat(response.answers()).extracting(Answer::error).containsExactly(null, ErrorCode.UNKNOWN_TOPIC, null, null,
+    assertThat(response.answers()).extracting(PartitionResult::partition).containsExactly(0, 1, 2, 3, 4);
+    assertThat(response.answers()).extracting(PartitionResult::error).containsExactly(null, ErrorCode.UNKNOWN_TOPIC, null, null,
         ErrorCode.UNKNOWN_TOPIC);
   }
 
@@ -174,7 +174,7 @@ class ControllerAdminGatewayTest {
   void movesThatNeverFitAreHandedBack() {
     controllers.answer = request -> reassigned(request, 0);
     assertThat(gateway.administer(new ReassignPartitionsRequest(List.of(new Target("t", 0, List.of(1)))))
-        .answers()).extracting(Answer::error).containsExactly(ErrorCode.BUSY);
+        .answers()).extracting(PartitionResult::error).containsExactly(ErrorCode.BUSY);
   }
 
   @Test
@@ -210,12 +210,12 @@ class ControllerAdminGatewayTest {
 
   /** Topics called "gone" are unknown; of the others only so many fit one entry. */
   private static ReassignPartitionsResponse reassigned(AdminRequest<?> request, int fits) {
-    List<Answer> answers = new ArrayList<>();
+    List<PartitionResult> answers = new ArrayList<>();
     int taken = 0;
     for (Target target : ((ReassignPartitionsRequest) request).targets()) {
       ErrorCode error = target.topic().equals("gone") ? ErrorCode.UNKNOWN_TOPIC : taken++ < fits ? null
           : ErrorCode.BUSY;
-      answers.add(new Answer(target.topic(), target.partition(), error, null));
+      answers.add(new PartitionResult(target.topic(), target.partition(), error, null));
     }
     return new ReassignPartitionsResponse(answers, 1);
   }

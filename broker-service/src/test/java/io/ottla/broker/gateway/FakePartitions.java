@@ -3,7 +3,7 @@ package io.ottla.broker.gateway;
 import io.ottla.broker.log.producer.ProducerBatch;
 import io.ottla.broker.log.producer.ProducerStates;
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -22,7 +22,7 @@ import io.ottla.common.record.LeaderTime;
 import io.ottla.common.record.Record;
 import io.ottla.common.record.RecordBatch;
 import io.ottla.common.record.RecordBatches;
-import io.ottla.common.record.RecordsRefusedException;
+import io.ottla.common.record.RecordsRejectedException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -74,7 +74,7 @@ public class FakePartitions implements PartitionService {
     }
     try {
       BatchValidator.checkForAppend(batch, batch.position(), batch.limit(), limits, nowMs);
-    } catch (RecordsRefusedException e) {
+    } catch (RecordsRejectedException e) {
       return CompletableFuture.completedFuture(new AppendOutcome.Failed(e.code(), e.getMessage(), e.records()));
     }
     RecordBatch parsed = RecordBatches.verified(LeaderTime.fill(batch, nowMs)).getFirst();
@@ -89,7 +89,7 @@ public class FakePartitions implements PartitionService {
     ProducerBatch duplicate = known.duplicateOf(batch, batch.position());
     if (duplicate != null) {
       return CompletableFuture.completedFuture(new AppendOutcome.Ok(duplicate.firstOffset(), 0, 0,
-          new GivenTime(log.get((int) duplicate.firstOffset()).timestamp(), false)));
+          new AssignedTimestamp(log.get((int) duplicate.firstOffset()).timestamp(), false)));
     }
     try {
       known.check(batch);
@@ -111,7 +111,7 @@ public class FakePartitions implements PartitionService {
     if (silent) {
       return answer;
     }
-    GivenTime time = LeaderTime.isMissing(batch, batch.position()) ? new GivenTime(nowMs, false) : null;
+    AssignedTimestamp time = LeaderTime.isMissing(batch, batch.position()) ? new AssignedTimestamp(nowMs, false) : null;
     Runnable acknowledge = () -> answer.complete(new AppendOutcome.Ok(base, 0, 0, time));
     if (hold) {
       held.add(acknowledge);

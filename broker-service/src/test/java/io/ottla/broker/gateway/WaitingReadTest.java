@@ -92,7 +92,7 @@ class WaitingReadTest {
     }
 
     @Override
-    public CompletableFuture<Boolean> awaitNews(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+    public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
       long endMs = clockMs + maxWaitMs;
       do {
         advance();

@@ -42,14 +42,14 @@ class GroupCoordinatorTest extends GroupFixture {
 
   @Test
   void everyAnswerWaitsForAllThatItRestsOn() {
-    Answer<?> write = commitForGroup(orders(0), 1);
+    CoordinatorResult<?> write = commitForGroup(orders(0), 1);
     assertThat(write.appended()).isTrue();
     assertThat(write.offset()).isEqualTo(log.records.size());
-    Answer<?> read = coordinator.offsets().committed(GROUP);
+    CoordinatorResult<?> read = coordinator.offsets().committed(GROUP);
     assertThat(read.appended()).isFalse();
     assertThat(read.offset()).isEqualTo(log.records.size());
     join("a", "orders");
-    Answer<?> refusal = commitForGroup(orders(0), 1);
+    CoordinatorResult<?> refusal = commitForGroup(orders(0), 1);
     assertThat(refusal.appended()).isFalse();
     assertThat(refusal.offset()).isEqualTo(log.records.size());
   }

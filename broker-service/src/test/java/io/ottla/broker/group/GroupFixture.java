@@ -2,8 +2,8 @@ package io.ottla.broker.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ottla.broker.group.Answer.Accepted;
-import io.ottla.broker.group.Answer.Refused;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
 import io.ottla.broker.group.Assignment.Part;
 import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
@@ -65,20 +65,20 @@ class GroupFixture {
     coordinator.updateTopics(topics, ++metadataIndex);
   }
 
-  static <A> A accepted(Answer<A> answer) {
+  static <A> A accepted(CoordinatorResult<A> answer) {
     assertThat(answer.result()).isInstanceOf(Accepted.class);
     return ((Accepted<A>) answer.result()).value();
   }
 
-  static ErrorCode refused(Answer<?> answer) {
-    assertThat(answer.result()).isInstanceOf(Refused.class);
-    return ((Refused<?>) answer.result()).error();
+  static ErrorCode refused(CoordinatorResult<?> answer) {
+    assertThat(answer.result()).isInstanceOf(Rejected.class);
+    return ((Rejected<?>) answer.result()).error();
   }
 
   /** Asserts that the request was rejected with this code, and returns the message. */
-  static String reason(Answer<?> answer, ErrorCode code) {
+  static String reason(CoordinatorResult<?> answer, ErrorCode code) {
     assertThat(refused(answer)).isEqualTo(code);
-    return ((Refused<?>) answer.result()).message();
+    return ((Rejected<?>) answer.result()).message();
   }
 
   static Subscription names(String... names) {
@@ -115,7 +115,7 @@ class GroupFixture {
     return accepted(coordinator.members().subscribe(GROUP, member, subscription, now()));
   }
 
-  Answer<Poll> beginPoll(String member, long waitMs) {
+  CoordinatorResult<Poll> beginPoll(String member, long waitMs) {
     return coordinator.polls().poll(GROUP, member, ++polls, BROKER, waitMs, null, now());
   }
 
@@ -147,12 +147,12 @@ class GroupFixture {
     return assignment.parts().stream().map(Part::id).toList();
   }
 
-  Answer<Boolean> commit(String member, TopicPartition partition, long offset) {
+  CoordinatorResult<Boolean> commit(String member, TopicPartition partition, long offset) {
     return coordinator.offsets().commit(GROUP, member, OptionalLong.empty(),
         List.of(new OffsetCommit(partition, at(offset), "")), now());
   }
 
-  Answer<Boolean> commitForGroup(TopicPartition partition, long offset) {
+  CoordinatorResult<Boolean> commitForGroup(TopicPartition partition, long offset) {
     return coordinator.offsets().commitForGroup(GROUP, List.of(new OffsetCommit(partition, at(offset), "")), null,
         now());
   }

@@ -25,7 +25,7 @@ class GroupIsolationTest extends GroupFixture {
     return names("orders", "x".repeat(recordBytes - overhead));
   }
 
-  private Answer<Boolean> commitFor(String group) {
+  private CoordinatorResult<Boolean> commitFor(String group) {
     return coordinator.offsets().commitForGroup(group, List.of(new OffsetCommit(orders(0), at(1), "")), null, now());
   }
 

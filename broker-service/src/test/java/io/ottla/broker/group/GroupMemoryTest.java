@@ -29,20 +29,20 @@ class GroupMemoryTest extends GroupFixture {
     failOver();
   }
 
-  private Answer<Boolean> commitAs(@Nullable String user, String group, String metadata) {
+  private CoordinatorResult<Boolean> commitAs(@Nullable String user, String group, String metadata) {
     return coordinator.offsets().commitForGroup(group, List.of(new OffsetCommit(orders(0), at(1), metadata)), user,
         now());
   }
 
-  private Answer<Assignment> createAs(@Nullable String user, String group, String member) {
+  private CoordinatorResult<Assignment> createAs(@Nullable String user, String group, String member) {
     return coordinator.members().create(group, member,
         new MemberSettings(true, new TreeMap<>(user == null ? Map.of() : Map.of("principal", user))), now());
   }
 
   /** Repeats a request until it is rejected, and returns the message. */
-  private static String fill(IntFunction<Answer<?>> request) {
+  private static String fill(IntFunction<CoordinatorResult<?>> request) {
     for (int i = 0; i < 10_000; i++) {
-      if (request.apply(i).result() instanceof Answer.Refused<?>(ErrorCode error, String message)) {
+      if (request.apply(i).result() instanceof CoordinatorResult.Rejected<?>(ErrorCode error, String message)) {
         assertThat(error).isEqualTo(ErrorCode.BUSY);
         return message;
       }

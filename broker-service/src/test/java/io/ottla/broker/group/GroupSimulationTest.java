@@ -105,9 +105,9 @@ class GroupSimulationTest {
     assertFound("I4",
         (end, log, settings) -> new CoordinatorContext(end, log, settings, GroupMemory.unlimited().open()) {
           @Override
-          <A> Answer<A> answer(Supplier<A> call) {
-            Answer<A> answer = super.answer(call);
-            return new Answer<>(answer.result(), 0, answer.appended());
+          <A> CoordinatorResult<A> execute(Supplier<A> call) {
+            CoordinatorResult<A> answer = super.execute(call);
+            return new CoordinatorResult<>(answer.result(), 0, answer.appended());
           }
         });
   }

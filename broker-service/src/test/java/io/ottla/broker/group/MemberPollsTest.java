@@ -15,7 +15,7 @@ class MemberPollsTest extends GroupFixture {
     return accepted(beginPoll(member, 100));
   }
 
-  private Answer<?> deliver(String member, Poll poll, long from, long next) {
+  private CoordinatorResult<?> deliver(String member, Poll poll, long from, long next) {
     return coordinator.polls().deliver(GROUP, member, poll.id(), Map.of(id(1, 0), new Delivery(at(from), at(next))),
         now());
   }

@@ -1,8 +1,8 @@
 package io.ottla.broker.group;
 
-import io.ottla.broker.group.Answer.Accepted;
-import io.ottla.broker.group.Answer.Refused;
-import io.ottla.broker.group.Answer.Result;
+import io.ottla.broker.group.CoordinatorResult.Accepted;
+import io.ottla.broker.group.CoordinatorResult.Rejected;
+import io.ottla.broker.group.CoordinatorResult.Result;
 import io.ottla.broker.group.GroupSim.Leadership;
 import io.ottla.broker.group.MemberPolls.Delivery;
 import io.ottla.common.error.ErrorCode;
@@ -70,7 +70,7 @@ final class SimConsumer {
         partition -> !autoCommit || at != confirmedTo || !sim.checks().isClaimedBy(partition, name));
     confirmed.clear();
     sim.checks().onWorkedThrough(name);
-    Answer<Poll> answer = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
+    CoordinatorResult<Poll> answer = polls.poll(GroupSim.GROUP, name, sim.nextPoll(), 0, POLL_MS, null, sim.now());
     switch (answer.result()) {
       case Accepted<Poll>(Poll poll) -> {
         sim.call(at, _ -> answer,
@@ -78,7 +78,7 @@ final class SimConsumer {
                 position.offset(), result == null ? null : true)));
         read(at, poll, sim.nowMs() + POLL_MS);
       }
-      case Refused<Poll>(ErrorCode error, String _) -> sim.after(20,
+      case Rejected<Poll>(ErrorCode error, String _) -> sim.after(20,
           error == ErrorCode.UNKNOWN_MEMBER_ID ? this::create
               : error == ErrorCode.ILLEGAL_GROUP_STATE ? this::subscribe : this::poll);
     }
@@ -183,6 +183,6 @@ final class SimConsumer {
   }
 
   private static boolean is(@Nullable Result<?> result, ErrorCode error) {
-    return result instanceof Refused<?> refused && refused.error() == error;
+    return result instanceof Rejected<?> refused && refused.error() == error;
   }
 }

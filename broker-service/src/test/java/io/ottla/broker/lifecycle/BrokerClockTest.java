@@ -21,7 +21,7 @@ final class BrokerClockTest {
   }
 
   private static void compare(BrokerClock clock) {
-    clock.compared(TimeInterval.exactly(TRUE_MS), 1_000);
+    clock.onClocksCompared(TimeInterval.exactly(TRUE_MS), 1_000);
   }
 
   @Test

@@ -80,8 +80,8 @@ class BrokerSessionTest {
     pass(SESSION_MS);
     session.acknowledged(before, new HeartbeatResponse(false, false, true, 1, log.end(), null));
     assertOutdated();
-    session.unanswered(before);
-    session.unanswered(session.now());
+    session.onHeartbeatFailed(before);
+    session.onHeartbeatFailed(session.now());
     assertOutdated();
   }
 
@@ -89,7 +89,7 @@ class BrokerSessionTest {
   void whoIsAwakeAndHearsNothingGoesOnWithoutALease() {
     for (int beats = 0; beats < 5; beats++) {
       pass(SESSION_MS / 2);
-      session.unanswered(session.now());
+      session.onHeartbeatFailed(session.now());
     }
     assertThat(session.leaseValid()).isFalse();
     assertThat(session.outdated()).isFalse();

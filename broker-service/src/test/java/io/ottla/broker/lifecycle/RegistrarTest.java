@@ -80,7 +80,7 @@ class RegistrarTest {
   void aFailedDirectoryIsRememberedUntilItIsForgotten() {
     UUID failed = new UUID(7, 7);
     DirectoryState record = new DirectoryState(directory);
-    record.noteFailed(failed);
+    record.recordFailed(failed);
     assertThat(new DirectoryState(directory).failedDirectories()).containsExactly(failed);
     record.forgetFailed(failed);
     assertThat(new DirectoryState(directory).failedDirectories()).isEmpty();

@@ -126,7 +126,7 @@ class CompactionTest {
 
   private void restart() {
     store = new LogStore(disk, CONFIG);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
   }
 
@@ -249,8 +249,8 @@ class CompactionTest {
     clean(log, NOW + 10 * ProducerStates.EXPIRY_MS, UNLIMITED);
     assertThat(batches()).as("only the log's own clock makes a producer idle").extracting(RecordBatch::producerId)
         .contains(700L);
-    for (int i = 0; i <= ProducerStates.EXPIRY_MS / ProducerStates.LEAP_MS; i++) {
-      ByteBuffer later = Batches.keyed(Compression.NONE, NOW + 3 + i * ProducerStates.LEAP_MS, "a=5");
+    for (int i = 0; i <= ProducerStates.EXPIRY_MS / ProducerStates.MAX_CLOCK_JUMP_MS; i++) {
+      ByteBuffer later = Batches.keyed(Compression.NONE, NOW + 3 + i * ProducerStates.MAX_CLOCK_JUMP_MS, "a=5");
       BatchFormat.stampProducer(later, 0, 702, (short) 0, i);
       log.appendAsLeader(later, 1, NOW);
     }
@@ -421,7 +421,7 @@ class CompactionTest {
           append("k" + i % 5 + "=" + i, i % 4 == 0 ? "k9" : "x=" + i);
         }
         roll();
-        log.force();
+        log.flush();
         store.checkpointRecoveryPoints();
         disk.planPowerCut(step);
         try {

@@ -8,7 +8,7 @@ import io.ottla.broker.log.cleaner.RetentionPlan;
 import io.ottla.broker.log.journal.JournalHeader;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.log.segment.SegmentNames;
-import io.ottla.broker.replica.FollowerAnswer;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerReplica;
 import io.ottla.broker.replica.FollowerStep;
 import io.ottla.broker.replica.PartitionReplica;
@@ -45,7 +45,7 @@ final class FullDiskTest {
     store.start();
     log = create(0, "orders");
     List.of("a", "b", "c").forEach(this::append);
-    log.force();
+    log.flush();
   }
 
   private PartitionLog create(int partition, String topic) {
@@ -61,7 +61,7 @@ final class FullDiskTest {
     disk.setRoom(PLENTY);
     disk.losePower(new Random(1));
     store = new LogStore(disk, LogConfig.DEFAULT);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
   }
 
@@ -76,7 +76,7 @@ final class FullDiskTest {
     assertFull(() -> {
       for (int i = 0; i < 100; i++) {
         log.appendAsLeader(Batches.sized(1, 50_000), 0, Batches.NOW);
-        store.forceTogether(List.of(log));
+        store.flushTogether(List.of(log));
       }
     });
     assertThat(disk.space().usableBytes()).isBetween(MARGIN - 200_000, MARGIN + 200_000);
@@ -123,7 +123,7 @@ final class FullDiskTest {
     disk.setReserve(1_000);
     assertFull(store::checkpointRecoveryPoints);
     assertFull(() -> store.checkpointHighWatermarks(Map.of(Batches.ID, 3L)));
-    assertFull(() -> new DirectoryState(disk).noteTime(Batches.NOW));
+    assertFull(() -> new DirectoryState(disk).checkpointTime(Batches.NOW));
     assertFull(() -> append("rejected"));
 
     log.updateConfig(LogConfigs.with(LogConfig.DEFAULT, new Retention(1, -1, 0)));
@@ -135,10 +135,10 @@ final class FullDiskTest {
   void aFollowerThatCannotAppendStillFollowsItsLeadersLogStart() {
     fillToTheMargin();
     long end = log.logEndOffset();
-    FollowerAnswer answer = new FollowerAnswer(0, end, 0, end + 1, end, null, false,
+    LeaderResponse answer = new LeaderResponse(0, end, 0, end + 1, end, null, false,
         Batches.stamped(Batches.of("next"), end, 0));
 
-    assertFull(() -> follower().onAnswer(answer));
+    assertFull(() -> follower().onFetchResponse(answer));
 
     assertThat(log.logStartOffset()).isEqualTo(end);
   }
@@ -146,13 +146,13 @@ final class FullDiskTest {
   @Test
   void aFollowerBehindItsLeadersLogStartRetriesTheReset() {
     FollowerReplica follower = follower();
-    FollowerAnswer trimmed = new FollowerAnswer(0, 3, 0, 9, 9, null, true, ByteBuffer.allocate(0));
+    LeaderResponse trimmed = new LeaderResponse(0, 3, 0, 9, 9, null, true, ByteBuffer.allocate(0));
     disk.setRoom(0);
-    assertFull(() -> follower.onAnswer(trimmed));
+    assertFull(() -> follower.onFetchResponse(trimmed));
     assertThat(Batches.values(log)).containsExactly("a", "b", "c");
 
     disk.setRoom(PLENTY);
-    assertThat(follower.onAnswer(trimmed)).isEqualTo(FollowerStep.TRUNCATED);
+    assertThat(follower.onFetchResponse(trimmed)).isEqualTo(FollowerStep.TRUNCATED);
     assertThat(log.logStartOffset()).isEqualTo(9);
   }
 
@@ -166,7 +166,7 @@ final class FullDiskTest {
   void aTruncationEitherSucceedsOrLeavesTheLogUnchanged(int freeBytes) {
     log.startEpoch(5);
     append("d");
-    log.force();
+    log.flush();
     store.checkpointRecoveryPoints();
     disk.setRoom(freeBytes);
     retryOnceIfFull(() -> log.truncateTo(2));
@@ -187,7 +187,7 @@ final class FullDiskTest {
     retryOnceIfFull(() -> log.resetTo(1));
 
     log.appendAsFollower(Batches.stamped(Batches.of("x"), 1, 4), 4);
-    log.force();
+    log.flush();
     restartAfterPowerCut();
     assertThat(Batches.values(log)).containsExactly("x");
     assertThat(log.epochs()).containsExactly(new EpochEntry(4, 1));
@@ -210,11 +210,11 @@ final class FullDiskTest {
   void anAppendIsFlushedInItsSegmentIfTheJournalCannotBeCreated() {
     append("d");
     disk.setRoom(JournalHeader.BYTES);
-    assertThat(store.forceTogether(List.of(log))).containsExactly(log);
+    assertThat(store.flushTogether(List.of(log))).containsExactly(log);
     assertThat(disk.isJournalRequired()).isFalse();
 
     disk.setRoom(PLENTY);
-    assertThat(store.forceTogether(List.of(log))).isEmpty();
+    assertThat(store.flushTogether(List.of(log))).isEmpty();
     restartAfterPowerCut();
     assertThat(Batches.values(log)).endsWith("d");
   }
@@ -228,7 +228,7 @@ final class FullDiskTest {
 
     disk.refuseToOpen("");
     log.appendAsFollower(Batches.stamped(Batches.of("x"), 9, 1), 1);
-    log.force();
+    log.flush();
     restartAfterPowerCut();
     assertThat(Batches.values(log)).containsExactly("x");
   }

@@ -45,7 +45,7 @@ final class JournalCorruptionTest {
 
     void commit(int log, String value) {
       logs.get(log).appendAsLeader(Batches.of(value), 0, Batches.NOW);
-      assertThat(store.forceTogether(List.of(logs.get(log)))).isEmpty();
+      assertThat(store.flushTogether(List.of(logs.get(log)))).isEmpty();
     }
 
     void truncateSegment(int log, int size) throws IOException {
@@ -72,7 +72,7 @@ final class JournalCorruptionTest {
     List<String> restart() {
       store = new LogStore(disk, LogConfig.DEFAULT);
       LogStore.StartReport report = store.start();
-      assertThat(report.isDamaged()).isEqualTo(!report.journalCorruptions().isEmpty());
+      assertThat(report.isCorrupt()).isEqualTo(!report.journalCorruptions().isEmpty());
       assertThat(store.journalCorruptions()).isEqualTo(report.journalCorruptions().size());
       return report.journalCorruptions();
     }
@@ -153,7 +153,7 @@ final class JournalCorruptionTest {
       try {
         while (true) {
           broker.logs.forEach(log -> log.appendAsLeader(Batches.sized(1, random.nextInt(90)), 0, Batches.NOW));
-          broker.store.forceTogether(broker.logs);
+          broker.store.flushTogether(broker.logs);
           acknowledged++;
           if (random.nextInt(3) == 0) {
             broker.store.checkpointRecoveryPoints();
@@ -184,7 +184,7 @@ final class JournalCorruptionTest {
         throw new AssertionError(e);
       }
     });
-    half.force(1);
+    half.flush(1);
     assertThat(half.flushedBytes()).isEqualTo(JournalHeader.BYTES + 100);
   }
 
@@ -219,7 +219,7 @@ final class JournalCorruptionTest {
     Broker broker = new Broker();
     PartitionLog log = broker.logs.getFirst();
     log.appendAsLeader(Batches.of("a"), 0, Batches.NOW);
-    log.force();
+    log.flush();
     broker.commit(0, "b");
     if (segmentMissing) {
       log.segments().directory().delete(SegmentNames.log(0));

@@ -28,7 +28,7 @@ final class JournalFormat1Test {
     store.start();
     PartitionLog log = store.create(new PartitionMetadata(Batches.ID, "text", INCARNATION));
     log.appendAsFollower(Batches.stamped(Batches.of(FIRST), 0, 1), 1);
-    log.force();
+    log.flush();
   }
 
   private static ByteBuffer released() {
@@ -54,7 +54,7 @@ final class JournalFormat1Test {
 
   private List<String> valuesAfterStart() {
     LogStore next = new LogStore(disk, LogConfig.DEFAULT);
-    assertThat(next.start().isDamaged()).isFalse();
+    assertThat(next.start().isCorrupt()).isFalse();
     assertThat(Journal.FILES).noneMatch(disk::hasJournal);
     return Batches.values(next.log(Batches.ID).orElseThrow());
   }

@@ -26,7 +26,7 @@ final class JournalTest {
 
   private LogStore started() {
     LogStore next = new LogStore(disk, LogConfig.DEFAULT);
-    assertThat(next.start().isDamaged()).isFalse();
+    assertThat(next.start().isCorrupt()).isFalse();
     return next;
   }
 
@@ -41,7 +41,7 @@ final class JournalTest {
 
   private void commit(PartitionLog log, String value) {
     append(log, value);
-    assertThat(store.forceTogether(List.of(log))).isEmpty();
+    assertThat(store.flushTogether(List.of(log))).isEmpty();
     assertThat(log.durableOffset()).isEqualTo(log.logEndOffset());
   }
 
@@ -60,7 +60,7 @@ final class JournalTest {
     append(first, "b");
     append(second, "c");
     disk.failForcesAfter(1);
-    assertThat(store.forceTogether(List.of(first, second))).isEmpty();
+    assertThat(store.flushTogether(List.of(first, second))).isEmpty();
     assertThat(List.of(first.durableOffset(), second.durableOffset())).containsExactly(2L, 1L);
     disk.repair();
     losePower(run);
@@ -73,7 +73,7 @@ final class JournalTest {
     commit(first, "a");
     append(first, "b");
     disk.duringNextForce(() -> append(first, "c"));
-    store.forceTogether(List.of(first));
+    store.flushTogether(List.of(first));
     assertThat(first.durableOffset()).isEqualTo(2);
   }
 
@@ -209,10 +209,10 @@ final class JournalTest {
     commit(first, "a");
     append(first, "b");
     disk.failForces();
-    assertThatThrownBy(() -> store.forceTogether(List.of(first))).isInstanceOfSatisfying(LogFailedException.class,
+    assertThatThrownBy(() -> store.flushTogether(List.of(first))).isInstanceOfSatisfying(LogFailedException.class,
         e -> assertThat(e.scope()).isEqualTo(LogFailedException.Scope.DIRECTORY));
     disk.repair();
-    assertThatThrownBy(() -> store.forceTogether(List.of(first))).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(() -> store.flushTogether(List.of(first))).isInstanceOf(LogFailedException.class);
     assertThat(first.durableOffset()).isOne();
   }
 
@@ -222,7 +222,7 @@ final class JournalTest {
     commit(first, "b");
     append(first, "c");
     disk.setRoom(0);
-    assertThat(store.forceTogether(List.of(first))).containsExactly(first);
+    assertThat(store.flushTogether(List.of(first))).containsExactly(first);
     assertThat(first.durableOffset()).isEqualTo(2);
     first.truncateTo(1);
     disk.setRoom(Long.MAX_VALUE);
@@ -234,7 +234,7 @@ final class JournalTest {
   void largeAppendsAreNotCopied() {
     first.appendAsLeader(Batches.sized(1, JournalEntry.MAX_BATCH_BYTES), 0, Batches.NOW);
     append(second, "small");
-    assertThat(store.forceTogether(List.of(first, second))).containsExactly(first);
+    assertThat(store.flushTogether(List.of(first, second))).containsExactly(first);
     assertThat(List.of(first.durableOffset(), second.durableOffset())).containsExactly(0L, 1L);
   }
 
@@ -243,7 +243,7 @@ final class JournalTest {
     List<PartitionLog> logs = IntStream.range(2, 12).mapToObj(number -> create(number, number)).toList();
     String value = "v".repeat(60_000);
     logs.forEach(log -> append(log, value));
-    assertThat(store.forceTogether(logs)).isEmpty();
+    assertThat(store.flushTogether(logs)).isEmpty();
     losePower(run);
     assertThat(logs).allMatch(log -> found(log).equals(List.of(value)));
   }
@@ -255,12 +255,12 @@ final class JournalTest {
     List<Integer> left = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       append(first, "a");
-      left.add(journal.force(List.of(first)).size());
+      left.add(journal.flush(List.of(first)).size());
     }
     assertThat(left).containsExactly(0, 0, 1);
     journal.checkpoint();
     append(first, "a");
-    assertThat(journal.force(List.of(first))).isEmpty();
+    assertThat(journal.flush(List.of(first))).isEmpty();
   }
 
   /** So a version from before the journal can take over. */
@@ -276,7 +276,7 @@ final class JournalTest {
   void aCleanStopRemovesTheJournalAlsoIfAReplicaIsCorrupt() {
     commit(first, "a");
     commit(second, "b");
-    store.giveUp(second, "a batch has a wrong checksum");
+    store.markCorrupt(second, "a batch has a wrong checksum");
     store.closeCleanly(1);
     assertThat(disk.isJournalRequired()).isFalse();
   }

@@ -85,7 +85,7 @@ public abstract class LogDirectoryContract {
     try (SegmentFile file = partition.open("a.log")) {
       file.append(bytes("abcdef"));
       file.truncate(3);
-      file.force();
+      file.flush();
       assertThat(file.size()).isEqualTo(3);
       file.append(bytes("X"));
       assertThatThrownBy(() -> file.truncate(5)).isInstanceOf(IllegalArgumentException.class);
@@ -103,7 +103,7 @@ public abstract class LogDirectoryContract {
       file.write(bytes("abcdef"), 0);
       file.write(bytes("XY"), 1);
       file.write(bytes("ZZ"), 5);
-      file.force();
+      file.flush();
     }
     directory.close();
     directory = reopen(directory);
@@ -140,7 +140,7 @@ public abstract class LogDirectoryContract {
 
     assertThatThrownBy(() -> content(file, 0, 1)).isInstanceOf(ClosedChannelException.class);
     assertThatThrownBy(() -> file.append(bytes("d"))).isInstanceOf(ClosedChannelException.class);
-    assertThatThrownBy(file::force).isInstanceOf(ClosedChannelException.class);
+    assertThatThrownBy(file::flush).isInstanceOf(ClosedChannelException.class);
   }
 
   @Test
@@ -148,12 +148,12 @@ public abstract class LogDirectoryContract {
     PartitionDirectory partition = create(directory, METADATA);
     partition.open("a.log").close();
     partition.open("b.log").close();
-    partition.force();
+    partition.flush();
     assertThat(partition.list()).contains("a.log", "b.log");
 
     partition.delete("a.log");
     partition.delete("a.log");
-    partition.force();
+    partition.flush();
     assertThat(partition.list()).contains("b.log").doesNotContain("a.log");
   }
 
@@ -165,7 +165,7 @@ public abstract class LogDirectoryContract {
       replaced.append(bytes("old"));
       file.renameTo("b.log");
       file.append(bytes("def"));
-      partition.force();
+      partition.flush();
 
       assertThat(file.name()).isEqualTo("b.log");
       assertThat(content(file, 0, 10)).isEqualTo("abcdef");

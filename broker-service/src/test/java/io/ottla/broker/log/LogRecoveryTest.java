@@ -46,18 +46,18 @@ class LogRecoveryTest {
   }
 
   private static LogRecovery.Outcome recover(MemoryDisk.Directory directory, long knownDurable,
-      LogRecovery.OnDamage onDamage) {
+      LogRecovery.OnCorruption onDamage) {
     try {
       return LogRecovery.open(directory, CONFIG, knownDurable, offset -> {}, new Journal(new MemoryDisk(), 0, () -> 1),
           new FreeSpaceMargin(new MemoryDisk()), onDamage,
-          Remains.FORCE);
+          UnflushedTailPolicy.FLUSH);
     } catch (IOException e) {
       throw new AssertionError(e);
     }
   }
 
   private static PartitionLog open(LogRecovery.Outcome outcome) {
-    assertThat(outcome.report().damage()).isNull();
+    assertThat(outcome.report().corruption()).isNull();
     PartitionLog log = outcome.log();
     assertThat(log).isNotNull();
     return log;
@@ -83,7 +83,7 @@ class LogRecoveryTest {
       directory.file(name).current = Arrays.copyOf(whole, cut);
       int kept = cut == whole.length ? n - 1 : cut >= positions.get(n - 2) ? n - 2 : n - 3;
 
-      LogRecovery.Outcome outcome = recover(directory, batchEnds.get(n - 3), LogRecovery.OnDamage.LEAVE);
+      LogRecovery.Outcome outcome = recover(directory, batchEnds.get(n - 3), LogRecovery.OnCorruption.LEAVE);
 
       PartitionLog log = open(outcome);
       assertThat(log.logEndOffset()).as("cut at %d", cut).isEqualTo(batchEnds.get(kept));
@@ -111,7 +111,7 @@ class LogRecoveryTest {
       }
       directory.file(name).current = longer;
 
-      LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE);
+      LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
 
       assertThat(Batches.values(open(outcome))).isEqualTo(expected(batchEnds.getLast()));
       assertThat(outcome.report().bytesTruncated()).isEqualTo(extra);
@@ -129,7 +129,7 @@ class LogRecoveryTest {
     System.arraycopy(whole, whole.length - last, longer, whole.length, last);
     file.current = longer;
 
-    assertThat(Batches.values(open(recover(directory, 0, LogRecovery.OnDamage.LEAVE))))
+    assertThat(Batches.values(open(recover(directory, 0, LogRecovery.OnCorruption.LEAVE))))
         .isEqualTo(expected(batchEnds.getLast()));
   }
 
@@ -144,16 +144,16 @@ class LogRecoveryTest {
       byte[] damaged = whole.clone();
       damaged[bit / 8] ^= (byte) (1 << bit % 8);
       directory.file(name).current = damaged.clone();
-      LogRecovery.Outcome damage = recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE);
+      LogRecovery.Outcome damage = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
       boolean inEpoch = bit / 8 - from >= 12 && bit / 8 - from < 16;
       if (inEpoch && damage.log() != null) {
         continue; // a higher leader epoch looks sound by itself: it lies outside the checksum
       }
-      assertThat(damage.report().isDamaged()).as("bit %d", bit).isTrue();
+      assertThat(damage.report().isCorrupt()).as("bit %d", bit).isTrue();
       assertThat(damage.log()).isNull();
       assertThat(directory.file(name).current).as("nothing is changed").isEqualTo(damaged);
 
-      LogRecovery.Outcome torn = recover(directory, batchEnds.get(n - 2), LogRecovery.OnDamage.LEAVE);
+      LogRecovery.Outcome torn = recover(directory, batchEnds.get(n - 2), LogRecovery.OnCorruption.LEAVE);
       assertThat(Batches.values(open(torn))).isEqualTo(expected(batchEnds.get(n - 2)));
     }
   }
@@ -165,11 +165,11 @@ class LogRecoveryTest {
     MemoryFile third = directory.file(logs.get(2));
     third.current = Arrays.copyOf(third.current, third.current.length - 5);
 
-    LogRecovery.Outcome left = recover(directory, 0, LogRecovery.OnDamage.LEAVE);
-    assertThat(left.report().isDamaged()).isTrue();
+    LogRecovery.Outcome left = recover(directory, 0, LogRecovery.OnCorruption.LEAVE);
+    assertThat(left.report().isCorrupt()).isTrue();
     assertThat(directory.list()).containsAll(logs);
 
-    LogRecovery.Outcome cut = recover(directory, 0, LogRecovery.OnDamage.CUT);
+    LogRecovery.Outcome cut = recover(directory, 0, LogRecovery.OnCorruption.TRUNCATE);
     PartitionLog log = cut.log();
     assertThat(log).isNotNull();
     assertThat(Batches.values(log)).isEqualTo(expected(log.logEndOffset()));
@@ -177,7 +177,7 @@ class LogRecoveryTest {
         .baseOffsets(logs, ".log")[2]);
     assertThat(log.epochs()).allMatch(entry -> entry.startOffset() <= log.logEndOffset());
     log.close();
-    assertThat(Batches.values(open(recover(directory, log.logEndOffset(), LogRecovery.OnDamage.LEAVE))))
+    assertThat(Batches.values(open(recover(directory, log.logEndOffset(), LogRecovery.OnCorruption.LEAVE))))
         .isEqualTo(expected(log.logEndOffset()));
   }
 
@@ -189,12 +189,12 @@ class LogRecoveryTest {
       MemoryFile file = directory.file(name);
       directory.files.remove(name);
       long known = batchEnds.getLast();
-      assertThat(recover(directory, known, LogRecovery.OnDamage.LEAVE).report().isDamaged()).as(name).isTrue();
+      assertThat(recover(directory, known, LogRecovery.OnCorruption.LEAVE).report().isCorrupt()).as(name).isTrue();
       directory.files.put(name, file);
     }
     directory.files.keySet().removeAll(logs);
-    assertThat(recover(directory, 5, LogRecovery.OnDamage.LEAVE).report().isDamaged()).isTrue();
-    PartitionLog repaired = recover(directory, 5, LogRecovery.OnDamage.CUT).log();
+    assertThat(recover(directory, 5, LogRecovery.OnCorruption.LEAVE).report().isCorrupt()).isTrue();
+    PartitionLog repaired = recover(directory, 5, LogRecovery.OnCorruption.TRUNCATE).log();
     assertThat(repaired).isNotNull();
     assertThat(repaired.logEndOffset()).isZero();
   }
@@ -217,7 +217,7 @@ class LogRecoveryTest {
           default -> Arrays.copyOf(content, Math.max(0, content.length - 3));
         };
       }
-      LogRecovery.Outcome outcome = recover(directory, 0, LogRecovery.OnDamage.LEAVE);
+      LogRecovery.Outcome outcome = recover(directory, 0, LogRecovery.OnCorruption.LEAVE);
       assertThat(Batches.values(open(outcome))).isEqualTo(expected(batchEnds.getLast()));
       assertThat(outcome.report().indexesRebuilt()).as("kind %d", kind).isEqualTo(indexes.size());
       for (int i = 0; i < indexes.size(); i++) {
@@ -230,7 +230,7 @@ class LogRecoveryTest {
   @Test
   void anIndexWithWrongButPlausibleEntriesNeverMisleadsAReader() {
     MemoryDisk.Directory directory = writtenLog(60);
-    PartitionLog log = open(recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE));
+    PartitionLog log = open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE));
     for (String name : directory.list()) {
       if (name.endsWith(".index") && directory.file(name).current.length >= 16) {
         byte[] content = directory.file(name).current;
@@ -244,16 +244,16 @@ class LogRecoveryTest {
   @Test
   void aLostEpochCheckpointIsRebuiltFromTheBatches() {
     MemoryDisk.Directory directory = writtenLog(60);
-    List<EpochEntry> before = open(recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE)).epochs();
+    List<EpochEntry> before = open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs();
     assertThat(before).hasSizeGreaterThan(5);
 
     directory.deleteCheckpoint(LeaderEpochCache.FILE);
-    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE)).epochs()).isEqualTo(before);
+    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs()).isEqualTo(before);
 
     byte[] content = directory.readCheckpoint(LeaderEpochCache.FILE);
     assertThat(content).isNotNull();
     content[content.length / 2] ^= 4;
-    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE)).epochs()).isEqualTo(before);
+    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs()).isEqualTo(before);
   }
 
   @Test
@@ -261,7 +261,7 @@ class LogRecoveryTest {
     MemoryDisk.Directory directory = writtenLog(60);
     long bytes = directory.files.values().stream().mapToLong(file -> file.current.length).sum();
 
-    LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnDamage.LEAVE);
+    LogRecovery.Outcome outcome = recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE);
 
     assertThat(open(outcome).logEndOffset()).isEqualTo(batchEnds.getLast());
     assertThat(outcome.report().bytesScanned()).isLessThan(600).isLessThan(bytes / 10);
@@ -270,7 +270,7 @@ class LogRecoveryTest {
   @Test
   void anEpochWhoseRecordsWereTornIsForgottenButOneWithoutRecordsIsKept() {
     MemoryDisk.Directory directory = writtenLog(18);
-    PartitionLog log = open(recover(directory, 0, LogRecovery.OnDamage.LEAVE));
+    PartitionLog log = open(recover(directory, 0, LogRecovery.OnCorruption.LEAVE));
     long end = log.logEndOffset();
     log.startEpoch(50);
     log.appendAsLeader(Batches.of("torn"), 50, Batches.NOW);
@@ -278,7 +278,7 @@ class LogRecoveryTest {
     MemoryFile file = directory.file(lastLog());
     file.current = Arrays.copyOf(file.current, file.current.length - 1);
 
-    PartitionLog recovered = open(recover(directory, end, LogRecovery.OnDamage.LEAVE));
+    PartitionLog recovered = open(recover(directory, end, LogRecovery.OnCorruption.LEAVE));
 
     assertThat(recovered.logEndOffset()).isEqualTo(end);
     assertThat(recovered.epochs().getLast()).isEqualTo(new EpochEntry(50, end));
@@ -300,13 +300,13 @@ class LogRecoveryTest {
       for (int i = 0; i < 5; i++) {
         log.appendAsLeader(Batches.of("first" + i, "second" + i), 1, Batches.NOW);
         if (i + 1 == durable) {
-          log.force();
+          log.flush();
           store.checkpointRecoveryPoints();
         }
       }
       broken.failForces();
       if (durable < 5) {
-        assertThatThrownBy(log::force).isInstanceOf(LogFailedException.class);
+        assertThatThrownBy(log::flush).isInstanceOf(LogFailedException.class);
       }
       broken.repair();
 
@@ -315,7 +315,7 @@ class LogRecoveryTest {
       assertThat(next.logs().getFirst().durableOffset()).isEqualTo(10);
       broken.losePower(new Random(1));
       LogStore last = new LogStore(broken, CONFIG);
-      assertThat(last.start().isDamaged()).isFalse();
+      assertThat(last.start().isCorrupt()).isFalse();
       assertThat(Batches.values(last.logs().getFirst())).isEqualTo(expected(10));
     }
   }

@@ -455,7 +455,7 @@ public final class MemoryDisk implements LogDirectory {
     }
 
     @Override
-    public void force() throws IOException {
+    public void flush() throws IOException {
       synchronized (MemoryDisk.this) {
         failForceIfAsked();
         step();

@@ -36,9 +36,9 @@ class MemoryDiskTest extends LogDirectoryContract {
       MemoryDisk disk = new MemoryDisk();
       PartitionDirectory partition = create(disk, METADATA);
       SegmentFile file = partition.open("a");
-      partition.force();
+      partition.flush();
       file.append(ByteBuffer.wrap(new byte[] {1, 2, 3}));
-      file.force();
+      file.flush();
       file.append(ByteBuffer.wrap(new byte[] {4, 5}));
       disk.losePower(new Random(seed * 7_919L));
 
@@ -58,9 +58,9 @@ class MemoryDiskTest extends LogDirectoryContract {
       MemoryDisk disk = new MemoryDisk();
       PartitionDirectory partition = create(disk, METADATA);
       SegmentFile file = partition.open("a");
-      partition.force();
+      partition.flush();
       file.append(ByteBuffer.wrap(new byte[] {1, 2, 3, 4}));
-      file.force();
+      file.flush();
       file.truncate(2);
       file.append(ByteBuffer.wrap(new byte[] {9}));
       disk.losePower(new Random(seed * 7_919L));
@@ -77,7 +77,7 @@ class MemoryDiskTest extends LogDirectoryContract {
     for (int seed = 0; seed < 50; seed++) {
       MemoryDisk disk = new MemoryDisk();
       PartitionDirectory partition = create(disk, METADATA);
-      partition.open("a").force();
+      partition.open("a").flush();
       disk.losePower(new Random(seed * 7_919L));
       there.add(partition.list().contains("a"));
     }

@@ -155,7 +155,7 @@ final class MemoryFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void flush() throws IOException {
       synchronized (disk) {
         checkOpen();
         try {

@@ -99,7 +99,7 @@ final class MemoryJournalFile {
     }
 
     @Override
-    public void force() throws IOException {
+    public void flush() throws IOException {
       synchronized (disk) {
         checkOpen();
         try {

@@ -39,7 +39,7 @@ class PartitionLogTest {
 
   private void reopen() {
     store = new LogStore(disk, CONFIG);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
   }
 
@@ -103,7 +103,7 @@ class PartitionLogTest {
   void aFailedForceConcernsTheDirectory() {
     append(Batches.of("a"));
     disk.failForces();
-    assertThatThrownBy(log::force).isInstanceOfSatisfying(LogFailedException.class,
+    assertThatThrownBy(log::flush).isInstanceOfSatisfying(LogFailedException.class,
         e -> assertThat(e.scope()).isEqualTo(LogFailedException.Scope.DIRECTORY));
   }
 
@@ -233,7 +233,7 @@ class PartitionLogTest {
   void flushMovesTheDurableOffsetToTheEnd() {
     append(Batches.of("a", "b"));
     assertThat(log.durableOffset()).isZero();
-    assertThat(log.force()).isEqualTo(2);
+    assertThat(log.flush()).isEqualTo(2);
     assertThat(log.durableOffset()).isEqualTo(2);
   }
 
@@ -247,7 +247,7 @@ class PartitionLogTest {
       append(Batches.of("x"));
     });
 
-    assertThat(log.force()).isEqualTo(2);
+    assertThat(log.flush()).isEqualTo(2);
     assertThat(log.durableOffset()).isEqualTo(2);
     disk.losePower(new Random(3));
     reopen();
@@ -259,8 +259,8 @@ class PartitionLogTest {
     append(Batches.of("a"));
     disk.duringNextForce(() -> append(Batches.of("b")));
 
-    assertThat(log.force()).isEqualTo(1);
-    assertThat(log.force()).isEqualTo(2);
+    assertThat(log.flush()).isEqualTo(1);
+    assertThat(log.flush()).isEqualTo(2);
   }
 
   @Test
@@ -268,10 +268,10 @@ class PartitionLogTest {
     append(Batches.of("a"));
     disk.failForces();
 
-    assertThatThrownBy(log::force).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(log::flush).isInstanceOf(LogFailedException.class);
     assertThat(log.hasFailed()).isTrue();
     assertThat(log.durableOffset()).isZero();
-    assertThatThrownBy(log::force).isInstanceOf(LogFailedException.class);
+    assertThatThrownBy(log::flush).isInstanceOf(LogFailedException.class);
     assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(LogFailedException.class);
     assertThatThrownBy(() -> log.read(0, 100, 1)).isInstanceOf(LogFailedException.class);
   }
@@ -341,7 +341,7 @@ class PartitionLogTest {
   @Test
   void anEpochWithoutRecordsSurvivesAPowerCut() {
     append(Batches.of("a"));
-    log.force();
+    log.flush();
     log.startEpoch(9);
     disk.losePower(new Random(1));
     reopen();
@@ -480,7 +480,7 @@ class PartitionLogTest {
 
     assertThatThrownBy(() -> append(Batches.of("b"))).isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> log.read(0, 10, 1)).isInstanceOf(IllegalStateException.class);
-    assertThat(log.force()).isEqualTo(1);
+    assertThat(log.flush()).isEqualTo(1);
   }
 
   private MemoryDisk.Directory directory() {

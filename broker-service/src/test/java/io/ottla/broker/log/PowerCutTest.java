@@ -99,7 +99,7 @@ class PowerCutTest {
     PartitionLog log = start(disk);
     log.startEpoch(1);
     log.appendAsLeader(Batches.at(Batches.NOW, "first"), 1, Batches.NOW);
-    assertThat(log.force()).isOne();
+    assertThat(log.flush()).isOne();
     disk.losePower(new Random(seed * 7_919L));
     return start(disk).logEndOffset();
   }
@@ -136,7 +136,7 @@ class PowerCutTest {
 
   private static PartitionLog start(LogStore store) {
     LogStore.StartReport report = store.start();
-    assertThat(report.recoveries()).allMatch(recovery -> recovery.damage() == null);
+    assertThat(report.recoveries()).allMatch(recovery -> recovery.corruption() == null);
     assertThat(report.journalCorruptions()).isEmpty();
     List<NewLog> missing = Stream.of(NEIGHBOUR, Batches.METADATA).filter(one -> store.log(one.id()).isEmpty())
         .map(one -> new NewLog(one, NewLog.NO_EPOCH)).toList();
@@ -164,10 +164,10 @@ class PowerCutTest {
     if (kind < 55) {
       append(log, model, random);
     } else if (kind < 71) {
-      assertThat(store.forceTogether(List.of(log))).isEmpty();
+      assertThat(store.flushTogether(List.of(log))).isEmpty();
       assertThat(log.durableOffset()).isEqualTo(log.logEndOffset());
     } else if (kind < 75) {
-      model.durable = Math.max(model.durable, log.force());
+      model.durable = Math.max(model.durable, log.flush());
     } else if (kind < 82) {
       store.checkpointRecoveryPoints();
     } else if (kind < 90) {

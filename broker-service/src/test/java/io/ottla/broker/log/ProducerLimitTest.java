@@ -30,7 +30,7 @@ class ProducerLimitTest {
 
   private LogStore start(long maxProducers) {
     LogStore started = new LogStore(disk, CONFIG.within(new LogBudget(Long.MAX_VALUE, maxProducers, null)));
-    assertThat(started.start().isDamaged()).isFalse();
+    assertThat(started.start().isCorrupt()).isFalse();
     return started;
   }
 

@@ -59,7 +59,7 @@ class ProducerLogTest {
 
   private void restart() {
     store = new LogStore(disk, CONFIG);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
   }
 

@@ -58,7 +58,7 @@ class ProducerPowerCutTest {
   }
 
   private static PartitionLog open(LogStore store) {
-    assertThat(store.start().recoveries()).allMatch(recovery -> recovery.damage() == null);
+    assertThat(store.start().recoveries()).allMatch(recovery -> recovery.corruption() == null);
     return store.log(Batches.ID).orElseGet(() -> store.create(Batches.METADATA));
   }
 
@@ -83,7 +83,7 @@ class ProducerPowerCutTest {
     } else if (kind < 70) {
       log.appendAsLeader(Batches.of("nobody's"), epoch, Batches.NOW);
     } else if (kind < 80) {
-      log.force();
+      log.flush();
     } else if (kind < 87) {
       store.checkpointRecoveryPoints();
     } else if (kind < 94) {

@@ -30,7 +30,7 @@ final class RecoveryPointsTest {
       points.refresh(List.of(log));
     }, new Journal(disk, 0, () -> 1), new FreeSpaceMargin(disk));
     List.of("a", "b", "c").forEach(value -> log[0].appendAsLeader(Batches.of(value), 0, Batches.NOW));
-    log[0].force();
+    log[0].flush();
     points.refresh(List.of(log));
     assertThat(points.get(Batches.ID)).isEqualTo(3);
 

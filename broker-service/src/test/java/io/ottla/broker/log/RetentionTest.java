@@ -47,7 +47,7 @@ class RetentionTest {
 
   private void restart() {
     store = new LogStore(disk, CONFIG);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
   }
 

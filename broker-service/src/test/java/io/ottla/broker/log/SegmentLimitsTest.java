@@ -29,7 +29,7 @@ class SegmentLimitsTest {
 
   private LogStore start(long maxSegments) {
     LogStore started = new LogStore(disk, LARGE.within(new LogBudget(maxSegments, Long.MAX_VALUE, () -> clockMs)));
-    assertThat(started.start().isDamaged()).isFalse();
+    assertThat(started.start().isCorrupt()).isFalse();
     return started;
   }
 

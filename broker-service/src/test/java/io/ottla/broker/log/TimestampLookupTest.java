@@ -90,7 +90,7 @@ class TimestampLookupTest {
   private LogStore.StartReport restart() {
     store = new LogStore(disk, CONFIG);
     LogStore.StartReport report = store.start();
-    assertThat(report.isDamaged()).isFalse();
+    assertThat(report.isCorrupt()).isFalse();
     log = store.log(Batches.ID).orElseThrow();
     return report;
   }
@@ -192,7 +192,7 @@ class TimestampLookupTest {
       append(60_000 + i);
     }
     assertThat(timeIndexes()).hasSize(1);
-    log.force();
+    log.flush();
     directory().file(timeIndexes().getFirst()).current = new byte[0];
     store = new LogStore(disk, CONFIG);
     store.checkpointRecoveryPoints();

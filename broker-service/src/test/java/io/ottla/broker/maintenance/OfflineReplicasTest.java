@@ -30,19 +30,19 @@ class OfflineReplicasTest {
   @Test
   void aRemovalInTheEpochItServedInProvesNothing() {
     offline.add(ID, 4, null);
-    assertThat(offline.judge(ID, state(2, 4, List.of(2, 3), List.of()))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
+    assertThat(offline.evaluate(ID, state(2, 4, List.of(2, 3), List.of()))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
     assertThat(reportedEpochs()).containsExactly(4);
-    assertThat(offline.judge(ID, state(2, 5, List.of(2, 3), List.of()))).isEqualTo(Verdict.REBUILD);
+    assertThat(offline.evaluate(ID, state(2, 5, List.of(2, 3), List.of()))).isEqualTo(Verdict.REBUILD);
     assertThat(reportedEpochs()).isEmpty();
   }
 
   @Test
   void aMemberOfIsrOrElrStaysReportedUnderEveryNewEpoch() {
     offline.add(ID, 4, null);
-    assertThat(offline.judge(ID, state(2, 5, List.of(1, 2), List.of()))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
+    assertThat(offline.evaluate(ID, state(2, 5, List.of(1, 2), List.of()))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
     assertThat(reportedEpochs()).as("else the controllers would take it for an old report").containsExactly(5);
-    assertThat(offline.judge(ID, state(2, 6, List.of(2), List.of(1)))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
-    assertThat(offline.judge(ID, state(1, 7, List.of(1), List.of()))).as("elected by somebody who did not know")
+    assertThat(offline.evaluate(ID, state(2, 6, List.of(2), List.of(1)))).isEqualTo(Verdict.WAIT_FOR_REMOVAL);
+    assertThat(offline.evaluate(ID, state(1, 7, List.of(1), List.of()))).as("elected by somebody who did not know")
         .isEqualTo(Verdict.WAIT_FOR_REMOVAL);
     assertThat(reportedEpochs()).containsExactly(7);
   }
@@ -50,10 +50,10 @@ class OfflineReplicasTest {
   @Test
   void withoutALeaderTheRestIsKeptAndOnlyAnUncleanElectionTakesIt() {
     offline.add(ID, 4, null);
-    assertThat(offline.judge(ID, state(-1, 5, List.of(), List.of()))).isEqualTo(Verdict.KEEP);
+    assertThat(offline.evaluate(ID, state(-1, 5, List.of(), List.of()))).isEqualTo(Verdict.KEEP);
     assertThat(offline.kept(ID)).isTrue();
     assertThat(offline.kept(ID)).as("told once").isFalse();
-    assertThat(offline.judge(ID, state(1, 6, List.of(1), List.of()))).isEqualTo(Verdict.LEAD_WITH_THE_REST);
+    assertThat(offline.evaluate(ID, state(1, 6, List.of(1), List.of()))).isEqualTo(Verdict.LEAD_WITH_THE_REST);
     assertThat(reportedEpochs()).isEmpty();
   }
 

@@ -72,11 +72,11 @@ class GroupMetricsTest {
   void theLagIsWhatIsNotCommittedOfPartitionsWhoseEndIsKnown() {
     commit("billing", 0, 30);
     commit("billing", 1, 5);
-    metrics.look();
+    metrics.refresh();
     assertThat(registry.scrape()).contains("ottla_group_lag_records{group=\"billing\",topic=\"orders\"} 70.0")
         .contains("ottla_group_members{group=\"billing\"} 0.0");
     groups.call(new GroupCall.DeleteGroup("billing"));
-    metrics.look();
+    metrics.refresh();
     assertThat(registry.scrape()).doesNotContain("billing");
   }
 
@@ -85,7 +85,7 @@ class GroupMetricsTest {
     for (int group = 0; group < GroupMetrics.MAX_SERIES + 50; group++) {
       commit("group-" + group, 0, 90);
     }
-    metrics.look();
+    metrics.refresh();
     assertThat(registry.scrape().lines().filter(line -> line.startsWith("ottla_group_lag_records{")))
         .hasSize(GroupMetrics.MAX_SERIES + 1)
         .contains("ottla_group_lag_records{group=\"_other\",topic=\"_other\"} 500.0");
@@ -96,7 +96,7 @@ class GroupMetricsTest {
     commit("trimmed", 0, 5);
     groups.call(new GroupCall.CommitForGroup("started",
         List.of(new OffsetCommit(new TopicPartition("orders", 0), new Position(90, 0), "", true))));
-    metrics.look();
+    metrics.refresh();
     assertThat(registry.scrape()).contains("ottla_group_lag_records{group=\"trimmed\",topic=\"orders\"} 80.0",
         "ottla_group_lag_records{group=\"started\",topic=\"orders\"} 10.0");
   }

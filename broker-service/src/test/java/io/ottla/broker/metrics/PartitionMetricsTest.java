@@ -24,7 +24,7 @@ class PartitionMetricsTest {
         .contains("ottla_replica_alarms_total{kind=\"truncated_below_high_watermark\"} 0.0");
     metrics.alarm(ReplicaAlarms.Kind.TRUNCATED_BELOW_HIGH_WATERMARK);
     metrics.isrChanged(3, 2);
-    metrics.forced("/data", 3_000_000);
+    metrics.flushed("/data", 3_000_000);
     assertThat(registry.scrape()).contains("ottla_log_force_seconds_bucket{dir=\"/data\",le=\"0.005\"} 1")
         .contains("ottla_log_force_seconds_bucket{dir=\"/data\",le=\"0.002\"} 0")
         .contains("ottla_isr_changes_total{kind=\"shrink\"} 1.0")

@@ -53,7 +53,7 @@ class IdleFollowerTest {
   private final AtomicLong nowMs = new AtomicLong();
   private final List<IsrProposal> proposals = new ArrayList<>();
   private final Purgatory purgatory = new Purgatory();
-  private final FollowerNews news = new FollowerNews(EventLoop.NONE);
+  private final PendingFetchUpdates news = new PendingFetchUpdates(EventLoop.NONE);
   private final Partition partition;
   private final DelayedFetch fetch;
 
@@ -95,14 +95,14 @@ class IdleFollowerTest {
 
   @Test
   void oneThatGoesOnAskingStaysInTheIsr() {
-    news.heard(LATER_MS);
+    news.onRequest(LATER_MS);
     appendAndCheck();
     assertThat(proposals).isEmpty();
   }
 
   @Test
   void alsoWhenItsFetchHasJustBeenAnswered() {
-    news.heard(LATER_MS);
+    news.onRequest(LATER_MS);
     partition.remove(fetch);
     appendAndCheck();
     assertThat(proposals).isEmpty();

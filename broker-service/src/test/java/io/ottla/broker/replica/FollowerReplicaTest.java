@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 class FollowerReplicaTest {
   private final ReplicaFixture fixture = new ReplicaFixture(true);
 
-  private FollowerAnswer answer(FollowerReplica follower, long highWatermark, @Nullable EpochEnd diverged,
+  private LeaderResponse answer(FollowerReplica follower, long highWatermark, @Nullable EpochEnd diverged,
       ByteBuffer batches) {
     FollowerReplica.Position at = follower.position();
-    return new FollowerAnswer(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, 0, diverged,
+    return new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), highWatermark, 0, diverged,
         false,
         batches);
   }
@@ -39,7 +39,7 @@ class FollowerReplicaTest {
   void asksFromItsEndAndSaysWhatIsDurable() {
     FollowerReplica follower = fixture.follow(3);
     assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 0, -1, 0, 0, 0));
-    follower.onAnswer(answer(follower, 0, null, records(0, 2, 3)));
+    follower.onFetchResponse(answer(follower, 0, null, records(0, 2, 3)));
     assertThat(follower.position()).isEqualTo(new FollowerReplica.Position(new UUID(1, 1), 3, 2, 3, 0, 0, 0));
     fixture.log.force();
     assertThat(follower.position().durableOffset()).isEqualTo(2);
@@ -49,7 +49,7 @@ class FollowerReplicaTest {
   @Test
   void takesTheHighWatermarkOnlyAsFarAsItsOwnLogGoes() {
     FollowerReplica follower = fixture.follow(1);
-    assertThat(follower.onAnswer(answer(follower, 9, null, records(0, 2, 1)))).isEqualTo(FollowerStep.APPENDED);
+    assertThat(follower.onFetchResponse(answer(follower, 9, null, records(0, 2, 1)))).isEqualTo(FollowerStep.APPENDED);
     assertThat(fixture.replica.highWatermark()).isEqualTo(2);
   }
 
@@ -57,7 +57,7 @@ class FollowerReplicaTest {
   @Test
   void refusesRecordsThatDoNotContinueItsLog() {
     FollowerReplica follower = fixture.follow(1);
-    assertThatThrownBy(() -> follower.onAnswer(answer(follower, 0, null, records(5, 1, 1))))
+    assertThatThrownBy(() -> follower.onFetchResponse(answer(follower, 0, null, records(5, 1, 1))))
         .isInstanceOf(OttlaException.class);
     assertThat(fixture.log.logEndOffset()).isZero();
   }
@@ -66,10 +66,10 @@ class FollowerReplicaTest {
   @Test
   void truncatesByEpochBeforeItBelievesTheHighWatermark() {
     FollowerReplica follower = fixture.follow(1);
-    follower.onAnswer(answer(follower, 2, null, records(0, 4, 1)));
+    follower.onFetchResponse(answer(follower, 2, null, records(0, 4, 1)));
     fixture.replica.apply(ReplicaFixture.view(3, 2, 2, 2, 3, 1), 0);
     FollowerReplica next = java.util.Objects.requireNonNull(fixture.replica.follower());
-    assertThat(next.onAnswer(answer(next, 9, new EpochEnd(1, 3), nothing()))).isEqualTo(FollowerStep.TRUNCATED);
+    assertThat(next.onFetchResponse(answer(next, 9, new EpochEnd(1, 3), nothing()))).isEqualTo(FollowerStep.TRUNCATED);
     assertThat(fixture.log.logEndOffset()).isEqualTo(3);
     assertThat(fixture.replica.highWatermark()).isEqualTo(2);
     assertThat(fixture.alarms).isEmpty();
@@ -84,15 +84,15 @@ class FollowerReplicaTest {
     FollowerReplica follower = fixture.follow(1);
     ByteBuffer one = ByteBuffer.allocate(FakeReplicaLog.ENTRY_BYTES).putLong(4).putInt(1).putLong(100).putLong(7)
         .putShort((short) 0).putInt(0).flip();
-    follower.onAnswer(answer(follower, 2, null, records(0, 4, 1)));
-    follower.onAnswer(answer(follower, 2, null, one));
-    follower.onAnswer(answer(follower, 2, null, records(5, 4, 1)));
+    follower.onFetchResponse(answer(follower, 2, null, records(0, 4, 1)));
+    follower.onFetchResponse(answer(follower, 2, null, one));
+    follower.onFetchResponse(answer(follower, 2, null, records(5, 4, 1)));
     assertThat(fixture.log.duplicateOf(FakeReplicaLog.batch(100, 7, (short) 0, 0))).isNotNull();
     fixture.replica.apply(ReplicaFixture.view(3, 2, 2, 2, 3, 1), 0);
     FollowerReplica next = java.util.Objects.requireNonNull(fixture.replica.follower());
     FollowerReplica.Position at = next.position();
-    assertThat(next.onAnswer(
-        new FollowerAnswer(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), 20, 6, new EpochEnd(1, 6),
+    assertThat(next.onFetchResponse(
+        new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), 20, 6, new EpochEnd(1, 6),
             false, nothing())))
         .isEqualTo(FollowerStep.TRUNCATED);
     assertThat(fixture.log.logStartOffset()).isEqualTo(6);
@@ -109,7 +109,7 @@ class FollowerReplicaTest {
     fixture.write(fixture.lead(1, 1, 1, 2), 2);
     fixture.lead(3, 3, 1, 2);
     FollowerReplica follower = fixture.follow(5);
-    follower.onAnswer(answer(follower, 0, new EpochEnd(0, 0), nothing()));
+    follower.onFetchResponse(answer(follower, 0, new EpochEnd(0, 0), nothing()));
     assertThat(fixture.log.endOffsetForEpoch(4)).isEqualTo(new EpochEnd(4, 0));
   }
 
@@ -117,8 +117,8 @@ class FollowerReplicaTest {
   @Test
   void anAlarmIsRaisedWhenCommittedRecordsHaveToGo() {
     FollowerReplica follower = fixture.follow(1);
-    follower.onAnswer(answer(follower, 4, null, records(0, 4, 1)));
-    follower.onAnswer(answer(follower, 0, new EpochEnd(1, 1), nothing()));
+    follower.onFetchResponse(answer(follower, 4, null, records(0, 4, 1)));
+    follower.onFetchResponse(answer(follower, 0, new EpochEnd(1, 1), nothing()));
     assertThat(fixture.alarms).containsExactly("TRUNCATED_BELOW_HIGH_WATERMARK");
     assertThat(fixture.replica.highWatermark()).isEqualTo(1);
   }
@@ -127,9 +127,9 @@ class FollowerReplicaTest {
   @Test
   void anAnswerToAnEarlierStateOfTheLogIsIgnored() {
     FollowerReplica follower = fixture.follow(1);
-    FollowerAnswer late = answer(follower, 0, new EpochEnd(0, 0), nothing());
-    follower.onAnswer(answer(follower, 0, null, records(0, 2, 1)));
-    assertThat(follower.onAnswer(late)).isEqualTo(FollowerStep.STALE);
+    LeaderResponse late = answer(follower, 0, new EpochEnd(0, 0), nothing());
+    follower.onFetchResponse(answer(follower, 0, null, records(0, 2, 1)));
+    assertThat(follower.onFetchResponse(late)).isEqualTo(FollowerStep.STALE);
     assertThat(fixture.log.logEndOffset()).isEqualTo(2);
   }
 
@@ -138,8 +138,8 @@ class FollowerReplicaTest {
   void restartsAtTheLeadersLogStartWhenItsOwnEndIsBelow() {
     FollowerReplica follower = fixture.follow(1);
     FollowerReplica.Position at = follower.position();
-    assertThat(follower.onAnswer(
-        new FollowerAnswer(1, at.fetchOffset(), at.lastFetchedEpoch(), 50, 40, null, true, nothing())))
+    assertThat(follower.onFetchResponse(
+        new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 50, 40, null, true, nothing())))
         .isEqualTo(FollowerStep.TRUNCATED);
     assertThat(fixture.log.logStartOffset()).isEqualTo(40);
     assertThat(fixture.replica.highWatermark()).isEqualTo(40);
@@ -150,14 +150,14 @@ class FollowerReplicaTest {
   void followsTheLeadersLogStartAsFarAsItsHighWatermark() {
     FollowerReplica follower = fixture.follow(1);
     FollowerReplica.Position at = follower.position();
-    follower.onAnswer(new FollowerAnswer(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 2, null, false,
+    follower.onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 2, null, false,
         records(0, 4, 1)));
     assertThat(fixture.log.logStartOffset()).isEqualTo(2);
     at = follower.position();
-    follower.onAnswer(new FollowerAnswer(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 4, null, false, nothing()));
+    follower.onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 4, null, false, nothing()));
     assertThat(fixture.log.logStartOffset()).isEqualTo(3);
     at = follower.position();
-    follower.onAnswer(new FollowerAnswer(1, at.fetchOffset(), at.lastFetchedEpoch(), 4, 1, null, false, nothing()));
+    follower.onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 4, 1, null, false, nothing()));
     assertThat(fixture.log.logStartOffset()).as("never back").isEqualTo(3);
   }
 

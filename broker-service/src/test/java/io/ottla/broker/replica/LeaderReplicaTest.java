@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 class LeaderReplicaTest {
   private final ReplicaFixture fixture = new ReplicaFixture(true);
 
-  private static FetchDecision.Refused refused(FetchDecision decision) {
-    assertThat(decision).isInstanceOf(FetchDecision.Refused.class);
-    return (FetchDecision.Refused) decision;
+  private static FetchDecision.Rejected refused(FetchDecision decision) {
+    assertThat(decision).isInstanceOf(FetchDecision.Rejected.class);
+    return (FetchDecision.Rejected) decision;
   }
 
   private IsrProposal proposal(LeaderReplica leader, long nowMs) {
@@ -26,7 +26,7 @@ class LeaderReplicaTest {
   @Test
   void refusesAcksAllBelowMinIsrAndAppendsNothing() {
     LeaderReplica leader = fixture.lead(1, 1, 1);
-    assertThat(leader.append(FakeReplicaLog.batch(7), -1, 0)).isInstanceOfSatisfying(AppendDecision.Refused.class,
+    assertThat(leader.append(FakeReplicaLog.batch(7), -1, 0)).isInstanceOfSatisfying(AppendDecision.Rejected.class,
         refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS));
     assertThat(fixture.log.logEndOffset()).isZero();
     assertThat(leader.append(FakeReplicaLog.batch(7), 1, 0)).isInstanceOf(AppendDecision.Appended.class);
@@ -43,7 +43,7 @@ class LeaderReplicaTest {
     assertThat(leader.append(batch, -1, 0)).isEqualTo(new AppendDecision.Duplicate(0, 1, 1));
     assertThat(fixture.log.logEndOffset()).isEqualTo(2);
     fixture.log.force();
-    leader.onForced();
+    leader.onFlushed();
     assertThat(fixture.replica.ackState(1, 1, -1)).isEqualTo(AckState.WAITING);
     fixture.fetched(leader, 2, 1, 1);
     fixture.replica.apply(ReplicaFixture.view(1, 1, 2, 2, 1), 0);
@@ -58,7 +58,7 @@ class LeaderReplicaTest {
     leader.append(FakeReplicaLog.batch(1), 1, 0);
     assertThat(fixture.replica.ackState(1, 1, 1)).isEqualTo(AckState.WAITING);
     fixture.log.force();
-    leader.onForced();
+    leader.onFlushed();
     assertThat(fixture.replica.ackState(1, 1, 1)).isEqualTo(AckState.DONE);
   }
 
@@ -219,7 +219,7 @@ class LeaderReplicaTest {
     fixture.write(leader, 1);
     fixture.fetched(leader, 2, 3, 3);
     assertThat(fixture.replica.highWatermark()).as("waits for the proposed member").isEqualTo(2);
-    leader.onProposalAnswer(proposal, new IsrAnswer.Accepted(2));
+    leader.onProposalResult(proposal, new IsrProposalResult.Accepted(2));
     assertThat(leader.isrState().committed()).containsExactly(1, 2);
     assertThat(leader.propose(fixture.brokers, 0)).as("one at a time").isEmpty();
     fixture.replica.apply(ReplicaFixture.view(1, 1, 2, 2, 1, 2, 3), 0);
@@ -245,7 +245,7 @@ class LeaderReplicaTest {
     IsrProposal shrink = proposal(leader, ReplicaFixture.LAG_MS + 1);
     assertThat(shrink.memberIds()).containsExactly(1, 2);
     assertThat(fixture.replica.highWatermark()).isZero();
-    leader.onProposalAnswer(shrink, new IsrAnswer.Accepted(2));
+    leader.onProposalResult(shrink, new IsrProposalResult.Accepted(2));
     assertThat(fixture.replica.highWatermark()).as("M27").isZero();
     fixture.replica.apply(ReplicaFixture.view(1, 1, 2, 2, 1, 2), 0);
     assertThat(fixture.replica.highWatermark()).isEqualTo(2);
@@ -271,10 +271,10 @@ class LeaderReplicaTest {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);
     fixture.fetched(leader, 3, 0, 0);
     IsrProposal proposal = proposal(leader, 0);
-    leader.onProposalAnswer(proposal, new IsrAnswer.Unknown());
+    leader.onProposalResult(proposal, new IsrProposalResult.Unknown());
     assertThat(leader.maximalIsr()).containsExactly(1, 2, 3);
     assertThat(proposal(leader, 0)).isEqualTo(proposal);
-    leader.onProposalAnswer(proposal, new IsrAnswer.Refused(ErrorCode.INVALID_UPDATE_VERSION));
+    leader.onProposalResult(proposal, new IsrProposalResult.Refused(ErrorCode.INVALID_UPDATE_VERSION));
     assertThat(leader.maximalIsr()).containsExactly(1, 2, 3);
   }
 
@@ -289,7 +289,7 @@ class LeaderReplicaTest {
     fixture.fetched(leader, 3, 0, 0);
     IsrProposal proposal = proposal(leader, 0);
     for (ErrorCode code : List.of(ErrorCode.NOT_CONTROLLER, ErrorCode.BUSY, ErrorCode.INVALID_REQUEST)) {
-      leader.onProposalAnswer(proposal, new IsrAnswer.Refused(code));
+      leader.onProposalResult(proposal, new IsrProposalResult.Refused(code));
       assertThat(leader.maximalIsr()).as("after %s", code).containsExactly(1, 2, 3);
       assertThat(proposal(leader, 0)).isEqualTo(proposal);
     }
@@ -306,7 +306,7 @@ class LeaderReplicaTest {
   void aProposalThatReachedNobodyIsDropped() {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);
     fixture.fetched(leader, 3, 0, 0);
-    leader.onProposalAnswer(proposal(leader, 0), new IsrAnswer.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE));
+    leader.onProposalResult(proposal(leader, 0), new IsrProposalResult.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE));
     assertThat(leader.maximalIsr()).containsExactly(1, 2);
   }
 
@@ -318,11 +318,11 @@ class LeaderReplicaTest {
   void aRefusedMemberIsFencedOffByConfirmingTheIsr() {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);
     fixture.fetched(leader, 3, 0, 0);
-    leader.onProposalAnswer(proposal(leader, 0), new IsrAnswer.Refused(ErrorCode.INELIGIBLE_REPLICA));
+    leader.onProposalResult(proposal(leader, 0), new IsrProposalResult.Refused(ErrorCode.INELIGIBLE_REPLICA));
     assertThat(leader.maximalIsr()).containsExactly(1, 2, 3);
     IsrProposal confirmation = proposal(leader, 0);
     assertThat(confirmation.memberIds()).isEqualTo(List.of(1, 2));
-    leader.onProposalAnswer(confirmation, new IsrAnswer.Accepted(2));
+    leader.onProposalResult(confirmation, new IsrProposalResult.Accepted(2));
     assertThat(leader.maximalIsr()).containsExactly(1, 2, 3);
     fixture.replica.apply(ReplicaFixture.view(1, 1, 2, 2, 1, 2), 0);
     assertThat(leader.maximalIsr()).containsExactly(1, 2);
@@ -334,11 +334,11 @@ class LeaderReplicaTest {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2);
     fixture.fetched(leader, 3, 0, 0);
     IsrProposal first = proposal(leader, 0);
-    leader.onProposalAnswer(first, new IsrAnswer.Unknown());
+    leader.onProposalResult(first, new IsrProposalResult.Unknown());
     fixture.replica.apply(ReplicaFixture.view(1, 1, 2, 2, 1, 2), 0);
     IsrProposal second = proposal(leader, 0);
-    leader.onProposalAnswer(first, new IsrAnswer.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE));
-    leader.onProposalAnswer(first, new IsrAnswer.Accepted(2));
+    leader.onProposalResult(first, new IsrProposalResult.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE));
+    leader.onProposalResult(first, new IsrProposalResult.Accepted(2));
     assertThat(leader.isrState()).isEqualTo(
         new IsrState.Pending(List.of(1, 2), List.of(1, 2, 3), second, true, false, false));
   }
@@ -371,13 +371,13 @@ class LeaderReplicaTest {
   void isAtRestOnlyWhileTimeCanChangeNothing() {
     LeaderReplica leader = fixture.lead(1, 1, 1, 2, 3);
     fixture.fetched(leader, 2, 0, 0);
-    assertThat(leader.isAtRest()).as("one follower was never heard").isFalse();
+    assertThat(leader.isIdle()).as("one follower was never heard").isFalse();
     fixture.fetched(leader, 3, 0, 0);
-    assertThat(leader.isAtRest()).isTrue();
+    assertThat(leader.isIdle()).isTrue();
     fixture.lead(1, 2, 1, 2);
-    assertThat(leader.isAtRest()).as("one may join").isFalse();
+    assertThat(leader.isIdle()).as("one may join").isFalse();
     fixture.lead(1, 3, 1, 2, 3);
     fixture.write(leader, 1);
-    assertThat(leader.isAtRest()).as("both lag").isFalse();
+    assertThat(leader.isIdle()).as("both lag").isFalse();
   }
 }

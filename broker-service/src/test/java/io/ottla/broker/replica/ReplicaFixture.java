@@ -59,7 +59,7 @@ final class ReplicaFixture {
       leader.append(FakeReplicaLog.batch(i), 1, 0);
     }
     log.force();
-    leader.onForced();
+    leader.onFlushed();
   }
 
   FollowerFetch fetch(int broker, int leaderEpoch, long offset, int lastEpoch, long durable) {

@@ -335,24 +335,24 @@ final class ReplicationSim {
   }
 
   /** M26. */
-  private IsrAnswer alter(int sender, long senderEpoch, IsrProposal proposal) {
+  private IsrProposalResult alter(int sender, long senderEpoch, IsrProposal proposal) {
     PartitionState now = state();
     if (of(brokers(), sender).epoch() != senderEpoch) {
-      return new IsrAnswer.Refused(ErrorCode.STALE_BROKER_EPOCH);
+      return new IsrProposalResult.Refused(ErrorCode.STALE_BROKER_EPOCH);
     }
     if (proposal.leaderEpoch() != now.leaderEpoch()) {
-      return new IsrAnswer.Refused(ErrorCode.FENCED_LEADER_EPOCH);
+      return new IsrProposalResult.Refused(ErrorCode.FENCED_LEADER_EPOCH);
     }
     if (now.leader() != sender) {
-      return new IsrAnswer.Refused(ErrorCode.INVALID_REQUEST);
+      return new IsrProposalResult.Refused(ErrorCode.INVALID_REQUEST);
     }
     if (proposal.partitionEpoch() != now.partitionEpoch()) {
-      return new IsrAnswer.Refused(ErrorCode.INVALID_UPDATE_VERSION);
+      return new IsrProposalResult.Refused(ErrorCode.INVALID_UPDATE_VERSION);
     }
     for (IsrProposal.Member member : proposal.newIsr()) {
       Registration registered = of(brokers(), member.brokerId());
       if (!registered.active() || registered.epoch() != member.brokerEpoch()) {
-        return new IsrAnswer.Refused(ErrorCode.INELIGIBLE_REPLICA);
+        return new IsrProposalResult.Refused(ErrorCode.INELIGIBLE_REPLICA);
       }
     }
     PartitionState changed = change(proposal.memberIds(), 0, brokers(), false);
@@ -361,7 +361,7 @@ final class ReplicationSim {
         ? new PartitionState(now.replicas(), now.isr(), now.elr(), now.lastKnownLeader(), List.of(), List.of(),
             now.leader(), now.leaderRecoveryState(), now.leaderEpoch(), now.partitionEpoch() + 1, now.directories())
         : changed, brokers());
-    return new IsrAnswer.Accepted(state().partitionEpoch());
+    return new IsrProposalResult.Accepted(state().partitionEpoch());
   }
 
   // ---- faults
@@ -545,7 +545,7 @@ final class ReplicationSim {
         log.force();
         LeaderReplica leader = leader();
         if (leader != null) {
-          leader.onForced();
+          leader.onFlushed();
         }
         acknowledge();
       }
@@ -585,7 +585,7 @@ final class ReplicationSim {
           }
           case AppendDecision.Duplicate(long base, long end, int epoch) ->
               waiting.add(new Waiting(epoch, base, end, payload, reply));
-          case AppendDecision.Refused(ErrorCode code, String message) ->
+          case AppendDecision.Rejected(ErrorCode code, String message) ->
               reply.accept(new SimProducer.Answer(code, -1));
         }
       } catch (OttlaException e) {
@@ -633,7 +633,7 @@ final class ReplicationSim {
       }));
     }
 
-    private void serve(FollowerFetch request, java.util.function.Consumer<FollowerAnswer> reply) {
+    private void serve(FollowerFetch request, java.util.function.Consumer<LeaderResponse> reply) {
       LeaderReplica leader = leader();
       PartitionReplica own = replica;
       if (leader == null || own == null) {
@@ -642,7 +642,7 @@ final class ReplicationSim {
       FetchDecision decision = leader.onFetch(request, brokerStates(), nowMs);
       acknowledge();
       switch (decision) {
-        case FetchDecision.Refused refused -> {
+        case FetchDecision.Rejected refused -> {
           if (refused.code() == ErrorCode.OFFSET_TRIMMED) {
             answer(request, own, null, true, reply);
           }
@@ -653,23 +653,23 @@ final class ReplicationSim {
     }
 
     private void answer(FollowerFetch request, PartitionReplica own, @Nullable EpochEnd diverged, boolean trimmed,
-        java.util.function.Consumer<FollowerAnswer> reply) {
+        java.util.function.Consumer<LeaderResponse> reply) {
       ByteBuffer bytes = diverged != null || trimmed
           ? ByteBuffer.allocate(0)
           : log.bytesFrom(request.fetchOffset(), 1 + random.nextInt(5));
-      FollowerAnswer answer = new FollowerAnswer(request.leaderEpoch(), request.fetchOffset(),
+      LeaderResponse answer = new LeaderResponse(request.leaderEpoch(), request.fetchOffset(),
           request.lastFetchedEpoch(), own.highWatermark(),
           log.logStartOffset(), diverged, trimmed, bytes);
       send(() -> reply.accept(answer));
     }
 
-    private void onAnswer(FollowerAnswer answer) {
+    private void onAnswer(LeaderResponse answer) {
       FollowerReplica follower = replica == null ? null : replica.follower();
       if (follower != null) {
-        FollowerAnswer copy = new FollowerAnswer(answer.leaderEpoch(), answer.fetchOffset(), answer.lastFetchedEpoch(),
+        LeaderResponse copy = new LeaderResponse(answer.leaderEpoch(), answer.fetchOffset(), answer.lastFetchedEpoch(),
             answer.highWatermark(),
             answer.logStartOffset(), answer.diverged(), answer.trimmed(), answer.batches().duplicate());
-        if (follower.onAnswer(copy) == FollowerStep.TRUNCATED) {
+        if (follower.onFetchResponse(copy) == FollowerStep.TRUNCATED) {
           log("node " + id + " truncated to " + log.logEndOffset() + " by " + answer + " now " + log);
         }
       }
@@ -685,17 +685,17 @@ final class ReplicationSim {
         long epoch = brokerEpoch;
         boolean[] answered = {false};
         send(() -> {
-          IsrAnswer answer = alter(id, epoch, proposal);
+          IsrProposalResult answer = alter(id, epoch, proposal);
           send(() -> deliver(leader, now, proposal, answer, answered));
         });
-        after(120, () -> deliver(leader, now, proposal, new IsrAnswer.Unknown(), answered));
+        after(120, () -> deliver(leader, now, proposal, new IsrProposalResult.Unknown(), answered));
       });
     }
 
-    private void deliver(LeaderReplica leader, int ofLife, IsrProposal proposal, IsrAnswer answer, boolean[] answered) {
+    private void deliver(LeaderReplica leader, int ofLife, IsrProposal proposal, IsrProposalResult answer, boolean[] answered) {
       if (life == ofLife && !answered[0] && leader.equals(leader())) {
         answered[0] = true;
-        leader.onProposalAnswer(proposal, answer);
+        leader.onProposalResult(proposal, answer);
         acknowledge();
       }
     }

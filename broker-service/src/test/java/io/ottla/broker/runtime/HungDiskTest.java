@@ -253,7 +253,7 @@ class HungDiskTest {
     topic = log.create("t", 2 * WRITERS, 1);
     applyMetadataIntoAHang();
     assertThat(append(1, in(second).getFirst()).join()).isInstanceOf(AppendOutcome.Ok.class);
-    broker(1).metadata().retryUndone();
+    broker(1).metadata().retryDeferred();
 
     faults.storage(StorageFaults.NONE);
     IntStream.range(0, 2 * WRITERS).forEach(number -> awaitWritable(new TopicIdPartition(topic, number)));

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.ottla.broker.catalog.MetadataLog;
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
@@ -95,7 +95,7 @@ class RepeatedBatchTest {
       assertThat(acknowledged(append(host, 1, -1)).baseOffset()).isEqualTo(1);
       assertThat(end(host)).isEqualTo(2);
       assertThat(host.manager.producers().remembered()).isEqualTo(1);
-      assertThat(host.manager.producers().duplicatesAnswered()).isEqualTo(3);
+      assertThat(host.manager.producers().duplicateBatches()).isEqualTo(3);
       assertThat(host.manager.waiting()).as("nothing is kept for what is answered").isZero();
     }
   }
@@ -120,7 +120,7 @@ class RepeatedBatchTest {
       await().until(() -> host.store.log(new TopicIdPartition(topic, 0)).orElseThrow().durableOffset() == 2);
       followerHas(host, 2);
 
-      GivenTime time = acknowledged(first).time();
+      AssignedTimestamp time = acknowledged(first).time();
       assertThat(time).isNotNull().isEqualTo(acknowledged(again).time())
           .matches(given -> !given.toAll() && given.ms() >= before && given.ms() <= after);
       assertThat(end(host)).isEqualTo(2);

@@ -286,7 +286,7 @@ class ReplicaManagerTest {
   }
 
   private static CompletableFuture<Boolean> awaitNews(TestHost host, UUID topic, long... ends) {
-    return host.manager.awaitNews(topic, IntStream.range(0, ends.length)
+    return host.manager.awaitRecords(topic, IntStream.range(0, ends.length)
         .mapToObj(partition -> new ReadPosition(partition, new OffsetSpec.At(ends[partition]))).toList(), 60_000);
   }
 
@@ -353,7 +353,7 @@ class ReplicaManagerTest {
       for (UUID topic : List.of(never, byCount, byCount, byAge)) {
         append(host, topic, 0, 100, 60_000);
       }
-      host.manager.metadata().retryUndone();
+      host.manager.metadata().retryDeferred();
       while (durable(host, byCount) < 2 || durable(host, byAge) < 1) {
         Thread.onSpinWait();
       }
@@ -385,11 +385,11 @@ class ReplicaManagerTest {
       expect(host, good, 0, "LEADER", 0);
       assertThat(host.manager.metadata().topicProblems()).containsOnlyKeys("bad");
       assertThat(host.manager.metadata().topicProblems().get("bad")).contains("partition 0", "not this one");
-      host.manager.metadata().retryUndone();
+      host.manager.metadata().retryDeferred();
       assertThat(host.manager.metadata().topicProblems()).containsOnlyKeys("bad");
 
       refuses.set(false);
-      host.manager.metadata().retryUndone();
+      host.manager.metadata().retryDeferred();
       expect(host, bad, 0, "LEADER", 0);
       assertThat(host.manager.metadata().topicProblems()).isEmpty();
       assertThat(host.failures).isEmpty();

@@ -341,7 +341,7 @@ class StorageFailureTest {
 
       first.setRoom(1 << 20);
       second.setRoom(1 << 20);
-      host.manager.metadata().retryUndone();
+      host.manager.metadata().retryDeferred();
       assertDone(append(host, 0));
       assertThat(host.manager.counts().leaders()).isEqualTo(5);
       assertThat(host.failures).isEmpty();
@@ -362,7 +362,7 @@ class StorageFailureTest {
       assertThat(host.manager.storageReport().lostReplicas()).isEmpty();
       first.setRoom(1 << 20);
       second.setRoom(1 << 20);
-      host.manager.metadata().retryUndone();
+      host.manager.metadata().retryDeferred();
       assertThat(host.manager.status(false).replicas()).filteredOn(one -> one.topicId().equals(late))
           .extracting(Replica::role).containsExactly("FOLLOWER");
       assertThat(host.failures).isEmpty();
@@ -424,7 +424,7 @@ class StorageFailureTest {
       first.rot(id(rotten), LOG_FILE, 90);
       readError(host, rotten);
       awaitNews(host);
-      while (!host.store.isDamaged(id(rotten))) {
+      while (!host.store.isCorrupt(id(rotten))) {
         Thread.onSpinWait();
       }
     }

@@ -120,7 +120,7 @@ final class TestHost implements AutoCloseable {
       List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
       dirs.add(new LogDir("dir" + dirs.size(), directory.directoryId(), logs, manifest, found, io));
       evidence.add(new StartedDirectory(directory.directoryId(), manifest, "", report.cleanShutdownEpoch().orElse(-1),
-          manifest.isComplete(found) && !report.isDamaged(), !manifest.isNew()));
+          manifest.isComplete(found) && !report.isCorrupt(), !manifest.isNew()));
     }
     store = dirs.getFirst().store();
     restartClass = Registrar.restartClass(evidence);
@@ -132,7 +132,7 @@ final class TestHost implements AutoCloseable {
     new Registrar(config, controllers, session, new UUID(3, brokerEpoch)).register(evidence, MetadataLog.CLUSTER);
     manager = new ReplicaManager(new ReplicaManager.Parts(dirs, LOGS, config.broker(), session, controllers, leaders,
         clock, new SecureRandomSource(), failures::add, MemoryBudget.unlimited(), PartitionObserver.NONE, loop));
-    manager.onStorageNews(news::release);
+    manager.onStorageChange(news::release);
     manager.start();
   }
 

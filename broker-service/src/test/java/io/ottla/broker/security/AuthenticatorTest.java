@@ -211,8 +211,8 @@ class AuthenticatorTest {
   @Test
   void theCacheHoldsFewerLoginsWhenTheyHaveManyGroups() {
     Set<String> groups = IntStream.range(0, 200).mapToObj(i -> "Group:" + i).collect(Collectors.toSet());
-    LoginCache cache = new LoginCache(100_000);
-    IntStream.range(0, 100).forEach(i -> cache.put(fingerprint(i), Login.external("u", groups, 0)));
+    IdentityCache cache = new IdentityCache(100_000);
+    IntStream.range(0, 100).forEach(i -> cache.put(fingerprint(i), VerifiedIdentity.external("u", groups, 0)));
     assertThat(IntStream.range(0, 100).filter(i -> cache.get(fingerprint(i)) != null)).hasSizeBetween(2, 7)
         .contains(99);
   }

@@ -86,11 +86,11 @@ class ConcurrentLogTest {
         long durable = 0;
         while (!done.get()) {
           long end = log.logEndOffset();
-          long next = log.force();
+          long next = log.flush();
           assertThat(next).isGreaterThanOrEqualTo(durable).isGreaterThanOrEqualTo(end);
           durable = next;
         }
-        return log.force();
+        return log.flush();
       }));
       for (int i = 0; i < APPENDS; i++) {
         long end = log.logEndOffset();
@@ -129,7 +129,7 @@ class ConcurrentLogTest {
       });
       Future<?> flusher = threads.submit(() -> {
         while (!done.get()) {
-          log.force();
+          log.flush();
         }
       });
       for (int i = 0; i < 300; i++) {

@@ -77,7 +77,7 @@ class FaultyLogDirectoryTest extends LogDirectoryContract {
     try (SegmentFile file = partition.open("a.log")) {
       file.append(bytes("abc"));
       assertThat(onDisk(partition, "a.log")).isEmpty();
-      file.force();
+      file.flush();
       file.append(bytes("def"));
       assertThat(onDisk(partition, "a.log")).isEqualTo("abc");
       assertThat(file.size()).isEqualTo(6);
@@ -89,13 +89,13 @@ class FaultyLogDirectoryTest extends LogDirectoryContract {
     PartitionDirectory partition = partition();
     try (SegmentFile file = partition.open("a.log")) {
       file.append(bytes("abcdef"));
-      file.force();
+      file.flush();
       file.truncate(2);
       file.append(bytes("X"));
       ByteBuffer read = ByteBuffer.allocate(10);
       assertThat(file.read(read, 0)).isEqualTo(3);
       assertThat(onDisk(partition, "a.log")).isEqualTo("abcdef");
-      file.force();
+      file.flush();
       assertThat(onDisk(partition, "a.log")).isEqualTo("abX");
     }
   }
@@ -133,7 +133,7 @@ class FaultyLogDirectoryTest extends LogDirectoryContract {
             expected.toString());
         onDisk.add(onDisk(partition, "a.log").length());
       }
-      file.force();
+      file.flush();
       assertThat(onDisk(partition, "a.log")).isEqualTo(expected.toString());
     }
     // A truncation below what has reached the file ends that until the force; before the first one it happens ten
@@ -147,7 +147,7 @@ class FaultyLogDirectoryTest extends LogDirectoryContract {
     SegmentFile file = partition.open("a.log");
     file.append(bytes("abc"));
     faults.storage(new StorageFaults(true, 0, 0, true, false));
-    assertThatThrownBy(file::force).isInstanceOf(IOException.class).hasMessageContaining("fault");
+    assertThatThrownBy(file::flush).isInstanceOf(IOException.class).hasMessageContaining("fault");
     assertThatThrownBy(() -> partition.writeCheckpoint("x", new byte[1])).isInstanceOf(IOException.class);
     assertThat(onDisk(partition, "a.log")).isEmpty();
   }

@@ -77,7 +77,7 @@ class KafkaDumpToolTest {
 
   private void openAgain() throws IOException {
     store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9)), CONFIG);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     log = store.log(ID).orElseThrow();
   }
 
@@ -345,7 +345,7 @@ class KafkaDumpToolTest {
   void whatRecoveryAndTruncationLeaveIsSound() throws IOException {
     appendSome(400, Compression.NONE);
     appendSome(200, Compression.ZSTD);
-    log.force();
+    log.flush();
     store.close();
     Path last = files(".log").getLast();
     Files.write(last, new byte[500], StandardOpenOption.APPEND);

@@ -77,7 +77,7 @@ class LogStoreTest {
     store.start();
     assertThatThrownBy(() -> store.create(metadata(FIRST, 1))).hasStackTraceContaining("not now");
     assertThat(store.logs()).isEmpty();
-    assertThat(store.isDamaged(FIRST)).isFalse();
+    assertThat(store.isCorrupt(FIRST)).isFalse();
 
     fails.set(false);
     PartitionLog log = store.create(metadata(FIRST, 2));
@@ -123,12 +123,12 @@ class LogStoreTest {
     assertThat(end).isBetween(2L, 4L);
     fails.set(false);
     append(log, 3);
-    log.force();
+    log.flush();
     assertThat(index).exists();
     store.close();
 
     LogStore again = open();
-    assertThat(again.start().isDamaged()).isFalse();
+    assertThat(again.start().isCorrupt()).isFalse();
     assertThat(again.log(FIRST).orElseThrow().logEndOffset()).isEqualTo(end + 3);
     assertThat(again.log(FIRST).orElseThrow().epochs()).containsExactly(new EpochEntry(0, 0));
     again.close();
@@ -146,7 +146,7 @@ class LogStoreTest {
     store.close();
 
     LogStore again = open();
-    assertThat(again.start().isDamaged()).isFalse();
+    assertThat(again.start().isCorrupt()).isFalse();
     assertThat(again.log(FIRST).orElseThrow().epochs()).containsExactly(new EpochEntry(4, 0));
     assertThat(again.log(SECOND).orElseThrow().epochs()).containsExactly(new EpochEntry(0, 0));
     again.close();
@@ -161,7 +161,7 @@ class LogStoreTest {
     LogStore again = open();
     LogStore.StartReport report = again.start();
     assertThat(report.cleanShutdownEpoch()).hasValue(17);
-    assertThat(report.isDamaged()).isFalse();
+    assertThat(report.isCorrupt()).isFalse();
     assertThat(report.recoveries()).hasSize(2).allMatch(recovery -> recovery.recoveryPoint() == 50
         && recovery.bytesScanned() < 500 && recovery.logEndOffset() == 50 && recovery.indexesRebuilt() == 0);
     assertThat(again.logs()).extracting(PartitionLog::id).containsExactly(FIRST, SECOND);
@@ -178,7 +178,7 @@ class LogStoreTest {
   void afterAKillOnlyWhatLiesAboveTheRecoveryPointIsScanned() throws IOException {
     LogStore store = withTwoLogs();
     PartitionLog first = store.log(FIRST).orElseThrow();
-    first.force();
+    first.flush();
     store.checkpointRecoveryPoints();
     append(first, 3);
     store.close();
@@ -201,8 +201,8 @@ class LogStoreTest {
 
     for (int i = 0; i < 2; i++) {
       LogStore store = open();
-      assertThat(store.start().isDamaged()).isTrue();
-      assertThat(store.isDamaged(FIRST)).isTrue();
+      assertThat(store.start().isCorrupt()).isTrue();
+      assertThat(store.isCorrupt(FIRST)).isTrue();
       assertThat(store.log(FIRST)).isEmpty();
       assertThat(store.log(SECOND)).isPresent();
       store.closeCleanly(2);
@@ -215,7 +215,7 @@ class LogStoreTest {
     append(repaired, 1);
     store.closeCleanly(3);
     LogStore last = open();
-    assertThat(last.start().isDamaged()).isFalse();
+    assertThat(last.start().isCorrupt()).isFalse();
     last.close();
   }
 
@@ -223,23 +223,23 @@ class LogStoreTest {
   @Test
   void aLogThatWasGivenUpIsKnownToBeDamagedAndARepairReadsAllOfIt() throws IOException {
     LogStore store = withTwoLogs();
-    store.log(FIRST).orElseThrow().force();
+    store.log(FIRST).orElseThrow().flush();
     store.checkpointRecoveryPoints();
     Path segment = root.resolve(FIRST.topicId() + "-0").resolve("00000000000000000000.log");
     byte[] content = Files.readAllBytes(segment);
     content[content.length / 2] ^= 1;
     Files.write(segment, content);
     PartitionLog log = store.log(FIRST).orElseThrow();
-    store.giveUp(log, "a bad\nbatch");
-    store.giveUp(log, "once more");
+    store.markCorrupt(log, "a bad\nbatch");
+    store.markCorrupt(log, "once more");
     assertThat(store.log(FIRST)).isEmpty();
-    assertThat(store.isDamaged(FIRST)).isTrue();
+    assertThat(store.isCorrupt(FIRST)).isTrue();
     store.closeCleanly(1);
 
     LogStore again = open();
     LogStore.StartReport report = again.start();
-    assertThat(report.isDamaged()).isTrue();
-    assertThat(report.recoveries().getFirst().damage()).isEqualTo("a bad batch");
+    assertThat(report.isCorrupt()).isTrue();
+    assertThat(report.recoveries().getFirst().corruption()).isEqualTo("a bad batch");
     assertThat(again.log(SECOND)).isPresent();
     PartitionLog repaired = again.repair(FIRST);
     assertThat(repaired.logEndOffset()).as("in the first of several segments").isPositive().isLessThan(9);
@@ -247,7 +247,7 @@ class LogStoreTest {
     again.closeCleanly(2);
 
     LogStore last = open();
-    assertThat(last.start().isDamaged()).as("repaired").isFalse();
+    assertThat(last.start().isCorrupt()).as("repaired").isFalse();
     last.close();
   }
 
@@ -259,11 +259,11 @@ class LogStoreTest {
   void aLateReportAboutAFailedLogLeavesTheNewOneAlone() throws IOException {
     LogStore store = withTwoLogs();
     PartitionLog failed = store.log(FIRST).orElseThrow();
-    store.giveUp(failed, "a bad batch");
+    store.markCorrupt(failed, "a bad batch");
     PartitionLog repaired = store.repair(FIRST);
-    store.giveUp(failed, "a bad batch");
+    store.markCorrupt(failed, "a bad batch");
     assertThat(store.log(FIRST)).containsSame(repaired);
-    assertThat(store.isDamaged(FIRST)).isFalse();
+    assertThat(store.isCorrupt(FIRST)).isFalse();
     assertThat(repaired.truncateTo(0)).isZero();
     store.close();
   }
@@ -274,20 +274,20 @@ class LogStoreTest {
     withTwoLogs().closeCleanly(1);
     LogStore store = open();
     LogStore.StartReport report = store.start("it failed");
-    assertThat(report.isDamaged()).isTrue();
-    assertThat(report.recoveries()).hasSize(2).allMatch(one -> "it failed".equals(one.damage()));
+    assertThat(report.isCorrupt()).isTrue();
+    assertThat(report.recoveries()).hasSize(2).allMatch(one -> "it failed".equals(one.corruption()));
     assertThat(store.logs()).isEmpty();
     store.setAside(FIRST);
     assertThat(store.create(metadata(FIRST, 7)).logEndOffset()).isZero();
     assertThat(store.repair(SECOND).logEndOffset()).isEqualTo(50);
-    assertThat(store.hasDamaged()).isFalse();
+    assertThat(store.hasCorruptLogs()).isFalse();
     store.close();
   }
 
   @Test
   void aDeletedReplicaLeavesNothingBehindAndMayComeBackEmpty() throws IOException {
     LogStore store = withTwoLogs();
-    store.log(FIRST).orElseThrow().force();
+    store.log(FIRST).orElseThrow().flush();
     store.checkpointRecoveryPoints();
     store.delete(List.of(FIRST, new TopicIdPartition(new UUID(1, 1), 9)));
     store.delete(List.of(FIRST));
@@ -301,7 +301,7 @@ class LogStoreTest {
     store.close();
 
     LogStore again = open();
-    assertThat(again.start().isDamaged()).isFalse();
+    assertThat(again.start().isCorrupt()).isFalse();
     assertThat(again.log(FIRST).orElseThrow().incarnation()).isEqualTo(new UUID(5, 99));
     assertThat(again.log(SECOND)).isEmpty();
     again.close();
@@ -311,13 +311,13 @@ class LogStoreTest {
   void aTruncationBelowTheRecoveryPointIsNotTakenForDamage() throws IOException {
     LogStore store = withTwoLogs();
     PartitionLog log = store.log(FIRST).orElseThrow();
-    log.force();
+    log.flush();
     store.checkpointRecoveryPoints();
     log.truncateTo(12);
     store.close();
 
     LogStore again = open();
-    assertThat(again.start().isDamaged()).isFalse();
+    assertThat(again.start().isCorrupt()).isFalse();
     assertThat(again.log(FIRST).orElseThrow().logEndOffset()).isEqualTo(12);
     again.close();
   }
@@ -332,7 +332,7 @@ class LogStoreTest {
     LogStore store = open();
     LogStore.StartReport report = store.start();
     assertThat(report.cleanShutdownEpoch()).isEmpty();
-    assertThat(report.isDamaged()).isFalse();
+    assertThat(report.isCorrupt()).isFalse();
     assertThat(store.loadHighWatermarks()).isEmpty();
     assertThat(store.log(FIRST).orElseThrow().logEndOffset()).isEqualTo(50);
     store.close();

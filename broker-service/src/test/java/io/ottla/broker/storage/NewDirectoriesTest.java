@@ -37,7 +37,7 @@ class NewDirectoriesTest {
 
   private LogStore start() throws IOException {
     LogStore store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(3, 4)), LogConfig.DEFAULT);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     return store;
   }
 
@@ -57,7 +57,7 @@ class NewDirectoriesTest {
       BatchBuilder batch = new BatchBuilder(64);
       batch.add(1, null, new byte[] {1}, List.of());
       changed.appendAsLeader(batch.build(), 0, 1);
-      changed.force();
+      changed.flush();
       changed.startEpoch(7);
       store.delete(List.of(id(0)));
     }

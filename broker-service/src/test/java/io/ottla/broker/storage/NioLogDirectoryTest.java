@@ -187,7 +187,7 @@ class NioLogDirectoryTest extends LogDirectoryContract {
     ByteBuffer target = ByteBuffer.allocate(3);
     assertThat(file.read(target, 0)).isEqualTo(3);
     file.append(ByteBuffer.wrap(new byte[] {4}));
-    file.force();
+    file.flush();
     assertThat(Thread.interrupted()).isTrue();
 
     assertThat(file.size()).isEqualTo(4);

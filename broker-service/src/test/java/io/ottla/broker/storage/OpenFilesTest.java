@@ -73,7 +73,7 @@ class OpenFilesTest {
 
   private LogStore start() throws IOException {
     LogStore store = new LogStore(NioLogDirectory.open(root, "cluster", 1, new UUID(9, 9), LIMIT), TINY_SEGMENTS);
-    assertThat(store.start().isDamaged()).isFalse();
+    assertThat(store.start().isCorrupt()).isFalse();
     return store;
   }
 
@@ -108,7 +108,7 @@ class OpenFilesTest {
       for (int i = 0; i < segments; i++) {
         append(log);
       }
-      log.force();
+      log.flush();
       assertThat(openSegmentFiles()).isBetween(1L, (long) LIMIT);
     }
     try (LogStore store = start()) {
@@ -126,7 +126,7 @@ class OpenFilesTest {
   @Test
   void aFlushedFileIsEvictedBeforeAnOlderOneWithUnflushedWrites() throws IOException {
     try (NioSegmentFile active = written("active", 1); NioSegmentFile sealed = written("sealed", 2)) {
-      sealed.force();
+      sealed.flush();
       open("third").close();
       assertThat(flushes).hasValue(1);
       assertThat(active.isDirty()).isTrue();
@@ -139,8 +139,8 @@ class OpenFilesTest {
     try (NioSegmentFile first = written("first", 1); NioSegmentFile second = written("second", 2)) {
       flushFailures.add(new IOException("Input/output error"));
       open("third").close();
-      assertThatThrownBy(first::force).hasRootCauseMessage("Input/output error");
-      second.force();
+      assertThatThrownBy(first::flush).hasRootCauseMessage("Input/output error");
+      second.flush();
     }
   }
 
@@ -168,8 +168,8 @@ class OpenFilesTest {
   void aFlushThatAnInterruptCutsOffHasFailedAndIsNotRetried() throws IOException {
     try (NioSegmentFile file = written("file", 7)) {
       flushFailures.add(new AsynchronousCloseException());
-      assertThatThrownBy(file::force).isNotInstanceOf(ClosedChannelException.class).hasMessageContaining("interrupted");
-      assertThatThrownBy(file::force).hasMessageContaining("earlier");
+      assertThatThrownBy(file::flush).isNotInstanceOf(ClosedChannelException.class).hasMessageContaining("interrupted");
+      assertThatThrownBy(file::flush).hasMessageContaining("earlier");
       assertThat(flushes).hasValue(1);
     }
   }
@@ -178,7 +178,7 @@ class OpenFilesTest {
   void aFlushThatFindsTheChannelAlreadyClosedRunsOnANewOne() throws IOException {
     try (NioSegmentFile file = written("file", 7)) {
       flushFailures.add(new ClosedChannelException());
-      file.force();
+      file.flush();
       assertThat(flushes).hasValue(2);
     }
   }

@@ -61,7 +61,7 @@ final class AclOptions {
   }
 
   /** Returns the ACLs to create. An unspecified host or operation means all hosts or operations. */
-  List<ObjectNode> toMake() {
+  List<ObjectNode> toCreate() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
       throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster) and a principal (--allow-principal)");
     }
@@ -87,9 +87,9 @@ final class AclOptions {
 
   private List<ObjectNode> filters(String defaultPattern) {
     List<Resource> wanted = resources();
-    List<Principal> whom = principals();
+    List<Principal> selectedPrincipals = principals();
     return combined(wanted.isEmpty() ? List.of(new Resource(ANY, null)) : wanted,
-        whom.isEmpty() ? List.of(new Principal(null, ANY, hosts)) : whom, null, orElse(operations, ANY),
+        selectedPrincipals.isEmpty() ? List.of(new Principal(null, ANY, hosts)) : selectedPrincipals, null, orElse(operations, ANY),
         defaultPattern);
   }
 
@@ -137,14 +137,14 @@ final class AclOptions {
   }
 
   private List<ObjectNode> combined(List<Resource> resources, List<Principal> principals, @Nullable String defaultHost,
-      List<@Nullable String> doing, String usualPattern) {
+      List<@Nullable String> operationNames, String defaultPattern) {
     List<ObjectNode> all = new ArrayList<>();
     for (Resource resource : resources) {
       for (Principal principal : principals) {
         for (String host : orElse(principal.hosts(), defaultHost)) {
-          for (String operation : doing) {
+          for (String operation : operationNames) {
             all.add(Json.object().put("resource_type", resource.type()).put("resource_name", resource.name())
-                .put("pattern_type", pattern == null ? usualPattern : pattern.toUpperCase(Locale.ROOT))
+                .put("pattern_type", pattern == null ? defaultPattern : pattern.toUpperCase(Locale.ROOT))
                 .put("principal", principal.name()).put("host", host).put("operation", constant(operation))
                 .put("permission", principal.permission()));
           }

@@ -42,11 +42,11 @@ public final class AclsCommand extends CommandGroup {
   void add(@Mixin ServerOptions server, @Mixin AclOptions options,
       @Option(names = "--json", description = "Print the ACLs as a JSON array.") boolean json) {
     ObjectNode body = Json.object();
-    ArrayNode data = body.putArray("data").addAll(options.toMake());
+    ArrayNode data = body.putArray("data").addAll(options.toCreate());
     server.client(context()).change("POST", "/acls:batch", body);
-    Set<JsonNode> made = new LinkedHashSet<>();
-    data.forEach(acl -> made.add(described(acl)));
-    print(made, json);
+    Set<JsonNode> created = new LinkedHashSet<>();
+    data.forEach(acl -> created.add(described(acl)));
+    print(created, json);
   }
 
   @Command(name = "remove", description = "Remove and print the ACLs that match all specified filters.",
@@ -63,7 +63,7 @@ public final class AclsCommand extends CommandGroup {
         .forEach(acl -> removed.add(described(acl))));
     print(removed, json);
     if (removed.isEmpty() && options.removesOnlyLiterals()) {
-      console().say("no literal ACL matches; to remove prefixed ACLs, add --resource-pattern-type prefixed");
+      console().printErr("no literal ACL matches; to remove prefixed ACLs, add --resource-pattern-type prefixed");
     }
   }
 

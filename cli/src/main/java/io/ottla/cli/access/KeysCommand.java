@@ -55,7 +55,7 @@ public final class KeysCommand extends CommandGroup {
     } else {
       new Table("KEY", "SECRET").row(key.path("key_id").asText(), key.path("secret").asText())
           .printTo(console());
-      console().say("Keep the secret: it is not shown again.");
+      console().printErr("Keep the secret: it is not shown again.");
     }
   }
 

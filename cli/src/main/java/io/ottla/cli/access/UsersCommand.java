@@ -6,7 +6,7 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Credentials;
 import io.ottla.cli.command.CommandGroup;
 import io.ottla.cli.command.ControllerOptions;
-import io.ottla.cli.command.LoginOptions;
+import io.ottla.cli.command.CredentialOptions;
 import io.ottla.cli.command.ServerOptions;
 import io.ottla.cli.terminal.Json;
 import io.ottla.cli.terminal.Table;
@@ -93,12 +93,12 @@ public final class UsersCommand extends CommandGroup {
       @Option(names = "--new-password-file", paramLabel = "FILE", description = NEW_PASSWORD) @Nullable Path file)
       throws InterruptedException {
     new Credentials(() -> controllers.active(context())).makeAdministrator(user, password(file, user))
-        .forEach(removed -> console().say("removed " + Json.compact(removed)));
+        .forEach(removed -> console().printErr("removed " + Json.compact(removed)));
     console().print(user + " can log in and change the cluster");
   }
 
   private String password(@Nullable Path file, String user) {
-    return LoginOptions.password(context(), file, "New password of " + user);
+    return CredentialOptions.password(context(), file, "New password of " + user);
   }
 
   private static String path(String user) {

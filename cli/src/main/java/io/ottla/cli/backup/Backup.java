@@ -82,7 +82,7 @@ public final class Backup {
           throw failure;
         }
         directory.removeRecords(topic.name());
-        console.say("topic " + topic.name() + " was deleted during the backup");
+        console.printErr("topic " + topic.name() + " was deleted during the backup");
       }
     }
     directory.complete(cluster);
@@ -106,8 +106,8 @@ public final class Backup {
       cluster.set(StoredCredentials.FIELD, credentials.read(client.clusterId()));
       return ExitCode.OK;
     } catch (CommandFailure failure) {
-      console.say("the backup does not include users, API keys, ACLs and quotas: " + failure.text());
-      console.say(
+      console.printErr("the backup does not include users, API keys, ACLs and quotas: " + failure.text());
+      console.printErr(
           "       " + (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them intentionally");
       return ExitCode.PARTLY_DONE;
     }

@@ -67,18 +67,18 @@ record BackupDirectory(Path path) {
   void complete(JsonNode cluster) throws IOException {
     try (Stream<Path> files = Files.list(path.resolve("topics"))) {
       for (Path file : files.toList()) {
-        force(file);
+        flush(file);
       }
     }
     Path draft = Files.createFile(path.resolve("cluster.json.tmp"), FOR_OWNER_ONLY);
     Files.writeString(draft, cluster.toPrettyString() + "\n");
-    force(draft);
-    force(path.resolve("topics"));
+    flush(draft);
+    flush(path.resolve("topics"));
     Files.move(draft, clusterFile(), StandardCopyOption.ATOMIC_MOVE);
-    force(path);
+    flush(path);
   }
 
-  private static void force(Path file) throws IOException {
+  private static void flush(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       channel.force(true);
     }

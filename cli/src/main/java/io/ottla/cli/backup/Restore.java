@@ -74,7 +74,7 @@ public final class Restore {
     }
     boolean whole = options.only().isEmpty();
     boolean users = options.withUsers() && whole && cluster.has(StoredCredentials.FIELD);
-    ObjectNode missing = users ? restoreRights(cluster) : Json.object();
+    ObjectNode missing = users ? restoreAcls(cluster) : Json.object();
     Map<String, String> defaults = configs(cluster.path("configs"));
     if (whole) {
       restoreDefaults(defaults, options.replicationFactor(), existing.stream().anyMatch(topic -> !topic.internal()));
@@ -99,14 +99,14 @@ public final class Restore {
    *
    * @return all users, API keys, ACLs and quotas of the backup that the cluster did not have
    */
-  private ObjectNode restoreRights(JsonNode cluster) throws InterruptedException {
+  private ObjectNode restoreAcls(JsonNode cluster) throws InterruptedException {
     try {
       ObjectNode missing = missingUsers(cluster);
-      if (!missing.isEmpty() && StoredCredentials.rights(missing).isEmpty()) {
+      if (!missing.isEmpty() && StoredCredentials.acls(missing).isEmpty()) {
         // Check access now, because users are written last, when it is too late to fail cleanly.
         credentials.requireWriteAccess();
       }
-      credentials.make(StoredCredentials.rights(missing));
+      credentials.create(StoredCredentials.acls(missing));
       return missing;
     } catch (CommandFailure failure) {
       throw new CommandFailure(failure.exitCode(), "no topic was restored, because users and ACLs cannot be restored: " + failure.text(),
@@ -125,13 +125,13 @@ public final class Restore {
 
   private ObjectNode missingUsers(JsonNode cluster) throws InterruptedException {
     return StoredCredentials.missing(cluster.path(StoredCredentials.FIELD), credentials.read(client.clusterId()),
-        console::say);
+        console::printErr);
   }
 
   private void restoreUsers(ObjectNode missing) throws InterruptedException {
-    credentials.make(missing);
+    credentials.create(missing);
     console.print("restored " + StoredCredentials.count(missing));
-    StoredCredentials.logins(missing).forEach(console::print);
+    StoredCredentials.describeRestored(missing).forEach(console::print);
   }
 
   private static String name(JsonNode topic) {
@@ -189,7 +189,7 @@ public final class Restore {
         String name = current.path("name").asText();
         String value = current.path("value").asText();
         if (DELETES_RECORDS.matcher(name).matches() && !defaults.getOrDefault(name, value).equals(value)) {
-          console.say("the cluster keeps " + name + "=" + value + ", because the backup's value "
+          console.printErr("the cluster keeps " + name + "=" + value + ", because the backup's value "
               + defaults.remove(name) + " would also apply to the existing topics");
         }
       }

@@ -29,22 +29,22 @@ final class RestoredSettings {
 
   private final String topic;
   private final int replicationFactor;
-  private final Consumer<String> notes;
+  private final Consumer<String> notices;
   /** The final topic-level settings of the restored topic. */
   private final Map<String, String> own;
   /** The source cluster's default for each topic setting. */
   private final Map<String, String> inherited = new TreeMap<>();
 
   /** @param stored the topic-level settings in the backup */
-  RestoredSettings(String topic, Map<String, String> stored, int replicationFactor, Consumer<String> notes) {
+  RestoredSettings(String topic, Map<String, String> stored, int replicationFactor, Consumer<String> notices) {
     this.topic = topic;
     this.replicationFactor = replicationFactor;
-    this.notes = notes;
+    this.notices = notices;
     this.own = new TreeMap<>(stored);
     String minInsync = own.get(MIN_INSYNC_REPLICAS);
     if (minInsync != null && Integer.parseInt(minInsync) > replicationFactor) {
       own.put(MIN_INSYNC_REPLICAS, Integer.toString(replicationFactor));
-      note(MIN_INSYNC_REPLICAS + " is lowered from " + minInsync + " to the replication factor, " + replicationFactor);
+      report(MIN_INSYNC_REPLICAS + " is lowered from " + minInsync + " to the replication factor, " + replicationFactor);
     }
   }
 
@@ -81,7 +81,7 @@ final class RestoredSettings {
       inherited.put(name, source);
       if (!source.equals(target)) {
         own.put(name, source);
-        note(name + "=" + source + " becomes a topic setting, because this cluster's default is " + target);
+        report(name + "=" + source + " becomes a topic setting, because this cluster's default is " + target);
         if (!WHILE_LOADING.containsKey(name)) {
           beforeLoading.put(name, source);
         }
@@ -121,7 +121,7 @@ final class RestoredSettings {
 
   private void raise(String name, long from, long to, String reason) {
     own.put(name, Long.toString(to));
-    notes.accept("warning: topic " + topic + ": " + name + " is raised from " + from + " to " + to
+    notices.accept("warning: topic " + topic + ": " + name + " is raised from " + from + " to " + to
         + ", because the backup " + reason + "; to apply the original limit and delete those records, run"
         + " `ottla topics alter " + topic + " --config " + name + "=" + from + "`");
   }
@@ -134,7 +134,7 @@ final class RestoredSettings {
         false);
   }
 
-  private void note(String text) {
-    notes.accept("topic " + topic + ": " + text);
+  private void report(String text) {
+    notices.accept("topic " + topic + ": " + text);
   }
 }

@@ -32,7 +32,7 @@ final class StoredCredentials {
     QUOTA("quotas", "quotas", "/entity/user", "/key /entity/user /entity/clientId /entity/ip");
 
     private final String field;
-    private final String words;
+    private final String label;
     private final String owner;
     private final String identity;
 
@@ -41,9 +41,9 @@ final class StoredCredentials {
      * @param identity the space-separated JSON pointers to the fields that identify an entry; if empty, the whole entry
      *     is its identity
      */
-    Kind(String field, String words, String owner, String identity) {
+    Kind(String field, String label, String owner, String identity) {
       this.field = field;
-      this.words = words;
+      this.label = label;
       this.owner = owner;
       this.identity = identity;
     }
@@ -63,12 +63,12 @@ final class StoredCredentials {
 
   /** Returns a summary with the number of users, API keys, ACLs and quotas. */
   static String count(JsonNode credentials) {
-    return Arrays.stream(Kind.values()).map(kind -> credentials.path(kind.field).size() + " " + kind.words)
+    return Arrays.stream(Kind.values()).map(kind -> credentials.path(kind.field).size() + " " + kind.label)
         .collect(Collectors.joining(", "));
   }
 
   /** Returns a copy that contains only the ACLs. */
-  static ObjectNode rights(ObjectNode credentials) {
+  static ObjectNode acls(ObjectNode credentials) {
     return credentials.deepCopy().retain(Kind.ACL.field);
   }
 
@@ -76,9 +76,9 @@ final class StoredCredentials {
    * Returns messages that list the restored users and API keys, because some of them may have been revoked after the
    * backup was taken.
    */
-  static List<String> logins(JsonNode credentials) {
+  static List<String> describeRestored(JsonNode credentials) {
     return Stream.of(Kind.USER, Kind.KEY).filter(kind -> !credentials.path(kind.field).isEmpty())
-        .map(kind -> "these " + kind.words + " are valid again: " + StreamSupport
+        .map(kind -> "these " + kind.label + " are valid again: " + StreamSupport
             .stream(credentials.path(kind.field).spliterator(), false).map(kind::identity)
             .collect(Collectors.joining(", ")))
         .toList();
@@ -97,7 +97,7 @@ final class StoredCredentials {
    */
   static ObjectNode missing(JsonNode stored, JsonNode existing, Consumer<String> kept) {
     ObjectNode missing = Json.object();
-    Set<String> namesakes = namesakes(stored, existing);
+    Set<String> conflictingUsers = conflictingUsers(stored, existing);
     Set<String> named = new HashSet<>();
     for (Kind kind : Kind.values()) {
       Map<String, String> known = new HashMap<>();
@@ -107,18 +107,18 @@ final class StoredCredentials {
           continue;
         }
         String owner = kind.owner(one);
-        boolean others = namesakes.contains(owner) && !one.path("permission").asText().equals("DENY");
-        if (others && named.add(owner)) {
+        boolean conflicts = conflictingUsers.contains(owner) && !one.path("permission").asText().equals("DENY");
+        if (conflicts && named.add(owner)) {
           kept.accept("user " + owner + " already exists and keeps its password, API keys and permissions");
         }
-        if (others && kind != Kind.ACL) {
+        if (conflicts && kind != Kind.ACL) {
           continue;
         }
-        JsonNode wanted = others ? ((ObjectNode) one.deepCopy()).put("host", NO_HOST) : one;
+        JsonNode wanted = conflicts ? ((ObjectNode) one.deepCopy()).put("host", NO_HOST) : one;
         if (known.putIfAbsent(kind.identity(wanted), wanted.toString()) == null) {
           missing.withArrayProperty(kind.field).add(wanted);
-        } else if (!others) {
-          kept.accept(kind.words + ": " + kind.identity(one) + " already exists and is left unchanged");
+        } else if (!conflicts) {
+          kept.accept(kind.label + ": " + kind.identity(one) + " already exists and is left unchanged");
         }
       }
     }
@@ -126,15 +126,15 @@ final class StoredCredentials {
   }
 
   /** Returns the names of the cluster's users that have no identical entry in the backup. */
-  private static Set<String> namesakes(JsonNode stored, JsonNode existing) {
+  private static Set<String> conflictingUsers(JsonNode stored, JsonNode existing) {
     Set<JsonNode> same = new HashSet<>();
     stored.path(Kind.USER.field).forEach(same::add);
-    Set<String> namesakes = new HashSet<>();
+    Set<String> conflictingUsers = new HashSet<>();
     existing.path(Kind.USER.field).forEach(user -> {
       if (!same.contains(user)) {
-        namesakes.add(Kind.USER.identity(user));
+        conflictingUsers.add(Kind.USER.identity(user));
       }
     });
-    return namesakes;
+    return conflictingUsers;
   }
 }

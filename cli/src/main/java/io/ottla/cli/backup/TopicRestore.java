@@ -58,9 +58,9 @@ final class TopicRestore {
   void restore(JsonNode topic, TopicContents contents) throws IOException, InterruptedException {
     String name = topic.path("name").asText();
     int factor = options.replicationFactor().orElse(topic.path("replication_factor").asInt());
-    console.say("restoring " + name);
+    console.printErr("restoring " + name);
     RestoredSettings settings = new RestoredSettings(name, Restore.configs(topic.path("configs")), factor,
-        console::say);
+        console::printErr);
     topics.create(
         new NewTopic(name, OptionalInt.of(contents.partitionCount()), OptionalInt.of(factor), settings.atCreation()));
     Map<String, String> inherited = settings.keepInheritedValues(sourceDefaults, maintenance.configs(name));
@@ -105,7 +105,7 @@ final class TopicRestore {
       }
       if (found.end() > expected) {
         console
-            .say("warning: " + mismatch + "; another client is producing to it, so groups may consume records twice");
+            .printErr("warning: " + mismatch + "; another client is producing to it, so groups may consume records twice");
       }
     }
   }

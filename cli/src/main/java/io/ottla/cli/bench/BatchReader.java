@@ -46,7 +46,7 @@ final class BatchReader {
       if (batch.limit() == LENGTH_END) {
         expect(LENGTH_END + batch.getInt(LENGTH_AT));
       } else {
-        takeApart();
+        parseBatch();
         batch.clear().limit(LENGTH_END);
       }
     }
@@ -59,7 +59,7 @@ final class BatchReader {
     batch.limit(size);
   }
 
-  private void takeApart() {
+  private void parseBatch() {
     crc.reset();
     crc.update(batch.array(), ATTRIBUTES_AT, batch.limit() - ATTRIBUTES_AT);
     require((int) crc.getValue() == batch.getInt(CRC_AT), "has a wrong checksum");

@@ -28,7 +28,7 @@ public final class Bench {
   private final SequencedMap<Work, List<Measured>> rows = new LinkedHashMap<>();
   private long drained;
   private long nanos;
-  private long processorNanos;
+  private long cpuNanos;
 
   /**
    * @param progress receives a line for each measurement as soon as it completes
@@ -46,7 +46,7 @@ public final class Bench {
    * @param setting additional report lines that describe the setup
    */
   public BenchReport run(String subject, Map<String, String> setting) {
-    inTurn(List.of(this));
+    runInterleaved(List.of(this));
     return report(subject, setting);
   }
 
@@ -55,13 +55,13 @@ public final class Bench {
    * second repetition, so that a drift in the machine's speed favours no benchmark. All benchmarks must have the same
    * options.
    */
-  public static void inTurn(List<Bench> all) {
+  public static void runInterleaved(List<Bench> all) {
     all.forEach(Bench::warmUp);
     BenchOptions options = all.getFirst().options;
-    for (int turn = 0; turn < options.repetitions; turn++) {
-      List<Bench> order = turn % 2 == 0 ? all : all.reversed();
+    for (int repetition = 0; repetition < options.repetitions; repetition++) {
+      List<Bench> order = repetition % 2 == 0 ? all : all.reversed();
       for (Shape shape : options.shapes()) {
-        order.forEach(bench -> bench.measure(Work.produce(shape.records(), shape.callers()),
+        order.forEach(bench -> bench.measure(Work.produce(shape.records(), shape.clients()),
             () -> bench.produce(shape, options.seconds)));
       }
       for (ReadFormat format : ReadFormat.values()) {
@@ -73,9 +73,9 @@ public final class Bench {
 
   private void measure(Work work, Supplier<Measured> row) {
     long startedAt = System.nanoTime();
-    Duration processor = processorTime();
+    Duration cpuBefore = cpuTime();
     Measured measured = row.get();
-    processorNanos += processorTime().minus(processor).toNanos();
+    cpuNanos += cpuTime().minus(cpuBefore).toNanos();
     nanos += System.nanoTime() - startedAt;
     keep(work, measured);
   }
@@ -84,7 +84,7 @@ public final class Bench {
   public BenchReport report(String subject, Map<String, String> setting) {
     Map<String, String> lines = new LinkedHashMap<>(setting);
     lines.putAll(options.described());
-    lines.put("load generator", String.format(Locale.ROOT, "%.0f %% of one processor", 100.0 * processorNanos / nanos));
+    lines.put("load generator", String.format(Locale.ROOT, "%.0f %% of one processor", 100.0 * cpuNanos / nanos));
     return new BenchReport(subject, lines, rows);
   }
 
@@ -108,11 +108,11 @@ public final class Bench {
   }
 
   private boolean drains(ReadFormat format) {
-    return drained > 0 && target.gives(format);
+    return drained > 0 && target.supports(format);
   }
 
   private Measured produce(Shape shape, double seconds) {
-    Measured measured = target.produce(shape.records(), shape.callers(),
+    Measured measured = target.produce(shape.records(), shape.clients(),
         Schedule.lasting((long) (seconds * NANOS), options.rate));
     if (measured.requests() == 0)
       throw new CommandFailure(ExitCode.FAILED, "nothing was produced");
@@ -131,11 +131,11 @@ public final class Bench {
   private void keep(Work work, Measured measured) {
     rows.computeIfAbsent(work, key -> new ArrayList<>()).add(measured);
     progress.accept(String.format(Locale.ROOT, "%s, %d at once: %,.0f records/s, p50 %.2f ms, p99 %.2f ms", work.name(),
-        work.callers(), measured.recordsPerSecond(), measured.latencies().getValueAtPercentile(50) / 1e6,
+        work.clients(), measured.recordsPerSecond(), measured.latencies().getValueAtPercentile(50) / 1e6,
         measured.latencies().getValueAtPercentile(99) / 1e6));
   }
 
-  private static Duration processorTime() {
+  private static Duration cpuTime() {
     return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
   }
 }

@@ -78,7 +78,7 @@ final class BenchCluster implements AutoCloseable {
   Map<String, String> described() {
     Map<String, String> lines = new LinkedHashMap<>();
     lines.put("one forced write",
-        BenchCommand.forced(cluster.directory().nodeData(cluster.spec().brokers().getFirst())));
+        BenchCommand.flushLatency(cluster.directory().nodeData(cluster.spec().brokers().getFirst())));
     lines.put("cluster", layout.controllers + " controllers, " + layout.brokers + " brokers, all here");
     if (!layout.settings.isEmpty())
       lines.put("its settings", layout.settings.toString());
@@ -102,13 +102,13 @@ final class BenchCluster implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    end();
+    killNodes();
     if (!Files.exists(cluster.directory().root()))
       return;
     if (finished) {
       cluster.directory().wipe();
     } else {
-      context.console().say("logs and data are in " + cluster.directory().root());
+      context.console().printErr("logs and data are in " + cluster.directory().root());
     }
   }
 
@@ -116,13 +116,13 @@ final class BenchCluster implements AutoCloseable {
   private synchronized void interrupted() {
     if (closed)
       return;
-    end();
+    killNodes();
     cluster.directory().wipe();
     Runtime.getRuntime().halt(INTERRUPTED);
   }
 
   /** Kills all nodes. Repeats until no node is running, because another thread may still be starting nodes. */
-  private void end() {
+  private void killNodes() {
     for (List<ProcessHandle> running = running(); !running.isEmpty(); running = running()) {
       running.forEach(ProcessHandle::destroyForcibly);
       for (ProcessHandle process : running) {

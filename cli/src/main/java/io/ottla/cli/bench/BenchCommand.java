@@ -1,9 +1,9 @@
 package io.ottla.cli.bench;
 
 import io.ottla.cli.command.BaseCommand;
-import io.ottla.cli.command.LoginOptions;
+import io.ottla.cli.command.CredentialOptions;
 import io.ottla.cli.command.ServerOptions;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   @Mixin
   private BenchOptions options = new BenchOptions();
   @Mixin
-  private LoginOptions login = new LoginOptions();
+  private CredentialOptions credentialOptions = new CredentialOptions();
 
   private static final class Where {
     @Option(names = "--url", split = ",", paramLabel = "URL",
@@ -49,7 +49,7 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   @Override
   public Integer call() throws InterruptedException {
     options.check();
-    if (where.urls.isEmpty() && login.isNamed()) {
+    if (where.urls.isEmpty() && credentialOptions.isSpecified()) {
       throw new IllegalArgumentException("authentication and TLS options require --url: the temporary cluster has no security");
     }
     Map<String, String> setting = Machine.described();
@@ -59,28 +59,28 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
           disk == null ? context().installation().state() : disk)) {
         cluster.start();
         setting.putAll(cluster.described());
-        measure("Ottla", cluster.urls(), Login.NONE, setting, () -> Map.of("memory after the load", cluster.memory()));
+        measure("Ottla", cluster.urls(), ClientCredentials.NONE, setting, () -> Map.of("memory after the load", cluster.memory()));
         cluster.finished();
       }
     } else {
       if (disk != null)
-        setting.put("one forced write", forced(disk));
+        setting.put("one forced write", flushLatency(disk));
       measure(String.join(", ", where.urls), where.urls.stream().map(ServerOptions::url).toList(),
-          login.login(context()),
+          credentialOptions.credentials(context()),
           setting, Map::of);
     }
     return ExitCode.OK;
   }
 
-  static String forced(Path directory) {
-    return Machine.forceMicros(directory) + " µs (4 KiB, median)";
+  static String flushLatency(Path directory) {
+    return Machine.flushMicros(directory) + " µs (4 KiB, median)";
   }
 
-  private void measure(String subject, List<URI> urls, Login as, Map<String, String> setting,
+  private void measure(String subject, List<URI> urls, ClientCredentials as, Map<String, String> setting,
       Supplier<Map<String, String>> after) throws InterruptedException {
     try (HttpTarget target = new HttpTarget(urls, options, as)) {
       target.durability().ifPresent(durability -> setting.put("durability", durability));
-      BenchReport report = new Bench(options, target, console()::say).run(subject, setting);
+      BenchReport report = new Bench(options, target, console()::printErr).run(subject, setting);
       report.with(after.get()).publish(options, console()::print);
     }
   }

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 
 /** The options that define a benchmark's workloads, independent of the system that is measured. */
 public final class BenchOptions {
-  private static final List<Integer> USUAL_CALLERS = List.of(1, 16, 64);
-  private static final List<Integer> USUAL_RECORDS = List.of(1, 100);
+  private static final List<Integer> DEFAULT_CLIENTS = List.of(1, 16, 64);
+  private static final List<Integer> DEFAULT_RECORDS = List.of(1, 100);
 
   @Option(names = "--records", split = ",", paramLabel = "N",
       description = "Records per produce request. Each value is combined with each value of --connections. If neither "
@@ -66,18 +66,18 @@ public final class BenchOptions {
   @Option(names = "--beside", paramLabel = "FILE",
       description = "Compare with an earlier report (see --json): show its results and the speedup.")
   @Nullable
-  Path beside;
+  Path baselineFile;
 
   /** A produce workload: the number of records per request and the number of concurrent clients. */
-  record Shape(int records, int callers) {}
+  record Shape(int records, int clients) {}
 
   List<Shape> shapes() {
     if (records.isEmpty() && connections.isEmpty())
       return List.of(new Shape(1, 1), new Shape(1, 16), new Shape(1, 64), new Shape(100, 4), new Shape(100, 16));
     List<Shape> shapes = new ArrayList<>();
-    for (int size : records.isEmpty() ? USUAL_RECORDS : records) {
-      for (int callers : connections.isEmpty() ? USUAL_CALLERS : connections) {
-        shapes.add(new Shape(size, callers));
+    for (int size : records.isEmpty() ? DEFAULT_RECORDS : records) {
+      for (int clients : connections.isEmpty() ? DEFAULT_CLIENTS : connections) {
+        shapes.add(new Shape(size, clients));
       }
     }
     return shapes;
@@ -87,7 +87,7 @@ public final class BenchOptions {
   public void check() {
     for (Shape shape : shapes()) {
       atLeast("--records", shape.records(), 1);
-      atLeast("--connections", shape.callers(), 1);
+      atLeast("--connections", shape.clients(), 1);
     }
     atLeast("--repeat", repetitions, 1);
     atLeast("--warmup", warmupSeconds, 0);

@@ -32,8 +32,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   /** The minimum, median and maximum of a metric over all repetitions of a workload. */
   private record Spread(double min, double median, double max) {
-    static Spread of(List<Measured> repetitions, ToDoubleFunction<Measured> figure) {
-      double[] sorted = repetitions.stream().mapToDouble(figure).sorted().toArray();
+    static Spread of(List<Measured> repetitions, ToDoubleFunction<Measured> metric) {
+      double[] sorted = repetitions.stream().mapToDouble(metric).sorted().toArray();
       int middle = sorted.length / 2;
       return new Spread(sorted[0],
           sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2,
@@ -62,8 +62,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     try {
       if (file != null)
         Files.writeString(file, Json.pretty(json()) + "\n");
-      Path beside = options.beside;
-      markdown(beside == null ? peer : Json.parse(Files.readAllBytes(beside))).forEach(print);
+      Path baselineFile = options.baselineFile;
+      markdown(baselineFile == null ? peer : Json.parse(Files.readAllBytes(baselineFile))).forEach(print);
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.FAILED, "cannot read or write a report file: " + e);
     }
@@ -87,19 +87,19 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     List<String> lines = new ArrayList<>(List.of("| " + subject + " | |", "|---|---|"));
     setting.forEach((name, value) -> lines.add("| " + name + " | " + value + " |"));
     lines.add("");
-    boolean refusals = rows.values().stream().flatMap(List::stream).anyMatch(measured -> measured.refused() > 0);
+    boolean hasRejections = rows.values().stream().flatMap(List::stream).anyMatch(measured -> measured.refused() > 0);
     lines.add(
-        "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |" + (refusals ? " refused/s |" : "")
+        "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |" + (hasRejections ? " refused/s |" : "")
             + (other == null ? "" : " " + other.path("subject").asText() + ", records/s | times as fast |"));
-    lines.add("|---|---|---|---|---|---|---|---|" + (refusals ? "---|" : "") + (other == null ? "" : "---|---|"));
+    lines.add("|---|---|---|---|---|---|---|---|" + (hasRejections ? "---|" : "") + (other == null ? "" : "---|---|"));
     rows.forEach((work, repetitions) -> {
       Spread records = Spread.of(repetitions, Measured::recordsPerSecond);
       Histogram latencies = together(repetitions);
       String line = String.format(Locale.ROOT, "| %s | %d | %,.0f | %,.0f | %,.0f | %,.0f | %.2f | %.2f |", work.name(),
-          work.callers(), records.median, records.min, records.max,
+          work.clients(), records.median, records.min, records.max,
           Spread.of(repetitions, Measured::requestsPerSecond).median, latencies.getValueAtPercentile(50) / NANOS_PER_MS,
           latencies.getValueAtPercentile(99) / NANOS_PER_MS);
-      if (refusals)
+      if (hasRejections)
         line += String.format(Locale.ROOT, " %,.0f |", Spread.of(repetitions, Measured::refusedPerSecond).median);
       lines.add(other == null ? line : line + compared(records.median, median(other, work)));
     });
@@ -112,7 +112,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
 
   private static double median(JsonNode report, Work work) {
     for (JsonNode row : report.path("rows")) {
-      if (row.path("work").asText().equals(work.name()) && row.path("connections").asInt() == work.callers())
+      if (row.path("work").asText().equals(work.name()) && row.path("connections").asInt() == work.clients())
         return row.path("records_per_s").path("median").asDouble();
     }
     return 0;
@@ -131,7 +131,7 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     ArrayNode list = root.putArray("rows");
     rows.forEach((work, repetitions) -> {
       Histogram latencies = together(repetitions);
-      ObjectNode row = list.addObject().put("work", work.name()).put("connections", work.callers());
+      ObjectNode row = list.addObject().put("work", work.name()).put("connections", work.clients());
       row.put("requests", repetitions.stream().mapToLong(Measured::requests).sum())
           .put("records", repetitions.stream().mapToLong(Measured::records).sum())
           .put("refused", repetitions.stream().mapToLong(Measured::refused).sum())
@@ -148,12 +148,12 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
   /**
    * A workload, which is one row of the report.
    *
-   * @param callers the number of concurrent requests
+   * @param clients the number of concurrent requests
    */
-  public record Work(String name, int callers) {
+  public record Work(String name, int clients) {
     /** Returns the workload of produce requests with the given number of records each. */
-    public static Work produce(int records, int callers) {
-      return new Work("produce, " + records + (records == 1 ? " record" : " records"), callers);
+    public static Work produce(int records, int clients) {
+      return new Work("produce, " + records + (records == 1 ? " record" : " records"), clients);
     }
 
     /** Returns the workload of one consumer that reads a whole topic. */

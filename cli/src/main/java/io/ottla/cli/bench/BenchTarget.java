@@ -6,7 +6,7 @@ public interface BenchTarget {
    * Sends produce requests from concurrent clients until the schedule ends. Each request contains the given number of
    * records and waits for the acknowledgment of all in-sync replicas.
    */
-  Measured produce(int records, int callers, Schedule schedule);
+  Measured produce(int records, int clients, Schedule schedule);
 
   /**
    * Produces approximately the given number of records to the topic that {@link #drain} consumes.
@@ -19,7 +19,7 @@ public interface BenchTarget {
   Measured drain(ReadFormat format);
 
   /** Returns whether the target can return records in this format. */
-  default boolean gives(ReadFormat format) {
+  default boolean supports(ReadFormat format) {
     return true;
   }
 }

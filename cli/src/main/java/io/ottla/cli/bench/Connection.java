@@ -40,7 +40,7 @@ final class Connection implements AutoCloseable {
   }
 
   private Socket handshake(Endpoint server) throws IOException {
-    SSLContext trust = server.login().trust();
+    SSLContext trust = server.credentials().trust();
     SSLSocketFactory factory = trust == null ? (SSLSocketFactory) SSLSocketFactory.getDefault()
         : trust.getSocketFactory();
     SSLSocket tls = (SSLSocket) factory.createSocket(socket, server.address().getHostString(), socket.getPort(), true);

@@ -4,7 +4,7 @@ import io.ottla.cli.client.ClusterClient;
 import io.ottla.cli.client.Reply;
 import io.ottla.cli.client.Topics;
 import io.ottla.cli.client.Topics.NewTopic;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
@@ -20,43 +20,43 @@ import java.util.OptionalInt;
  * and deletes them on close.
  */
 public final class HttpTarget implements BenchTarget, AutoCloseable {
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration IN_SYNC_LIMIT = Duration.ofMinutes(1);
   private static final long STEP_MS = 100;
   private static final int FILL_RECORDS = 100;
-  private static final int FILL_CALLERS = 16;
+  private static final int FILL_CLIENTS = 16;
   /** The number of clients per server that build their own requests. Additional clients reuse those requests. */
-  private static final int DISTINCT_CALLERS = 32;
+  private static final int DISTINCT_CLIENTS = 32;
 
   private final BenchOptions options;
   private final List<Endpoint> endpoints;
   private final ClusterClient client;
   private final Topics topics;
   private final SampleRecords samples;
-  private final List<String> made = new ArrayList<>();
+  private final List<String> createdTopics = new ArrayList<>();
   private final String written;
   private final String drained;
-  private final boolean givesBatches;
+  private final boolean supportsBatches;
 
   /**
    * @param servers the servers of one cluster; connections are spread evenly over them
    */
-  public HttpTarget(List<URI> servers, BenchOptions options, Login login) throws InterruptedException {
+  public HttpTarget(List<URI> servers, BenchOptions options, ClientCredentials credentials) throws InterruptedException {
     this.options = options;
-    this.endpoints = servers.stream().map(server -> Endpoint.of(server, login)).toList();
-    this.client = new ClusterClient(servers, CALL_LIMIT, _ -> {}, login);
+    this.endpoints = servers.stream().map(server -> Endpoint.of(server, credentials)).toList();
+    this.client = new ClusterClient(servers, REQUEST_TIMEOUT, _ -> {}, credentials);
     this.topics = new Topics(client);
     this.samples = new SampleRecords(options.valueBytes, options.seed);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
-    this.written = options.topic.isEmpty() ? make(name) : options.topic;
-    this.drained = options.topic.isEmpty() && options.drain > 0 && givesRecords() ? make(name + "-drain") : "";
-    this.givesBatches = !drained.isEmpty() && givesBatches();
+    this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;
+    this.drained = options.topic.isEmpty() && options.drain > 0 && supportsPartitionReads() ? createTopic(name + "-drain") : "";
+    this.supportsBatches = !drained.isEmpty() && supportsBatches();
   }
 
-  private String make(String name) throws InterruptedException {
+  private String createTopic(String name) throws InterruptedException {
     topics.create(
         new NewTopic(name, OptionalInt.of(options.partitions), OptionalInt.of(options.replicas), Map.of()));
-    made.add(name);
+    createdTopics.add(name);
     long deadline = System.nanoTime() + IN_SYNC_LIMIT.toNanos();
     while (!Topics.isInSync(topics.describe(name), options.partitions, options.replicas)) {
       if (System.nanoTime() > deadline) {
@@ -72,19 +72,19 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
    * Returns whether the server can read a partition directly. Other REST proxies support reads only through consumer
    * groups.
    */
-  private boolean givesRecords() {
+  private boolean supportsPartitionReads() {
     return client.read("/topics/" + written + "/partitions/0/records?offset=earliest", "*/*").ok();
   }
 
-  private boolean givesBatches() {
+  private boolean supportsBatches() {
     String type = ReadFormat.BATCHES.mediaType();
     return client.read("/topics/" + drained + "/partitions/0/records?offset=earliest", type).headers()
         .allValues("Content-Type").contains(type);
   }
 
   @Override
-  public boolean gives(ReadFormat format) {
-    return format != ReadFormat.BATCHES || givesBatches;
+  public boolean supports(ReadFormat format) {
+    return format != ReadFormat.BATCHES || supportsBatches;
   }
 
   /** Returns the servers' {@code durability} setting, or empty if they do not report it. */
@@ -99,15 +99,15 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   }
 
   @Override
-  public Measured produce(int records, int callers, Schedule schedule) {
-    return produce(written, records, callers, Long.MAX_VALUE, options.overload, schedule);
+  public Measured produce(int records, int clients, Schedule schedule) {
+    return produce(written, records, clients, Long.MAX_VALUE, options.overload, schedule);
   }
 
-  private Measured produce(String topic, int records, int callers, long requestsEach, boolean overload,
+  private Measured produce(String topic, int records, int clients, long requestsEach, boolean overload,
       Schedule schedule) {
     List<ProduceScript> scripts = new ArrayList<>();
-    int distinct = DISTINCT_CALLERS * endpoints.size();
-    for (int i = 0; i < callers; i++) {
+    int distinct = DISTINCT_CLIENTS * endpoints.size();
+    for (int i = 0; i < clients; i++) {
       ProduceScript like = i < distinct
           ? new ProduceScript(endpoint(i), topic, options.format, records, samples, requestsEach)
           : scripts.get(i % distinct);
@@ -122,8 +122,8 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
 
   @Override
   public long fill(long records) {
-    return drained.isEmpty() ? 0 : produce(drained, FILL_RECORDS, FILL_CALLERS,
-        Math.ceilDiv(records, FILL_RECORDS * FILL_CALLERS), false, Schedule.untilDone()).records();
+    return drained.isEmpty() ? 0 : produce(drained, FILL_RECORDS, FILL_CLIENTS,
+        Math.ceilDiv(records, FILL_RECORDS * FILL_CLIENTS), false, Schedule.untilDone()).records();
   }
 
   @Override
@@ -137,6 +137,6 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
 
   @Override
   public void close() {
-    made.forEach(topics::delete);
+    createdTopics.forEach(topics::delete);
   }
 }

@@ -17,7 +17,7 @@ import java.util.Map;
  * systems without it.
  */
 public final class Machine {
-  private static final int FORCES = 200;
+  private static final int FLUSHES = 200;
 
   private Machine() {
   }
@@ -64,20 +64,20 @@ public final class Machine {
    * Returns the median time in microseconds to append 4 KiB to a file and flush it to disk. This is a lower bound for
    * the latency of an acknowledged write.
    */
-  public static long forceMicros(Path directory) {
+  public static long flushMicros(Path directory) {
     Path file = directory.resolve("force-probe");
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
         StandardOpenOption.DELETE_ON_CLOSE)) {
       ByteBuffer page = ByteBuffer.allocateDirect(4096);
-      long[] nanos = new long[FORCES];
-      for (int i = 0; i < FORCES; i++) {
+      long[] nanos = new long[FLUSHES];
+      for (int i = 0; i < FLUSHES; i++) {
         long before = System.nanoTime();
         channel.write(page.rewind());
         channel.force(false);
         nanos[i] = System.nanoTime() - before;
       }
       Arrays.sort(nanos);
-      return nanos[FORCES / 2] / 1_000;
+      return nanos[FLUSHES / 2] / 1_000;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write in " + directory, e);
     }

@@ -8,26 +8,26 @@ import org.jspecify.annotations.Nullable;
 /** Cycles through prebuilt, keyed produce requests with acks=all. */
 final class ProduceScript implements Script {
   private static final int BYTES_BUILT_PER_SCRIPT = 256 * 1024;
-  private static final int MOST_VARIANTS = 64;
+  private static final int MAX_VARIANTS = 64;
 
   private final Endpoint endpoint;
   private final ClassicHttpRequest[] requests;
   private final int recordsPerRequest;
   private final boolean toleratesOverload;
   private long left;
-  private int turn;
+  private int nextIndex;
 
   /**
-   * @param most the number of requests after which the script ends
+   * @param maxRequests the number of requests after which the script ends
    */
   ProduceScript(Endpoint endpoint, String topic, RecordFormat format, int recordsPerRequest, SampleRecords samples,
-      long most) {
+      long maxRequests) {
     this.endpoint = endpoint;
     this.recordsPerRequest = recordsPerRequest;
-    this.left = most;
+    this.left = maxRequests;
     this.toleratesOverload = false;
     String first = body(format, recordsPerRequest, samples);
-    this.requests = new ClassicHttpRequest[Math.clamp(BYTES_BUILT_PER_SCRIPT / first.length(), 4, MOST_VARIANTS)];
+    this.requests = new ClassicHttpRequest[Math.clamp(BYTES_BUILT_PER_SCRIPT / first.length(), 4, MAX_VARIANTS)];
     for (int i = 0; i < requests.length; i++) {
       requests[i] = endpoint.post("/topics/" + topic, format.mediaType(),
           i == 0 ? first : body(format, recordsPerRequest, samples));
@@ -35,12 +35,12 @@ final class ProduceScript implements Script {
   }
 
   /** Creates a script that shares another script's requests, so that thousands of connections need little memory. */
-  ProduceScript(ProduceScript like, int firstTurn, boolean toleratesOverload) {
+  ProduceScript(ProduceScript like, int firstIndex, boolean toleratesOverload) {
     this.endpoint = like.endpoint;
     this.recordsPerRequest = like.recordsPerRequest;
     this.requests = like.requests;
     this.left = like.left;
-    this.turn = firstTurn;
+    this.nextIndex = firstIndex;
     this.toleratesOverload = toleratesOverload;
   }
 
@@ -60,7 +60,7 @@ final class ProduceScript implements Script {
 
   @Override
   public @Nullable ClassicHttpRequest next() {
-    return left-- > 0 ? requests[turn++ % requests.length] : null;
+    return left-- > 0 ? requests[nextIndex++ % requests.length] : null;
   }
 
   @Override

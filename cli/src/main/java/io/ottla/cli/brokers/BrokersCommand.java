@@ -93,7 +93,7 @@ public final class BrokersCommand extends CommandGroup {
       List<URI> controllers = server.controllers(context());
       @Nullable
       Quorum quorum = controllers.isEmpty() ? null : quorum(QuorumStatusCommand
-          .leader(context().internalCalls(server.dataDirectory()), controllers)
+          .leader(context().internalTransport(server.dataDirectory()), controllers)
           .orElseThrow(() -> new ServerUnreachable("the controller quorum has no leader", "`ottla quorum status` shows the state of each controller")));
       if (broker.isEmpty() && quorum == null) {
         throw new CommandFailure(ExitCode.NOT_FOUND,
@@ -183,8 +183,8 @@ public final class BrokersCommand extends CommandGroup {
         report(Optional.empty(), "broker " + broker + " stays");
         return ExitCode.OK;
       }
-      JsonNode begun = maintenance.decommission(broker);
-      Optional<JsonNode> state = wait ? drained(maintenance, begun.path("replicas_left").asInt()) : Optional.of(begun);
+      JsonNode initialState = maintenance.decommission(broker);
+      Optional<JsonNode> state = wait ? drained(maintenance, initialState.path("replicas_left").asInt()) : Optional.of(initialState);
       report(state, state.map(one -> one.path("message").asText())
           .orElse("broker " + broker + " is not part of the cluster any more"));
       return ExitCode.OK;
@@ -216,7 +216,7 @@ public final class BrokersCommand extends CommandGroup {
       }
       console.print(text);
       state.ifPresent(one -> one.path("blocked")
-          .forEach(blocked -> console.say(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asText())));
+          .forEach(blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asText())));
     }
   }
 

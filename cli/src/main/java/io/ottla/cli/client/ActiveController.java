@@ -51,13 +51,13 @@ public final class ActiveController {
     Map<URI, String> reasons = new LinkedHashMap<>();
     for (URI controller : controllers) {
       switch (transport.exchange(controller, call, timeout)) {
-        case Result.Answered(Reply reply) when isElsewhere(reply) -> reasons.put(controller, reply.errorMessage());
-        case Result.Answered(Reply reply) -> {
+        case Result.Responded(Reply reply) when isNotActive(reply) -> reasons.put(controller, reply.errorMessage());
+        case Result.Responded(Reply reply) -> {
           return reply;
         }
         case Result.NotSent(String reason) -> reasons.put(controller, reason);
-        case Result.NoAnswer(String reason) when call.again() -> reasons.put(controller, reason);
-        case Result.NoAnswer(String reason) -> throw new OutcomeUnknown(
+        case Result.NoResponse(String reason) when call.again() -> reasons.put(controller, reason);
+        case Result.NoResponse(String reason) -> throw new OutcomeUnknown(
             call.method() + " " + call.path() + " at " + controller + ": " + reason + "; the outcome is unknown");
       }
     }
@@ -74,7 +74,7 @@ public final class ActiveController {
    * Returns whether the response indicates that this controller is not active. Internal endpoints return error codes as
    * names, so that a code cannot be mistaken for an HTTP status.
    */
-  private static boolean isElsewhere(Reply reply) {
+  private static boolean isNotActive(Reply reply) {
     return !reply.ok() && reply.json().path("code").asText().matches("NOT_CONTROLLER|CONTROLLER_NOT_AVAILABLE");
   }
 

@@ -3,7 +3,7 @@ package io.ottla.cli.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import io.ottla.cli.terminal.Json;
@@ -39,7 +39,7 @@ public final class ClusterClient {
   private final AtomicInteger preferred = new AtomicInteger();
 
   public ClusterClient(List<URI> servers, Duration timeout) {
-    this(servers, timeout, warning -> {}, Login.NONE);
+    this(servers, timeout, warning -> {}, ClientCredentials.NONE);
   }
 
   /** Creates a client for the nodes' internal endpoints. */
@@ -50,8 +50,8 @@ public final class ClusterClient {
   /**
    * @param warnings receives the {@code Warning} headers of responses to list and change requests
    */
-  public ClusterClient(List<URI> servers, Duration timeout, Consumer<String> warnings, Login login) {
-    this(new HttpTransport(login), servers, timeout, warnings);
+  public ClusterClient(List<URI> servers, Duration timeout, Consumer<String> warnings, ClientCredentials credentials) {
+    this(new HttpTransport(credentials), servers, timeout, warnings);
   }
 
   /** Creates a client with a transport that the caller has configured. */
@@ -68,12 +68,12 @@ public final class ClusterClient {
    * Discovers the cluster's other brokers and adds them as fallback servers. A broker that is currently unreachable is
    * not added.
    */
-  public void learnBrokers() throws InterruptedException {
+  public void discoverBrokers() throws InterruptedException {
     for (JsonNode broker : get(cluster() + "/brokers").path("data")) {
       String host = broker.path("host").asText();
       URI url = URI.create(servers.getFirst().getScheme() + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
           + broker.path("port").asInt());
-      if (url.getHost() != null && !servers.contains(url) && isOneOfThem(url)) {
+      if (url.getHost() != null && !servers.contains(url) && isInCluster(url)) {
         servers.add(url);
       }
     }
@@ -83,8 +83,8 @@ public final class ClusterClient {
    * Returns whether the server at this URL belongs to this cluster. An advertised address such as localhost may lead to
    * a different cluster from this machine.
    */
-  private boolean isOneOfThem(URI url) throws InterruptedException {
-    return transport.exchange(url, Call.get(cluster(), JSON), timeout) instanceof Result.Answered(Reply reply)
+  private boolean isInCluster(URI url) throws InterruptedException {
+    return transport.exchange(url, Call.get(cluster(), JSON), timeout) instanceof Result.Responded(Reply reply)
         && reply.ok();
   }
 
@@ -116,7 +116,7 @@ public final class ClusterClient {
 
   /** Returns the elements of a v3 collection. The path is relative to the cluster's path. */
   public JsonNode list(String path) {
-    return warned(checked(read(cluster() + path, "*/*"))).json().path("data");
+    return reportWarnings(checked(read(cluster() + path, "*/*"))).json().path("data");
   }
 
   /** Changes a v3 resource, or throws the error. The path is relative to the cluster's path. */
@@ -140,48 +140,48 @@ public final class ClusterClient {
    */
   public Reply write(String method, String path, Object body) {
     byte[] bytes = body instanceof String text && text.isEmpty() ? new byte[0] : bytes(body);
-    return warned(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
+    return reportWarnings(call(new Call(method, path, JSON, JSON, bytes), false, timeout));
   }
 
   /** Reports the {@code Warning} headers of a response to the user, and returns the response. */
-  private Reply warned(Reply reply) {
+  private Reply reportWarnings(Reply reply) {
     reply.headers().allValues("Warning")
         .forEach(text -> warnings.accept("warning: " + text.replaceFirst("^299 - ", "")));
     return reply;
   }
 
   /**
-   * Sends a request to a single server, without failover. {@code turn} selects the server by its position after the
+   * Sends a request to a single server, without failover. {@code serverOffset} selects the server by its position after the
    * preferred server, so a caller rotates through the servers by incrementing it.
    */
-  public Result attempt(Call call, int turn, Duration limit) throws InterruptedException {
-    return exchange(call, Math.floorMod(preferred.get() + turn, servers.size()), limit);
+  public Result attempt(Call call, int serverOffset, Duration limit) throws InterruptedException {
+    return exchange(call, Math.floorMod(preferred.get() + serverOffset, servers.size()), limit);
   }
 
   private Result exchange(Call call, int index, Duration limit) throws InterruptedException {
     Result result = transport.exchange(servers.get(index), call, limit);
-    if (result instanceof Result.Answered(Reply reply) && reply.status() < 500)
+    if (result instanceof Result.Responded(Reply reply) && reply.status() < 500)
       preferred.set(index);
     return result;
   }
 
-  private Reply call(Call call, boolean repeatable, Duration limit) {
+  private Reply call(Call call, boolean retriable, Duration limit) {
     Map<URI, String> reasons = new LinkedHashMap<>();
     boolean seen = false;
     int first = preferred.get();
-    for (int turn = 0; turn < servers.size(); turn++) {
-      int index = (first + turn) % servers.size();
+    for (int serverOffset = 0; serverOffset < servers.size(); serverOffset++) {
+      int index = (first + serverOffset) % servers.size();
       Result result = interruptibly(call, index, limit);
       switch (result) {
-        case Result.Answered answered -> {
-          return answered.reply();
+        case Result.Responded responded -> {
+          return responded.reply();
         }
         case Result.NotSent notSent -> reasons.put(servers.get(index), notSent.reason());
-        case Result.NoAnswer noAnswer -> {
-          String reason = noAnswer.reason();
+        case Result.NoResponse noResponse -> {
+          String reason = noResponse.reason();
           reasons.put(servers.get(index), reason);
           seen = true;
-          if (!repeatable) {
+          if (!retriable) {
             throw new OutcomeUnknown(call.method() + " " + call.path() + ": " + reason + "; the outcome is unknown");
           }
         }

@@ -26,7 +26,7 @@ public final class Credentials {
    * The maximum number of changes per request, so that a request always fits into one metadata log entry. One request
    * is almost always enough, and then the changes are atomic.
    */
-  private static final int CHANGES_AT_ONCE = 5_000;
+  private static final int MAX_CHANGES_PER_REQUEST = 5_000;
 
   private final Supplier<ActiveController> controllers;
 
@@ -40,14 +40,14 @@ public final class Credentials {
 
   /** Returns all users, API keys, ACLs and quotas. Fails if the controllers belong to a cluster with a different id. */
   public JsonNode read(String clusterId) throws InterruptedException {
-    JsonNode answer = read();
-    String theirs = answer.path("clusterId").asText();
-    if (!theirs.equals(clusterId)) {
+    JsonNode response = read();
+    String controllersClusterId = response.path("clusterId").asText();
+    if (!controllersClusterId.equals(clusterId)) {
       throw new CommandFailure(ExitCode.CONFLICT,
-          "the controllers belong to cluster " + theirs + ", but the brokers belong to cluster " + clusterId,
+          "the controllers belong to cluster " + controllersClusterId + ", but the brokers belong to cluster " + clusterId,
           "set OTTLA_CONTROLLERS to the controllers of the brokers' cluster");
     }
-    return answer.path("security");
+    return response.path("security");
   }
 
   private JsonNode read() throws InterruptedException {
@@ -68,17 +68,17 @@ public final class Credentials {
 
   /**
    * Creates the given entries, which have the format that {@link #read(String)} returns. If there are more than
-   * {@link #CHANGES_AT_ONCE} entries, a failure may leave only some of them created.
+   * {@link #MAX_CHANGES_PER_REQUEST} entries, a failure may leave only some of them created.
    */
-  public void make(JsonNode wanted) throws InterruptedException {
+  public void create(JsonNode wanted) throws InterruptedException {
     List<Entry<String, JsonNode>> changes = new ArrayList<>();
     // A key's user must be created before the key.
     for (String kind : List.of("users", "newAcls", "quotas", "newKeys")) {
       wanted.path(kind).forEach(one -> changes.add(Map.entry(kind, one)));
     }
-    for (int from = 0; from < changes.size(); from += CHANGES_AT_ONCE) {
-      ObjectNode request = nothing();
-      changes.subList(from, Math.min(changes.size(), from + CHANGES_AT_ONCE))
+    for (int from = 0; from < changes.size(); from += MAX_CHANGES_PER_REQUEST) {
+      ObjectNode request = emptyRequest();
+      changes.subList(from, Math.min(changes.size(), from + MAX_CHANGES_PER_REQUEST))
           .forEach(change -> list(request, change.getKey()).add(change.getValue()));
       write(request);
     }
@@ -86,7 +86,7 @@ public final class Credentials {
 
   /** Fails unless this command may write credentials. It changes nothing. */
   public void requireWriteAccess() throws InterruptedException {
-    write(nothing());
+    write(emptyRequest());
   }
 
   private void write(ObjectNode request) throws InterruptedException {
@@ -99,7 +99,7 @@ public final class Credentials {
     checked(reply);
   }
 
-  private static ObjectNode nothing() {
+  private static ObjectNode emptyRequest() {
     ObjectNode request = Json.object();
     List.of("users", "newKeys", "removedKeys", "newAcls", "removedAcls", "quotas").forEach(request::putArray);
     return request;
@@ -118,7 +118,7 @@ public final class Credentials {
   public List<JsonNode> makeAdministrator(String user, String password) throws InterruptedException {
     String verifier = verifier(password);
     JsonNode known = read().path("security");
-    ObjectNode request = nothing();
+    ObjectNode request = emptyRequest();
     boolean exists = known.path("users").findValuesAsText("name").contains(user);
     list(request, "users").addObject().put("name", user).put("action", exists ? "UPDATE" : "CREATE")
         .put("verifier", verifier).put("enabled", true);

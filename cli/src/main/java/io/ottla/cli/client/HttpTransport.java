@@ -1,6 +1,6 @@
 package io.ottla.cli.client;
 
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.security.NodeCertificate;
 import io.ottla.formats.security.CallerSession;
 import io.ottla.formats.security.NodeSecrets;
@@ -54,17 +54,17 @@ public final class HttpTransport {
 
   /** Creates a transport without credentials. */
   public HttpTransport() {
-    this(Login.NONE);
+    this(ClientCredentials.NONE);
   }
 
   /** Creates a transport for client listeners. */
-  public HttpTransport(Login login) {
-    this(login, defaultConnectTimeout(login.trust() != null));
+  public HttpTransport(ClientCredentials credentials) {
+    this(credentials, defaultConnectTimeout(credentials.trust() != null));
   }
 
   /** @param connectTimeout how long a connection, including its TLS handshake, may take */
-  public HttpTransport(Login login, Duration connectTimeout) {
-    this(login.authorization(), login.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
+  public HttpTransport(ClientCredentials credentials, Duration connectTimeout) {
+    this(credentials.authorization(), credentials.trust(), () -> NodeSecrets.NONE, null, connectTimeout);
   }
 
   /** Returns the connect timeout to use if the user does not specify one. */
@@ -100,13 +100,13 @@ public final class HttpTransport {
   /** The result of sending a request. */
   public sealed interface Result {
     /** The server sent a response, which may have any status. */
-    record Answered(Reply reply) implements Result {}
+    record Responded(Reply reply) implements Result {}
 
     /** The request was definitely not processed, usually because no connection could be established. */
     record NotSent(String reason) implements Result {}
 
     /** The connection broke or the request timed out, and the server may have received the request. */
-    record NoAnswer(String reason) implements Result {}
+    record NoResponse(String reason) implements Result {}
   }
 
   /**
@@ -133,36 +133,36 @@ public final class HttpTransport {
   public Result exchange(URI server, Call call, Duration timeout) throws InterruptedException {
     CallerSession known = sessions.get(server.getAuthority());
     if (known == null && !secrets.get().all().isEmpty()) {
-      known = begin(server, timeout); // Start a session first, because nodes count and report requests without one.
+      known = startSession(server, timeout); // Start a session first, because nodes count and report requests without one.
     }
     Result result = send(server, call, timeout, known);
-    if (result instanceof Result.Answered(Reply reply) && reply.status() == 400
+    if (result instanceof Result.Responded(Reply reply) && reply.status() == 400
         && reply.text().contains("requires TLS")) {
       return new Result.NotSent("the server requires TLS; use an https:// URL or, for an internal listener, set"
           + " OTTLA_SSL_BUNDLE_INTERNAL as for a node");
     }
-    if (!asksForSecret(result)) {
+    if (!requiresSecret(result)) {
       return result;
     }
-    CallerSession begun = begin(server, timeout);
-    Result again = begun == null ? result : send(server, call, timeout, begun);
-    return asksForSecret(again)
+    CallerSession newSession = startSession(server, timeout);
+    Result again = newSession == null ? result : send(server, call, timeout, newSession);
+    return requiresSecret(again)
         ? new Result.NotSent("the node requires a secret; set OTTLA_CONTROLLER_SECRET_FILE or OTTLA_BROKER_SECRET_FILE to a file with a secret that the node accepts")
         : again;
   }
 
-  private static boolean asksForSecret(Result result) {
-    return result instanceof Result.Answered(Reply reply) && reply.status() == 401
+  private static boolean requiresSecret(Result result) {
+    return result instanceof Result.Responded(Reply reply) && reply.status() == 401
         && reply.headers().firstValue("WWW-Authenticate").filter(SESSION_HEADER::equals).isPresent();
   }
 
   /** Starts an authenticated session with a node. Returns null if the handshake fails. */
-  private @Nullable CallerSession begin(URI server, Duration timeout) throws InterruptedException {
+  private @Nullable CallerSession startSession(URI server, Duration timeout) throws InterruptedException {
     CallerSession.Hello hello = CallerSession.Hello.of(secrets.get(), UUID.randomUUID().toString(), "");
     HttpRequest.Builder request = HttpRequest.newBuilder().timeout(timeout)
         .header(SESSION_HEADER, hello.text()).POST(HttpRequest.BodyPublishers.noBody());
     try {
-      CallerSession session = hello.answered(send(server, resolve(server, "/").resolve("/session"), request)
+      CallerSession session = hello.complete(send(server, resolve(server, "/").resolve("/session"), request)
           .headers().firstValue(SESSION_HEADER).orElse(""));
       if (session != null) {
         sessions.put(server.getAuthority(), session);
@@ -192,13 +192,13 @@ public final class HttpTransport {
     }
     try {
       HttpResponse<byte[]> response = send(server, uri, request);
-      return new Result.Answered(new Reply(server, response.statusCode(), response.headers(), response.body()));
+      return new Result.Responded(new Reply(server, response.statusCode(), response.headers(), response.body()));
     } catch (ConnectException | HttpConnectTimeoutException | UnresolvedAddressException | SSLHandshakeException e) {
       return new Result.NotSent(reason(e));
     } catch (IOException e) {
       return call.again() && !(e instanceof HttpTimeoutException)
           ? send(server, call.once(), timeout, session)
-          : new Result.NoAnswer(reason(e));
+          : new Result.NoResponse(reason(e));
     }
   }
 
@@ -208,14 +208,14 @@ public final class HttpTransport {
    */
   private HttpResponse<byte[]> send(URI server, URI uri, HttpRequest.Builder request)
       throws IOException, InterruptedException {
-    NodeCertificate shown = certificate == null || !certificate.isFor(server) || plain.contains(server.getAuthority())
+    NodeCertificate nodeCertificate = certificate == null || !certificate.isFor(server) || plain.contains(server.getAuthority())
         ? null : certificate;
-    URI url = shown == null ? uri : URI.create(uri.toString().replaceFirst("^http:", "https:"));
+    URI url = nodeCertificate == null ? uri : URI.create(uri.toString().replaceFirst("^http:", "https:"));
     try {
       return client.send(request.uri(url).build(), HttpResponse.BodyHandlers.ofByteArray());
     } catch (SSLException e) {
       boolean withoutTls = String.valueOf(e.getMessage()).contains("nrecognized SSL message");
-      if (shown == null || !shown.optional() || !withoutTls) {
+      if (nodeCertificate == null || !nodeCertificate.optional() || !withoutTls) {
         throw e;
       }
       plain.add(server.getAuthority());

@@ -45,7 +45,7 @@ public record Reply(URI server, int status, HttpHeaders headers, byte[] body) {
   }
 
   /** Returns whether the error body has a field with this name. */
-  public boolean errorNames(String member) {
+  public boolean hasErrorField(String member) {
     return errorBody().has(member);
   }
 

@@ -72,7 +72,7 @@ public final class ClusterStart {
               + outdated.stream().map(NodeSpec::title).collect(Collectors.joining(", ")),
           "run this command again with --restart, or restart one node at a time with `ottla node restart ID`");
     }
-    cluster.stop(outdated, RESTART_GRACE, new Narrator(context.console(), 0));
+    cluster.stop(outdated, RESTART_GRACE, new ProgressListener(context.console(), 0));
     return cluster;
   }
 
@@ -88,7 +88,7 @@ public final class ClusterStart {
         throw new IllegalArgumentException("--set and --unset both name " + name + ": choose one");
       }
       if (!stored.settings().containsKey(name)) {
-        context.console().say("warning: --unset " + name + " has no effect, because that setting is not stored");
+        context.console().printErr("warning: --unset " + name + " has no effect, because that setting is not stored");
       }
     }
     ClusterSpec spec = new ClusterSpec(stored.version(), stored.basePort(), stored.settings(), wanted.nodes())
@@ -112,7 +112,7 @@ public final class ClusterStart {
     // Check the ports first, because AOT training takes a while.
     Ports.requireFree(nodes);
     if (!context.environment().containsKey("OTTLA_NO_AOT")) {
-      new AotTraining(distribution, commandLine, message -> context.console().say(faint(message))).train(apps(nodes));
+      new AotTraining(distribution, commandLine, message -> context.console().printErr(faint(message))).train(apps(nodes));
     }
   }
 
@@ -121,7 +121,7 @@ public final class ClusterStart {
       throws InterruptedException {
     Map<App, Packaged> packaged = new EnumMap<>(App.class);
     apps(nodes).forEach(app -> packaged.put(app, distribution.unpacked(app)));
-    Narrator narrator = new Narrator(context.console(), nodes.size());
+    ProgressListener narrator = new ProgressListener(context.console(), nodes.size());
     cluster.start(nodes, (node, marker) -> commandLine.of(cluster.directory(), cluster.spec(), node,
         Objects.requireNonNull(packaged.get(node.app())), marker, List.of()), narrator);
     try {
@@ -144,20 +144,20 @@ public final class ClusterStart {
   }
 
   /** Reports the state changes of nodes on standard error. */
-  static final class Narrator implements LocalCluster.Listener {
+  static final class ProgressListener implements LocalCluster.Listener {
     private final Console console;
     private final int count;
     private final long startNs = System.nanoTime();
     private int ready;
 
-    Narrator(Console console, int count) {
+    ProgressListener(Console console, int count) {
       this.console = console;
       this.count = count;
     }
 
     @Override
     public void started(NodeSpec node, long pid) {
-      console.say(String.format("  %-14s starting, pid %d", node.title(), pid));
+      console.printErr(String.format("  %-14s starting, pid %d", node.title(), pid));
     }
 
     @Override
@@ -166,19 +166,19 @@ public final class ClusterStart {
         return;
       ready++;
       console
-          .say(
+          .printErr(
               console.coloured(Console.Colour.GOOD, String.format("  %-14s ready after %.1f s (%d of %d)", node.title(),
                   (System.nanoTime() - startNs) / 1e9, ready, Math.max(ready, count))));
     }
 
     @Override
     public void stopped(NodeSpec node) {
-      console.say("  " + node.title() + " stopped");
+      console.printErr("  " + node.title() + " stopped");
     }
 
     @Override
     public void killed(NodeSpec node, Duration waited) {
-      console.say(console.coloured(Console.Colour.WARN,
+      console.printErr(console.coloured(Console.Colour.WARN,
           "  " + node.title() + " did not stop within " + waited.toSeconds() + " s and was killed"));
     }
   }

@@ -1,6 +1,6 @@
 package io.ottla.cli.cluster;
 
-import io.ottla.cli.cluster.ClusterStart.Narrator;
+import io.ottla.cli.cluster.ClusterStart.ProgressListener;
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.local.LocalCluster;
 import io.ottla.cli.local.NodeSpec;
@@ -30,7 +30,7 @@ public final class DownCommand extends BaseCommand implements Callable<Integer> 
     private int graceSeconds;
 
     void apply(Console console, LocalCluster cluster, List<NodeSpec> nodes) throws InterruptedException {
-      cluster.stop(nodes, Duration.ofSeconds(graceSeconds), new Narrator(console, 0));
+      cluster.stop(nodes, Duration.ofSeconds(graceSeconds), new ProgressListener(console, 0));
     }
   }
 
@@ -42,7 +42,7 @@ public final class DownCommand extends BaseCommand implements Callable<Integer> 
         if (wipe)
           cluster.directory().wipe();
       });
-      console().say(wipe ? "stopped, " + cluster.directory().root() + " removed"
+      console().printErr(wipe ? "stopped, " + cluster.directory().root() + " removed"
           : "stopped; the data stays in " + cluster.directory().root());
     }
     return ExitCode.OK;

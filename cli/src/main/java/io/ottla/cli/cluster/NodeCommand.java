@@ -40,7 +40,7 @@ public final class NodeCommand extends CommandGroup {
     /** Starts the node unless it is running. With a timeout of 0, it does not wait until the node is ready. */
     void start(LocalCluster cluster, NodeSpec node, int waitSeconds) throws InterruptedException {
       if (cluster.process(node).running().isPresent()) {
-        console().say(node.title() + " is already running");
+        console().printErr(node.title() + " is already running");
         return;
       }
       new ClusterStart(context()).start(cluster, List.of(node), waitSeconds == 0 ? List.of() : List.of(node),
@@ -77,7 +77,7 @@ public final class NodeCommand extends CommandGroup {
     void apply(LocalCluster cluster, NodeSpec node) throws InterruptedException {
       var running = cluster.process(node).running();
       if (running.isEmpty()) {
-        console().say(node.title() + " is not running");
+        console().printErr(node.title() + " is not running");
       } else if (kill) {
         running.get().destroyForcibly();
       }

@@ -33,10 +33,10 @@ final class RemoteStatus {
   private RemoteStatus() {
   }
 
-  static RemoteStatus ask(Context context) throws InterruptedException {
+  static RemoteStatus query(Context context) throws InterruptedException {
     RemoteStatus status = new RemoteStatus();
     for (URI controller : new ControllerOptions().urls(context)) {
-      status.addController(context.internalCalls(null), controller);
+      status.addController(context.internalTransport(null), controller);
     }
     new Maintenance(new ServerOptions().client(context)).brokers().forEach(status::addBroker);
     return status;
@@ -44,7 +44,7 @@ final class RemoteStatus {
 
   private void addController(HttpTransport transport, URI url) throws InterruptedException {
     Result result = transport.exchange(url, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
-    JsonNode report = result instanceof Result.Answered(var reply) && reply.ok() ? reply.json() : Json.object();
+    JsonNode report = result instanceof Result.Responded(var reply) && reply.ok() ? reply.json() : Json.object();
     nodes.add(new Node(report.path("nodeId").asInt(-1), "controller", url.getAuthority(),
         report.path("role").asText(report.path("state").asText("unreachable")).toLowerCase(Locale.ROOT),
         isInService(report)));

@@ -66,7 +66,7 @@ public abstract class StartCommand extends BaseCommand implements Callable<Integ
       LocalCluster cluster = starter.adopt(directory, wanted(stored, firstPort), unset, restart);
       List<NodeSpec> missing = cluster.stopped();
       if (missing.isEmpty()) {
-        console().say("already running");
+        console().printErr("already running");
       } else {
         starter.train(missing);
         starter.start(cluster, missing, cluster.spec().nodes(), Duration.ofSeconds(waitSeconds));

@@ -2,7 +2,7 @@ package io.ottla.cli.cluster;
 
 import io.ottla.cli.command.BaseCommand;
 import io.ottla.cli.local.LocalCluster;
-import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Console;
@@ -36,7 +36,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
   @Override
   public Integer call() throws InterruptedException {
     if (mustBeInSync || (options.nothingLocal(context()) && context().environment().containsKey("OTTLA_SERVER"))) {
-      RemoteStatus status = RemoteStatus.ask(context());
+      RemoteStatus status = RemoteStatus.query(context());
       status.print(console(), json);
       return mustBeInSync && !status.inSync() ? ExitCode.FAILED : ExitCode.OK;
     }
@@ -60,7 +60,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     console.print("data in " + cluster.directory().root());
     Table table = new Table("ID", "ROLES", "STATE", "PID", "CLIENT", "INTERNAL", "MANAGEMENT");
     Map<String, List<Integer>> notes = new LinkedHashMap<>();
-    for (Seen seen : cluster.look()) {
+    for (NodeStatus seen : cluster.probeNodes()) {
       NodeSpec node = seen.node();
       RunningSettings settings = new RunningSettings(cluster, node);
       List<String> lines = new ArrayList<>();
@@ -76,6 +76,6 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     table.printTo(console);
     // Print these lines to standard error, because scripts parse every line of standard output as a node.
     notes.forEach((line, nodes) -> console
-        .say(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
+        .printErr(line + " (nodes " + nodes.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ")"));
   }
 }

@@ -3,7 +3,7 @@ package io.ottla.cli.cluster;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.ottla.cli.local.LocalCluster;
-import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.local.NodeSpec;
 import io.ottla.cli.local.RunningSettings;
 import io.ottla.cli.terminal.Json;
@@ -17,13 +17,13 @@ final class StatusJson {
     ObjectNode status = Json.object().put("dataDir", cluster.directory().root().toString()).put("basePort",
         cluster.spec().basePort());
     ArrayNode nodes = status.putArray("nodes");
-    for (Seen seen : cluster.look()) {
+    for (NodeStatus seen : cluster.probeNodes()) {
       nodes.add(node(cluster, seen));
     }
     return Json.pretty(status);
   }
 
-  private static ObjectNode node(LocalCluster cluster, Seen seen) {
+  private static ObjectNode node(LocalCluster cluster, NodeStatus seen) {
     NodeSpec spec = seen.node();
     ObjectNode node = Json.object().put("id", spec.id());
     ArrayNode roles = node.putArray("roles");

@@ -36,34 +36,34 @@ public record Context(Console console, Path home, String java, Map<String, Strin
    *
    * @param dataDirectory the directory of a local cluster, or null for the default directories
    */
-  public HttpTransport internalCalls(@Nullable Path dataDirectory) {
-    List<DataDirectory> places = directories(dataDirectory).toList();
+  public HttpTransport internalTransport(@Nullable Path dataDirectory) {
+    List<DataDirectory> dataDirectories = directories(dataDirectory).toList();
     return new HttpTransport(() -> {
       NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
           .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
       return named.all().isEmpty()
-          ? new NodeSecrets(places.stream().flatMap(place -> place.secrets().all().stream()).toList(), List.of())
+          ? new NodeSecrets(dataDirectories.stream().flatMap(directory -> directory.secrets().all().stream()).toList(), List.of())
           : named;
-    }, certificate(places));
+    }, certificate(dataDirectories));
   }
 
   /**
    * Returns the certificate that the environment specifies, or else a local cluster's certificate, which is used only
    * for that cluster's nodes. Returns null if there is neither.
    */
-  private @Nullable NodeCertificate certificate(List<DataDirectory> places) {
+  private @Nullable NodeCertificate certificate(List<DataDirectory> dataDirectories) {
     NodeCertificate found = NodeCertificate.of(this::nodeSetting);
-    for (int i = 0; found == null && i < places.size(); i++) {
-      ClusterSpec cluster = known(places.get(i));
+    for (int i = 0; found == null && i < dataDirectories.size(); i++) {
+      ClusterSpec cluster = loadIfReadable(dataDirectories.get(i));
       found = cluster == null ? null : NodeCertificate.of(name -> cluster.settings().getOrDefault(name, ""),
           cluster.nodes().stream().map(node -> NodeSpec.HOST + ":" + node.internalPort()).collect(Collectors.toSet()));
     }
     return found;
   }
 
-  private static @Nullable ClusterSpec known(DataDirectory place) {
+  private static @Nullable ClusterSpec loadIfReadable(DataDirectory directory) {
     try {
-      return place.load().orElse(null);
+      return directory.load().orElse(null);
     } catch (CommandFailure e) {
       return null; // Ignore an unreadable directory, because the command may be meant for another cluster.
     }
@@ -78,7 +78,7 @@ public record Context(Console console, Path home, String java, Map<String, Strin
   /** Returns the local clusters in the specified data directory, or in the default directories if it is null. */
   public Stream<LocalCluster> localClusters(@Nullable Path dataDirectory) {
     return directories(dataDirectory)
-        .flatMap(place -> place.load().map(spec -> new LocalCluster(place, spec)).stream());
+        .flatMap(directory -> directory.load().map(spec -> new LocalCluster(directory, spec)).stream());
   }
 
   /** Returns the local cluster in this data directory. Fails if the directory contains no cluster. */

@@ -39,7 +39,7 @@ public final class ControllerOptions {
   }
 
   public HttpTransport transport(Context context) {
-    return context.internalCalls(dataDirectory);
+    return context.internalTransport(dataDirectory);
   }
 
   public ActiveController active(Context context) {

@@ -40,7 +40,7 @@ public final class ServerOptions {
   private @Nullable Integer connectTimeoutSeconds;
 
   @Mixin
-  private LoginOptions login = new LoginOptions();
+  private CredentialOptions credentialOptions = new CredentialOptions();
 
   public @Nullable Path dataDirectory() {
     return dataDirectory;
@@ -54,8 +54,8 @@ public final class ServerOptions {
 
   public ClusterClient client(Context context) {
     List<URI> urls = urls(context);
-    return new ClusterClient(new HttpTransport(login.login(context), connectTimeout(urls)), urls, timeout(),
-        context.console()::say);
+    return new ClusterClient(new HttpTransport(credentialOptions.credentials(context), connectTimeout(urls)), urls, timeout(),
+        context.console()::printErr);
   }
 
   private Duration connectTimeout(List<URI> urls) {
@@ -70,7 +70,7 @@ public final class ServerOptions {
   /** Returns a client for the password and API key hashes that the controllers store. */
   public Credentials credentials(Context context) {
     return new Credentials(
-        () -> new ActiveController(context.internalCalls(dataDirectory), controllers(context), timeout()));
+        () -> new ActiveController(context.internalTransport(dataDirectory), controllers(context), timeout()));
   }
 
   /**

@@ -25,7 +25,7 @@ public final class ConfigReport {
             .put("value", config.path("value").asText()).put("from", from);
         if (config.has("warning")) {
           entry.set("warning", config.path("warning"));
-          console.say("warning: " + config.path("warning").asText());
+          console.printErr("warning: " + config.path("warning").asText());
         }
       }
     }

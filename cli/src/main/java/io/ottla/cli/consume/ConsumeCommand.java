@@ -49,7 +49,7 @@ public final class ConsumeCommand extends ClientCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    requireSense();
+    validateOptions();
     if (max == 0)
       return ExitCode.OK;
     ClusterClient client = client();
@@ -59,13 +59,13 @@ public final class ConsumeCommand extends ClientCommand {
     String shared = group;
     if (shared != null) {
       if (atEnd) {
-        console().say("resuming at the offsets of group " + shared + "; partitions without an offset start at the end (with --from-beginning: at the first record)");
+        console().printErr("resuming at the offsets of group " + shared + "; partitions without an offset start at the end (with --from-beginning: at the first record)");
       }
       return new GroupRun(console(), client,
           new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values)).run();
     }
     if (atEnd) {
-      console().say("waiting for new records (--from-beginning also prints the existing records)");
+      console().printErr("waiting for new records (--from-beginning also prints the existing records)");
     }
     String topic = topicNames.getFirst();
     return new ConsumeRun(console(), client,
@@ -73,7 +73,7 @@ public final class ConsumeCommand extends ClientCommand {
         .run();
   }
 
-  private void requireSense() {
+  private void validateOptions() {
     if (group != null && (offset != null || !partitions.isEmpty())) {
       throw new CommandFailure(ExitCode.USAGE,
           "--group cannot be combined with --partition or --offset, because the group determines the partitions and offsets",

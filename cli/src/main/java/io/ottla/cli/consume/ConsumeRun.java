@@ -29,7 +29,7 @@ public final class ConsumeRun {
    * The maximum number of concurrent fetches, which matters for topics with many partitions. The limit does not apply
    * with {@code --follow}, where most fetches are waiting for new records and hold no data.
    */
-  private static final int PAGES_AT_ONCE = 8;
+  private static final int MAX_CONCURRENT_PAGES = 8;
   private static final long POLL_MS = 10_000;
   private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final long RETRY_PAUSE_MS = 300;
@@ -41,7 +41,7 @@ public final class ConsumeRun {
   private final RecordOutput output;
   private final Semaphore pages;
   private final AtomicReference<@Nullable CommandFailure> failure = new AtomicReference<>();
-  private final AtomicBoolean printedWhy = new AtomicBoolean();
+  private final AtomicBoolean reportedWait = new AtomicBoolean();
   /**
    * The topic's id, or an empty string until a response provides it. Later fetches send the id, because the offsets are
    * not valid in a re-created topic of the same name.
@@ -63,7 +63,7 @@ public final class ConsumeRun {
     this.client = client;
     this.topics = new Topics(client);
     this.request = request;
-    this.pages = new Semaphore(request.follow() ? Integer.MAX_VALUE : PAGES_AT_ONCE);
+    this.pages = new Semaphore(request.follow() ? Integer.MAX_VALUE : MAX_CONCURRENT_PAGES);
     this.output = new RecordOutput(console, request.max(), request.values());
   }
 
@@ -108,8 +108,8 @@ public final class ConsumeRun {
 
   private Span span(int partition) {
     Offsets offsets = topics.offsets(request.topic(), partition);
-    Long asked = request.offset();
-    long start = asked != null ? asked : request.fromBeginning() ? offsets.beginning() : offsets.end();
+    Long requestedOffset = request.offset();
+    long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : offsets.end();
     return new Span(partition, start, request.follow() ? Long.MAX_VALUE : offsets.end());
   }
 
@@ -152,7 +152,7 @@ public final class ConsumeRun {
 
   private long trimmed(Span span, long offset) {
     long beginning = topics.offsets(request.topic(), span.partition()).beginning();
-    console.say("partition " + span.partition() + ": offsets " + offset + " to " + (beginning - 1)
+    console.printErr("partition " + span.partition() + ": offsets " + offset + " to " + (beginning - 1)
         + " have been deleted; continuing at " + beginning);
     return Math.max(offset + 1, beginning);
   }
@@ -171,8 +171,8 @@ public final class ConsumeRun {
   }
 
   private void pause(String why) {
-    if (printedWhy.compareAndSet(false, true))
-      console.say(why);
+    if (reportedWait.compareAndSet(false, true))
+      console.printErr(why);
     try {
       Thread.sleep(RETRY_PAUSE_MS);
     } catch (InterruptedException e) {

@@ -39,7 +39,7 @@ final class GroupConsumer {
   private static final int GONE_CODE = 40_403;
   private final ClusterClient client;
   private final Settings settings;
-  private final Consumer<String> troubles;
+  private final Consumer<String> retryReasons;
   private final String group;
   private final String instance;
   private final String name = "ottla-" + UUID.randomUUID();
@@ -52,33 +52,33 @@ final class GroupConsumer {
   /**
    * The result of a poll.
    *
-   * @param answered false if the poll failed, in which case an empty page does not mean that there are no more records
+   * @param succeeded false if the poll failed, in which case an empty page does not mean that there are no more records
    */
-  record Page(JsonNode records, List<OffsetReset> resets, boolean answered) {}
+  record Page(JsonNode records, List<OffsetReset> resets, boolean succeeded) {}
 
   /**
    * The consumer's configuration.
    *
    * @param fromBeginning whether to start at the first record, instead of at the end, in a partition where the group
    *     has no offset
-   * @param patience how long a request is retried before it fails
+   * @param retryTimeout how long a request is retried before it fails
    */
-  record Settings(String group, List<String> topics, boolean fromBeginning, Duration patience) {}
+  record Settings(String group, List<String> topics, boolean fromBeginning, Duration retryTimeout) {}
 
   /**
-   * @param troubles receives the reason for each retry
+   * @param retryReasons receives the reason for each retry
    */
-  GroupConsumer(ClusterClient client, Settings settings, Consumer<String> troubles) {
+  GroupConsumer(ClusterClient client, Settings settings, Consumer<String> retryReasons) {
     this.client = client;
     this.settings = settings;
-    this.troubles = troubles;
+    this.retryReasons = retryReasons;
     this.group = "/consumers/" + ClusterClient.segment(settings.group());
     this.instance = group + "/instances/" + name;
   }
 
   /** Joins the group and subscribes to the topics. If the consumer is already a member, it leaves the group first. */
   void join() throws InterruptedException {
-    leave(settings.patience());
+    leave(settings.retryTimeout());
     lastPollId = null;
     Reply created = post(group, Json.object().put("name", name).put("format", "binary")
         .put("auto.offset.reset", settings.fromBeginning() ? "earliest" : "latest")
@@ -96,12 +96,12 @@ final class GroupConsumer {
   Page poll(int maxBytes, long waitMs) throws InterruptedException {
     String receipt = lastPollId == null ? "" : "&last_poll_id=" + lastPollId;
     Call call = Call.get(instance + "/records?timeout=" + waitMs + "&max_bytes=" + maxBytes + receipt, BINARY).once();
-    Optional<Reply> reply = call(call, MARGIN.plusMillis(waitMs), settings.patience(), false);
+    Optional<Reply> reply = call(call, MARGIN.plusMillis(waitMs), settings.retryTimeout(), false);
     boolean retried = reply.isEmpty() && lastPollId != null;
     if (retried) {
-      reply = call(call, MARGIN.plusMillis(waitMs), settings.patience(), false);
+      reply = call(call, MARGIN.plusMillis(waitMs), settings.retryTimeout(), false);
     }
-    if (reply.isPresent() && !isOver(reply.get())) {
+    if (reply.isPresent() && !isGoneOrConflict(reply.get())) {
       Reply page = ClusterClient.checked(reply.get());
       Optional<String> id = page.headers().firstValue("Poll-Id").filter(text -> text.matches("[0-9a-f]{1,16}"));
       // Otherwise an older broker served the retry and skipped the lost records, so rejoin the group.
@@ -110,7 +110,7 @@ final class GroupConsumer {
         return new Page(page.json(), OffsetReset.of(page), true);
       }
     } else {
-      reply.ifPresent(told -> troubles.accept(told.errorMessage()));
+      reply.ifPresent(error -> retryReasons.accept(error.errorMessage()));
     }
     join();
     return new Page(Json.array(), List.of(), false);
@@ -120,7 +120,7 @@ final class GroupConsumer {
    * Returns whether a response indicates that the consumer no longer exists or is in a state in which it cannot
    * continue.
    */
-  private static boolean isOver(Reply reply) {
+  private static boolean isGoneOrConflict(Reply reply) {
     return reply.status() == 404 || reply.status() == 409;
   }
 
@@ -129,17 +129,17 @@ final class GroupConsumer {
    * longer belongs to this consumer: its topic was deleted, or another member now has the partition and consumes the
    * records again.
    */
-  void commit(Map<Partition, Long> offsets, Duration patience) throws InterruptedException {
+  void commit(Map<Partition, Long> offsets, Duration retryTimeout) throws InterruptedException {
     ObjectNode body = Json.object();
     ArrayNode entries = body.putArray("offsets");
     offsets.forEach((partition, next) -> entries.addObject().put("topic", partition.topic())
         .put("partition", partition.number()).put("next_offset", next));
-    Reply reply = repeat("POST", instance + "/offsets", body, patience);
-    if (!isOver(reply)) {
+    Reply reply = sendWithRetries("POST", instance + "/offsets", body, retryTimeout);
+    if (!isGoneOrConflict(reply)) {
       ClusterClient.checked(reply);
     } else if (offsets.size() > 1 && reply.errorCode() != GONE_CODE) {
       for (var one : offsets.entrySet()) {
-        commit(Map.of(one.getKey(), one.getValue()), patience);
+        commit(Map.of(one.getKey(), one.getValue()), retryTimeout);
       }
     }
   }
@@ -161,57 +161,57 @@ final class GroupConsumer {
   }
 
   /** Deletes the consumer instance, so that its partitions are immediately reassigned to other members. */
-  void leave(Duration patience) throws InterruptedException {
-    Reply reply = repeat("DELETE", instance, Json.object(), patience);
+  void leave(Duration retryTimeout) throws InterruptedException {
+    Reply reply = sendWithRetries("DELETE", instance, Json.object(), retryTimeout);
     if (reply.status() != 404) {
       ClusterClient.checked(reply);
     }
   }
 
   private JsonNode get(String path) throws InterruptedException {
-    Reply reply = call(Call.get(path, ClusterClient.V2), client.timeout(), settings.patience(), true).orElseThrow();
+    Reply reply = call(Call.get(path, ClusterClient.V2), client.timeout(), settings.retryTimeout(), true).orElseThrow();
     return reply.status() == 404 ? Json.object() : ClusterClient.checked(reply).json();
   }
 
   private Reply post(String path, ObjectNode body) throws InterruptedException {
-    return repeat("POST", path, body, settings.patience());
+    return sendWithRetries("POST", path, body, settings.retryTimeout());
   }
 
-  private Reply repeat(String method, String path, ObjectNode body, Duration patience) throws InterruptedException {
+  private Reply sendWithRetries(String method, String path, ObjectNode body, Duration retryTimeout) throws InterruptedException {
     byte[] bytes = body.isEmpty() ? new byte[0] : Json.compact(body).getBytes(StandardCharsets.UTF_8);
-    Duration limit = patience.compareTo(client.timeout()) < 0 ? patience : client.timeout();
-    return call(new Call(method, path, ClusterClient.V2, ClusterClient.V2, bytes), limit, patience, true).orElseThrow();
+    Duration limit = retryTimeout.compareTo(client.timeout()) < 0 ? retryTimeout : client.timeout();
+    return call(new Call(method, path, ClusterClient.V2, ClusterClient.V2, bytes), limit, retryTimeout, true).orElseThrow();
   }
 
   /**
-   * Sends a request to the brokers in rotation until one responds or {@code patience} has elapsed. Returns empty if the
-   * response was lost and the request is not {@code repeatable}.
+   * Sends a request to the brokers in rotation until one responds or {@code retryTimeout} has elapsed. Returns empty if the
+   * response was lost and the request is not {@code retriable}.
    */
-  private Optional<Reply> call(Call call, Duration limit, Duration patience, boolean repeatable)
+  private Optional<Reply> call(Call call, Duration limit, Duration retryTimeout, boolean retriable)
       throws InterruptedException {
     long startNs = System.nanoTime();
-    for (int turn = 0;; turn++) {
+    for (int attempt = 0;; attempt++) {
       String reason;
       boolean lost = false;
-      switch (client.attempt(call, turn, limit)) {
-        case Result.Answered(Reply reply) when reply.status() < 500 && reply.status() != 429 -> {
+      switch (client.attempt(call, attempt, limit)) {
+        case Result.Responded(Reply reply) when reply.status() < 500 && reply.status() != 429 -> {
           return Optional.of(reply);
         }
-        case Result.Answered(Reply reply) -> reason = reply.errorMessage();
+        case Result.Responded(Reply reply) -> reason = reply.errorMessage();
         case Result.NotSent(String why) -> reason = why;
-        case Result.NoAnswer(String why) -> {
+        case Result.NoResponse(String why) -> {
           reason = why;
           lost = true;
         }
       }
-      troubles.accept(reason);
-      if (lost && !repeatable) {
+      retryReasons.accept(reason);
+      if (lost && !retriable) {
         return Optional.empty();
       }
-      if (System.nanoTime() - startNs > patience.toNanos()) {
+      if (System.nanoTime() - startNs > retryTimeout.toNanos()) {
         throw client.unreachable(reason, lost);
       }
-      Thread.sleep(Math.min(LONGEST_PAUSE_MS, PAUSE_MS * turn));
+      Thread.sleep(Math.min(LONGEST_PAUSE_MS, PAUSE_MS * attempt));
     }
   }
 }

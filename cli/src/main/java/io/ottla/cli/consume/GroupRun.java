@@ -33,19 +33,19 @@ public final class GroupRun {
   private static final long SLOW_PAGE_MS = 500;
   private static final int FLUSHED_TOGETHER = 100;
   /** The heartbeat interval, which is much shorter than a group member's session timeout. */
-  private static final long SIGN_OF_LIFE_MS = 5000;
+  private static final long HEARTBEAT_INTERVAL_MS = 5000;
   /** The number of heartbeat intervals between two broker discoveries, which is one minute. */
-  private static final int TURNS_PER_LOOK = 12;
-  private static final Duration FOR_EVER = Duration.ofDays(36_500);
-  private static final Duration HURRY = Duration.ofSeconds(2);
+  private static final int HEARTBEATS_PER_DISCOVERY = 12;
+  private static final Duration FOREVER = Duration.ofDays(36_500);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
   private final Console console;
   private final ClusterClient client;
   private final Request request;
   /** How long requests are retried before the run fails. */
-  private final Duration patience;
+  private final Duration retryTimeout;
   private final RecordOutput output;
   private final GroupConsumer consumer;
-  private final AtomicBoolean toldTroubles = new AtomicBoolean();
+  private final AtomicBoolean reportedRetry = new AtomicBoolean();
   private final AtomicBoolean signalled = new AtomicBoolean();
   private final CountDownLatch read = new CountDownLatch(1);
   private final CountDownLatch left = new CountDownLatch(1);
@@ -77,14 +77,14 @@ public final class GroupRun {
     this.client = client;
     this.request = request;
     this.output = new RecordOutput(console, request.max(), request.values());
-    this.patience = request.follow() ? FOR_EVER : client.timeout();
+    this.retryTimeout = request.follow() ? FOREVER : client.timeout();
     this.consumer = new GroupConsumer(client, new GroupConsumer.Settings(request.group(), request.topics(),
-        request.fromBeginning(), patience), this::tellOnce);
+        request.fromBeginning(), retryTimeout), this::reportRetryOnce);
   }
 
-  private void tellOnce(String trouble) {
-    if (toldTroubles.compareAndSet(false, true)) {
-      console.say("retrying: " + trouble);
+  private void reportRetryOnce(String reason) {
+    if (reportedRetry.compareAndSet(false, true)) {
+      console.printErr("retrying: " + reason);
     }
   }
 
@@ -106,8 +106,8 @@ public final class GroupRun {
       reader.interrupt();
       keeper.interrupt();
       // Limit the wait, because the reader may be blocked on the output.
-      read.await(HURRY.toMillis(), TimeUnit.MILLISECONDS);
-      guard(() -> leave(hurried ? HURRY : client.timeout()));
+      read.await(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      guard(() -> leave(hurried ? SHUTDOWN_TIMEOUT : client.timeout()));
     } finally {
       left.countDown();
     }
@@ -124,7 +124,7 @@ public final class GroupRun {
   private void endAtSignal() {
     signalled.set(true);
     try {
-      left.await(3 * HURRY.toMillis(), TimeUnit.MILLISECONDS);
+      left.await(3 * SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -162,7 +162,7 @@ public final class GroupRun {
   private void read() throws InterruptedException {
     consumer.join();
     if (!request.follow()) {
-      noteEnds();
+      recordEndOffsets();
     }
     while (!output.isOver() && (request.follow() || !ends.isEmpty())) {
       GroupConsumer.Page page = consumer.poll(pageBytes, request.follow() ? POLL_MS : LAST_POLL_MS);
@@ -170,9 +170,9 @@ public final class GroupRun {
       printing = true;
       boolean wanted = print(page.records());
       printing = false;
-      commit(patience);
+      commit(retryTimeout);
       if (!request.follow() && !wanted
-          && isAtEnd(page.answered() && page.resets().isEmpty() && page.records().isEmpty())) {
+          && isAtEnd(page.succeeded() && page.resets().isEmpty() && page.records().isEmpty())) {
         output.end();
       }
     }
@@ -183,7 +183,7 @@ public final class GroupRun {
    * report the same reset again.
    */
   private void report(OffsetReset reset) {
-    console.say(reset.describe());
+    console.printErr(reset.describe());
     written.put(reset.partition(), reset.to());
     ends.computeIfPresent(reset.partition(), (partition, end) -> reset.to() >= end ? null : end);
   }
@@ -238,10 +238,10 @@ public final class GroupRun {
    * overwrite a newer one.
    */
   private synchronized void commit(Duration within) throws InterruptedException {
-    Map<Partition, Long> news = Map.copyOf(written);
-    if (!news.isEmpty()) {
-      consumer.commit(news, within);
-      news.forEach(written::remove);
+    Map<Partition, Long> uncommitted = Map.copyOf(written);
+    if (!uncommitted.isEmpty()) {
+      consumer.commit(uncommitted, within);
+      uncommitted.forEach(written::remove);
     }
   }
 
@@ -250,21 +250,21 @@ public final class GroupRun {
    * than the session timeout. Also discovers new brokers periodically.
    */
   private void keepAlive() throws InterruptedException {
-    for (int turn = 0; !output.isOver(); turn++) {
-      if (turn % TURNS_PER_LOOK == 0) {
-        Thread.ofVirtual().name("brokers").start(this::learnBrokers);
+    for (int iteration = 0; !output.isOver(); iteration++) {
+      if (iteration % HEARTBEATS_PER_DISCOVERY == 0) {
+        Thread.ofVirtual().name("brokers").start(this::discoverBrokers);
       }
-      Thread.sleep(SIGN_OF_LIFE_MS);
+      Thread.sleep(HEARTBEAT_INTERVAL_MS);
       if (printing) {
-        commit(patience);
+        commit(retryTimeout);
         consumer.assigned();
       }
     }
   }
 
-  private void learnBrokers() {
+  private void discoverBrokers() {
     try {
-      client.learnBrokers();
+      client.discoverBrokers();
     } catch (CommandFailure | InterruptedException e) {
       // Continue with the brokers that are already known.
     }
@@ -276,7 +276,7 @@ public final class GroupRun {
    * Records the end offset of each partition that has to be polled. A partition whose committed offset is outside its
    * log is polled even if it is empty, so that the offset reset is reported.
    */
-  private void noteEnds() throws InterruptedException {
+  private void recordEndOffsets() throws InterruptedException {
     Map<Partition, Long> committed = new HashMap<>();
     for (JsonNode one : consumer.committed()) {
       committed.put(new Partition(one.path("topic").asText(), one.path("partition").asInt()),
@@ -317,7 +317,7 @@ public final class GroupRun {
       new Topics(client).offsets(partition.topic(), partition.number());
       return true;
     } catch (CommandFailure e) {
-      tellOnce(e.text());
+      reportRetryOnce(e.text());
       return false;
     }
   }

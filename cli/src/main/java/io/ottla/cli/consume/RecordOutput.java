@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
  * reads the output has closed it.
  */
 final class RecordOutput {
-  private static final int TURN_MS = 20;
+  private static final int WAIT_INTERVAL_MS = 20;
   /** The number of wait intervals between two checks for a closed output, which is half a second. */
-  private static final int TURNS_PER_LOOK = 25;
+  private static final int WAITS_PER_CHECK = 25;
   private final Console console;
   private final boolean values;
   private final AtomicLong left;
@@ -70,9 +70,9 @@ final class RecordOutput {
 
   /** Waits until {@code done} reaches zero, {@code wanted} returns false, or the output is closed by its reader. */
   void await(CountDownLatch done, BooleanSupplier wanted) throws InterruptedException {
-    for (int turn = 1; done.getCount() > 0 && wanted.getAsBoolean(); turn++) {
-      done.await(TURN_MS, TimeUnit.MILLISECONDS);
-      if (turn % TURNS_PER_LOOK == 0 && console.readerGone()) {
+    for (int iteration = 1; done.getCount() > 0 && wanted.getAsBoolean(); iteration++) {
+      done.await(WAIT_INTERVAL_MS, TimeUnit.MILLISECONDS);
+      if (iteration % WAITS_PER_CHECK == 0 && console.readerGone()) {
         end();
         return;
       }

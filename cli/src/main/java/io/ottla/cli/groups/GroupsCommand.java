@@ -74,7 +74,7 @@ public final class GroupsCommand extends CommandGroup {
         return groups.members(name).flatMap(
             members -> groups.lags(name).map(lags -> new Row(name, state, members.size(), Lag.of(lags))));
       } catch (CommandFailure failure) {
-        console().say(name + ": " + failure.text());
+        console().printErr(name + ": " + failure.text());
         return Optional.of(new Row(name, state, null, Lag.UNKNOWN));
       }
     }

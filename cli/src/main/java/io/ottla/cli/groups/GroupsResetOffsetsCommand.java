@@ -86,7 +86,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     print(changes);
     if (!execute) {
       boolean read = groups.find(group).filter(found -> !found.path("state").asText().equals("EMPTY")).isPresent();
-      console().say("nothing was changed; add --execute to reset the offsets"
+      console().printErr("nothing was changed; add --execute to reset the offsets"
           + (read ? " after the members of " + group + " have stopped" : ""));
     }
     return ExitCode.OK;
@@ -97,7 +97,7 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
     for (Partition partition : partitions(topics, committed, started)) {
       Long before = committed.get(partition);
       if (before == null && target.shift != null) {
-        console().say(partition + ": skipped, because the group has no committed offset to shift");
+        console().printErr(partition + ": skipped, because the group has no committed offset to shift");
       } else {
         Offsets range = topics.offsets(partition.topic(), partition.number());
         long after = Math.clamp(wanted(topics, partition, range, before), range.beginning(), range.end());
@@ -167,10 +167,10 @@ final class GroupsResetOffsetsCommand extends ClientCommand {
   }
 
   private JsonNode json(List<Change> changes) {
-    ObjectNode answer = Json.object().put("group", group).put("dryRun", !execute);
-    ArrayNode partitions = answer.putArray("partitions");
+    ObjectNode result = Json.object().put("group", group).put("dryRun", !execute);
+    ArrayNode partitions = result.putArray("partitions");
     changes.forEach(change -> partitions.addObject().put("topic", change.partition().topic())
         .put("partition", change.partition().number()).put("before", change.before()).put("after", change.after()));
-    return answer;
+    return result;
   }
 }

@@ -38,21 +38,21 @@ import java.util.function.Consumer;
 public final class AotTraining {
   private static final Duration READY_LIMIT = Duration.ofSeconds(90);
   private static final Duration DUMP_LIMIT = Duration.ofMinutes(3);
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
   private static final int FIRST_BASE_PORT = 21_000;
   private static final int LAST_BASE_PORT = 31_000;
-  private static final int DECISIONS = 30;
+  private static final int METADATA_CHANGES = 30;
   private final Distribution distribution;
   private final NodeCommandLine commandLine;
-  private final Consumer<String> talk;
+  private final Consumer<String> messages;
 
   /**
-   * @param talk receives progress messages and warnings for the user
+   * @param messages receives progress messages and warnings for the user
    */
-  public AotTraining(Distribution distribution, NodeCommandLine commandLine, Consumer<String> talk) {
+  public AotTraining(Distribution distribution, NodeCommandLine commandLine, Consumer<String> messages) {
     this.distribution = distribution;
     this.commandLine = commandLine;
-    this.talk = talk;
+    this.messages = messages;
   }
 
   /**
@@ -62,7 +62,7 @@ public final class AotTraining {
   public void train(Set<App> apps) throws InterruptedException {
     if (untrained(apps).isEmpty())
       return;
-    talk.accept("preparing AOT caches, once per build, so that nodes start quickly");
+    messages.accept("preparing AOT caches, once per build, so that nodes start quickly");
     try (FileChannel channel = FileChannel.open(distribution.trainingLock(), StandardOpenOption.CREATE,
         StandardOpenOption.WRITE)) {
       FileLock lock = channel.lock();
@@ -90,8 +90,8 @@ public final class AotTraining {
   private void trainOn(ClusterSpec spec) throws InterruptedException {
     Map<App, Packaged> packaged = new EnumMap<>(App.class);
     spec.nodes().forEach(node -> packaged.computeIfAbsent(node.app(), distribution::unpacked));
-    Path place = temporaryDirectory();
-    LocalCluster cluster = new LocalCluster(new DataDirectory(place), spec);
+    Path directory = temporaryDirectory();
+    LocalCluster cluster = new LocalCluster(new DataDirectory(directory), spec);
     Thread training = Thread.currentThread();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> abandon(cluster, training), "aot-training-interrupted"));
     try {
@@ -109,7 +109,7 @@ public final class AotTraining {
         publish(required(packaged, app), problem);
       }
     } finally {
-      deleteQuietly(place);
+      deleteQuietly(directory);
     }
   }
 
@@ -137,11 +137,11 @@ public final class AotTraining {
             marker, flags);
       }, LocalCluster.Listener.SILENT);
       cluster.awaitReady(spec.nodes(), READY_LIMIT, LocalCluster.Listener.SILENT);
-      ClusterClient client = new ClusterClient(spec.clientUrls(), CALL_LIMIT);
+      ClusterClient client = new ClusterClient(spec.clientUrls(), REQUEST_TIMEOUT);
       new TrainingCalls(client).run(spec.brokers().size());
       exercise(cluster, client);
       // Send the failover requests to the first broker, because that broker records the cache.
-      ClusterClient recorder = new ClusterClient(spec.clientUrls().subList(0, 1), CALL_LIMIT);
+      ClusterClient recorder = new ClusterClient(spec.clientUrls().subList(0, 1), REQUEST_TIMEOUT);
       if (spec.controllers().size() > 2)
         failOver(cluster, spec.controllers().get(1), recorder);
       if (spec.brokers().size() > 1)
@@ -160,7 +160,7 @@ public final class AotTraining {
     Topics topics = new Topics(client);
     ActiveController active = activeOf(cluster);
     for (int round = 0; round < cluster.spec().controllers().size(); round++) {
-      decide(topics, "training-" + round + "-");
+      changeMetadata(topics, "training-" + round + "-");
       active.post("/raft/v1/transfer", Json.object());
     }
   }
@@ -172,8 +172,8 @@ public final class AotTraining {
         Duration.ofSeconds(15));
   }
 
-  private static void decide(Topics topics, String prefix) throws InterruptedException {
-    for (int i = 0; i < DECISIONS; i++) {
+  private static void changeMetadata(Topics topics, String prefix) throws InterruptedException {
+    for (int i = 0; i < METADATA_CHANGES; i++) {
       topics.create(new NewTopic(prefix + i, OptionalInt.of(2), OptionalInt.of(1), Map.of()));
       topics.delete(prefix + i);
     }
@@ -187,7 +187,7 @@ public final class AotTraining {
       throws InterruptedException {
     activeOf(cluster).post("/raft/v1/transfer", Json.object().put("nodeId", victim.id()));
     kill(cluster, victim);
-    decide(new Topics(client), "training-failover-");
+    changeMetadata(new Topics(client), "training-failover-");
   }
 
   private static void kill(LocalCluster cluster, NodeSpec node) {
@@ -199,12 +199,12 @@ public final class AotTraining {
       if (Files.exists(draft(files))) {
         Files.move(draft(files), files.cachePath(), StandardCopyOption.ATOMIC_MOVE);
         if (!problem.isEmpty()) {
-          talk.accept("the AOT cache for " + files.jar().getFileName() + " is incomplete: " + problem);
+          messages.accept("the AOT cache for " + files.jar().getFileName() + " is incomplete: " + problem);
         }
       } else {
         String reason = problem.isEmpty() ? "the JVM wrote none" : problem;
         Files.writeString(failureMark(files), reason + "\n");
-        talk.accept("no AOT cache for " + files.jar().getFileName() + ", so it will start more slowly: " + reason);
+        messages.accept("no AOT cache for " + files.jar().getFileName() + ", so it will start more slowly: " + reason);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -244,9 +244,9 @@ public final class AotTraining {
     }
   }
 
-  private static void deleteQuietly(Path place) {
+  private static void deleteQuietly(Path directory) {
     try {
-      Distribution.deleteTree(place);
+      Distribution.deleteTree(directory);
     } catch (IOException e) {
       // Ignore the error: the files are in the system's temporary directory, which is cleaned up eventually.
     }

@@ -81,11 +81,11 @@ public record DataDirectory(Path root) {
   /** Creates the secret files of a new cluster. Only their owner can read them. */
   public void createSecrets() {
     try {
-      Path place = Files.createDirectories(root.resolve("secrets"));
+      Path secretsDirectory = Files.createDirectories(root.resolve("secrets"));
       for (String role : List.of("controller", "broker")) {
         byte[] secret = new byte[SECRET_BYTES];
         new SecureRandom().nextBytes(secret);
-        Path file = place.resolve(role);
+        Path file = secretsDirectory.resolve(role);
         Files.deleteIfExists(file);
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, Base64.getEncoder().encodeToString(secret) + "\n");

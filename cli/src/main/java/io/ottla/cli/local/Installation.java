@@ -22,8 +22,8 @@ public record Installation(Path home) {
     CodeSource source = started.getProtectionDomain().getCodeSource();
     if (source != null) {
       try {
-        Path place = Path.of(source.getLocation().toURI()).toAbsolutePath().getParent();
-        for (Path above = place; above != null; above = above.getParent()) {
+        Path jarDirectory = Path.of(source.getLocation().toURI()).toAbsolutePath().getParent();
+        for (Path above = jarDirectory; above != null; above = above.getParent()) {
           Installation installation = new Installation(above);
           if (installation.isArchive() || installation.isCheckout())
             return installation;

@@ -3,7 +3,7 @@ package io.ottla.cli.local;
 import io.ottla.cli.client.HttpTransport;
 import io.ottla.cli.client.HttpTransport.Call;
 import io.ottla.cli.client.HttpTransport.Result;
-import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
 import java.net.URI;
@@ -73,10 +73,10 @@ public final class LocalCluster {
   }
 
   /** Probes all nodes and returns their current states. */
-  public List<Seen> look() throws InterruptedException {
-    List<Seen> seen = new ArrayList<>();
+  public List<NodeStatus> probeNodes() throws InterruptedException {
+    List<NodeStatus> seen = new ArrayList<>();
     for (NodeSpec node : spec.nodes()) {
-      seen.add(probe.look(process(node)));
+      seen.add(probe.inspect(process(node)));
     }
     return seen;
   }
@@ -112,7 +112,7 @@ public final class LocalCluster {
       for (NodeSpec node : nodes) {
         if (last.get(node) == NodeState.READY)
           continue;
-        NodeState state = probe.look(process(node)).state();
+        NodeState state = probe.inspect(process(node)).state();
         if (state == NodeState.STOPPED)
           throw died(node);
         if (last.put(node, state) != state)
@@ -144,7 +144,7 @@ public final class LocalCluster {
   private boolean sees(NodeSpec node, Set<Integer> wanted) throws InterruptedException {
     URI url = URI.create(spec.clientUrl(node));
     Result result = transport.exchange(url, Call.get("/brokers", "*/*"), PROBE_TIMEOUT);
-    if (!(result instanceof Result.Answered(var reply)))
+    if (!(result instanceof Result.Responded(var reply)))
       return url.getScheme().equals("https");
     if (reply.status() == 401 || reply.status() == 403)
       return true;
@@ -194,16 +194,16 @@ public final class LocalCluster {
   }
 
   private void stopTogether(List<NodeSpec> nodes, Duration grace, Listener listener) throws InterruptedException {
-    Map<NodeSpec, ProcessHandle> asked = new HashMap<>();
+    Map<NodeSpec, ProcessHandle> terminating = new HashMap<>();
     for (NodeSpec node : nodes) {
       process(node).running().ifPresent(handle -> {
         NodeProcess.terminate(handle);
-        asked.put(node, handle);
+        terminating.put(node, handle);
       });
     }
     long deadline = System.nanoTime() + grace.toNanos();
     for (NodeSpec node : nodes) {
-      ProcessHandle handle = asked.get(node);
+      ProcessHandle handle = terminating.get(node);
       if (handle == null) {
         process(node).clearPid();
         continue;

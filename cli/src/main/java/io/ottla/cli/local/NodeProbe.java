@@ -17,21 +17,21 @@ public final class NodeProbe {
   }
 
   /** The observed state of one node, and its process if it is running. */
-  public record Seen(NodeSpec node, NodeState state, Optional<ProcessHandle> process) {}
+  public record NodeStatus(NodeSpec node, NodeState state, Optional<ProcessHandle> process) {}
 
-  public Seen look(NodeProcess process) throws InterruptedException {
+  public NodeStatus inspect(NodeProcess process) throws InterruptedException {
     Optional<ProcessHandle> handle = process.running();
     NodeState state = handle.isEmpty() ? NodeState.STOPPED : probe(process.node());
-    return new Seen(process.node(), state, handle);
+    return new NodeStatus(process.node(), state, handle);
   }
 
   private NodeState probe(NodeSpec node) throws InterruptedException {
     Result result = transport.exchange(URI.create(node.managementUrl()),
         Call.get("/actuator/health/readiness", "application/json"), timeout);
     return switch (result) {
-      case Result.Answered answered -> answered.reply().ok() ? NodeState.READY : NodeState.NOT_READY;
+      case Result.Responded responded -> responded.reply().ok() ? NodeState.READY : NodeState.NOT_READY;
       case Result.NotSent notSent -> NodeState.STARTING;
-      case Result.NoAnswer noAnswer -> NodeState.UNRESPONSIVE;
+      case Result.NoResponse noResponse -> NodeState.UNRESPONSIVE;
     };
   }
 }

@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class NodeProcess {
   private static final long LOG_TAIL_BYTES = 64 << 10;
-  private static final int EXEC_LOOKS = 20;
+  private static final int EXEC_ATTEMPTS = 20;
   private static final long EXEC_PAUSE_NS = 1_000_000;
   private static final Path PROC = Path.of("/proc");
   private final DataDirectory directory;
@@ -93,7 +93,7 @@ public final class NodeProcess {
     Path commandLine = PROC.resolve(process.pid() + "/cmdline");
     if (Files.exists(commandLine)) {
       // Retry, because the command line is briefly empty between fork and exec.
-      for (int look = 0; look < EXEC_LOOKS && process.isAlive(); look++) {
+      for (int attempt = 0; attempt < EXEC_ATTEMPTS && process.isAlive(); attempt++) {
         String text = text(commandLine);
         if (!text.isEmpty())
           return List.of(text.split("\0")).contains(marker());

@@ -88,24 +88,24 @@ final class TrainingCalls {
     return "{\"records\":[{\"key\":\"k" + i + "\",\"value\":{\"n\":" + i + "}}]}";
   }
 
-  private void produce(String records, int turn) throws InterruptedException {
-    send("POST", "/topics/" + TOPIC, records, V2_JSON, turn);
+  private void produce(String records, int serverOffset) throws InterruptedException {
+    send("POST", "/topics/" + TOPIC, records, V2_JSON, serverOffset);
   }
 
-  private void get(String path, String accept, int turn) throws InterruptedException {
-    call(Call.get(path, accept), turn);
+  private void get(String path, String accept, int serverOffset) throws InterruptedException {
+    call(Call.get(path, accept), serverOffset);
   }
 
-  private void send(String method, String path, String body, String contentType, int turn) throws InterruptedException {
-    call(new Call(method, path, "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), turn);
+  private void send(String method, String path, String body, String contentType, int serverOffset) throws InterruptedException {
+    call(new Call(method, path, "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), serverOffset);
   }
 
   /**
    * Sends a request and fails on a 4xx response, because a rejected request does not exercise the code that is to be
    * trained.
    */
-  private void call(Call call, int turn) throws InterruptedException {
-    if (client.attempt(call, turn, client.timeout()) instanceof Result.Answered(Reply reply) && reply.status() >= 400
+  private void call(Call call, int serverOffset) throws InterruptedException {
+    if (client.attempt(call, serverOffset, client.timeout()) instanceof Result.Responded(Reply reply) && reply.status() >= 400
         && reply.status() < 500) {
       throw new CommandFailure(ExitCode.FAILED, call.method() + " " + call.path() + " was rejected: " + reply.text());
     }

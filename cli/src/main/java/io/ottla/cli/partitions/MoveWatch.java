@@ -19,14 +19,14 @@ public final class MoveWatch {
 
   private final Console console;
   private final Maintenance maintenance;
-  private final long patienceMs;
+  private final long retryTimeoutMs;
   private final Progress progress;
 
-  /** @param patience how long the servers may be unreachable before the wait fails */
-  public MoveWatch(Console console, Maintenance maintenance, Duration patience) {
+  /** @param retryTimeout how long the servers may be unreachable before the wait fails */
+  public MoveWatch(Console console, Maintenance maintenance, Duration retryTimeout) {
     this.console = console;
     this.maintenance = maintenance;
-    this.patienceMs = patience.toMillis();
+    this.retryTimeoutMs = retryTimeout.toMillis();
     this.progress = new Progress(console);
   }
 
@@ -39,24 +39,24 @@ public final class MoveWatch {
   }
 
   /** Polls until a result satisfies {@code done}, and returns that result. */
-  public <T> T until(Supplier<T> look, Function<T, Boolean> done, Function<T, String> line)
+  public <T> T until(Supplier<T> poll, Function<T, Boolean> done, Function<T, String> line)
       throws InterruptedException {
-    long answeredMs = nowMs();
+    long lastResponseMs = nowMs();
     while (true) {
       try {
-        T seen = look.get();
-        answeredMs = nowMs();
+        T seen = poll.get();
+        lastResponseMs = nowMs();
         if (done.apply(seen)) {
           progress.clear();
           return seen;
         }
         progress.update(() -> line.apply(seen));
-      } catch (ServerUnreachable away) {
-        if (nowMs() - answeredMs > patienceMs) {
+      } catch (ServerUnreachable unreachable) {
+        if (nowMs() - lastResponseMs > retryTimeoutMs) {
           progress.clear();
-          throw away;
+          throw unreachable;
         }
-        progress.update(() -> "waiting for a response: " + away.getMessage());
+        progress.update(() -> "waiting for a response: " + unreachable.getMessage());
       }
       console.flush();
       Thread.sleep(POLL_MS);

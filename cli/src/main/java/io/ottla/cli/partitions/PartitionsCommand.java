@@ -62,16 +62,16 @@ public final class PartitionsCommand extends CommandGroup {
         throw new CommandFailure(ExitCode.USAGE, "nothing to reassign: specify partitions, or a file with --plan");
       }
       Maintenance maintenance = new Maintenance(client());
-      JsonNode answer = maintenance.reassign(wanted);
-      int exitCode = report(console(), answer, "successes");
+      JsonNode response = maintenance.reassign(wanted);
+      int exitCode = report(console(), response, "successes");
       if (wait) {
-        new MoveWatch(console(), maintenance, server.timeout()).await(partitionsIn(answer.path("successes")));
+        new MoveWatch(console(), maintenance, server.timeout()).await(partitionsIn(response.path("successes")));
       }
       if (json) {
-        console().print(Json.compact(answer));
+        console().print(Json.compact(response));
       } else {
         console().print(
-            answer.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved already"));
+            response.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved already"));
       }
       return exitCode;
     }
@@ -161,13 +161,13 @@ public final class PartitionsCommand extends CommandGroup {
       List<Partition> chosen = all ? partitionsIn(maintenance.reassignments(Optional.empty()))
           : partitions.stream().map(Partition::parse).toList();
       if (chosen.isEmpty()) {
-        console().say("no reassignment is in progress");
+        console().printErr("no reassignment is in progress");
         return ExitCode.OK;
       }
-      JsonNode answer = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
-      int exitCode = report(console(), answer, "successes");
+      JsonNode response = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
+      int exitCode = report(console(), response, "successes");
       console()
-          .print(json ? Json.compact(answer) : answer.path("successes").size() + " partitions stay where they were");
+          .print(json ? Json.compact(response) : response.path("successes").size() + " partitions stay where they were");
       return exitCode;
     }
 
@@ -197,18 +197,18 @@ public final class PartitionsCommand extends CommandGroup {
       if (unclean) {
         confirm(topic);
       }
-      JsonNode answer = new Maintenance(client()).elect(topic, partition.map(Partition::number), unclean);
-      int exitCode = report(console(), answer, "elected");
+      JsonNode response = new Maintenance(client()).elect(topic, partition.map(Partition::number), unclean);
+      int exitCode = report(console(), response, "elected");
       if (json) {
-        console().print(Json.compact(answer));
+        console().print(Json.compact(response));
         return exitCode;
       }
-      for (JsonNode one : answer.path("elected")) {
+      for (JsonNode one : response.path("elected")) {
         console().print(Partition.of(one) + " is led by "
             + one.path("leader_id").asInt() + (one.path("is_unclean").asBoolean() ? ", records may be lost" : ""));
       }
-      if (answer.path("elected").isEmpty() && answer.path("failures").isEmpty()) {
-        console().say("no partition needs a leader election");
+      if (response.path("elected").isEmpty() && response.path("failures").isEmpty()) {
+        console().printErr("no partition needs a leader election");
       }
       return exitCode;
     }
@@ -228,14 +228,14 @@ public final class PartitionsCommand extends CommandGroup {
   }
 
   /** Prints the per-partition failures in a response, and returns the exit code. */
-  private static int report(Console console, JsonNode answer, String done) {
-    for (JsonNode failure : answer.path("failures")) {
-      console.say(Partition.of(failure) + ": " + failure.path("message").asText() + " (error_code "
+  private static int report(Console console, JsonNode response, String done) {
+    for (JsonNode failure : response.path("failures")) {
+      console.printErr(Partition.of(failure) + ": " + failure.path("message").asText() + " (error_code "
           + failure.path("error_code").asInt() + ")");
     }
-    if (answer.path("failures").isEmpty()) {
+    if (response.path("failures").isEmpty()) {
       return ExitCode.OK;
     }
-    return answer.path(done).isEmpty() ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
+    return response.path(done).isEmpty() ? ExitCode.FAILED : ExitCode.PARTLY_DONE;
   }
 }

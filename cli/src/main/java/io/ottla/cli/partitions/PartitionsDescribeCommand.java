@@ -54,9 +54,9 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
 
   @Override
   public Integer call() throws InterruptedException {
-    ReplicaReports reports = ask();
+    ReplicaReports reports = queryBrokers();
     if (reports.partitions().isEmpty()) {
-      throw reports.anyAnswer()
+      throw reports.anyResponse()
           ? new CommandFailure(ExitCode.NOT_FOUND, "no responding broker has a replica of " + topic)
           : new CommandFailure(ExitCode.UNREACHABLE, "no broker responds: " + reports.problems());
     }
@@ -68,17 +68,17 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
     return reports.count(Agreement.DIFFERENT) > 0 ? ExitCode.FAILED : ExitCode.OK;
   }
 
-  private ReplicaReports ask() throws InterruptedException {
-    HttpTransport transport = context().internalCalls(dataDirectory);
+  private ReplicaReports queryBrokers() throws InterruptedException {
+    HttpTransport transport = context().internalTransport(dataDirectory);
     ReplicaReports reports = new ReplicaReports(topic, digests);
     for (URI broker : urls()) {
       Result result = transport.exchange(broker, Call.get("/replica/v1/status?digest=" + digests, "application/json"),
           TIMEOUT);
       switch (result) {
-        case Result.Answered(var reply) when reply.ok() -> reports.add(reply.json());
-        case Result.Answered(var reply) -> reports.addProblem(broker, reply.errorMessage());
+        case Result.Responded(var reply) when reply.ok() -> reports.add(reply.json());
+        case Result.Responded(var reply) -> reports.addProblem(broker, reply.errorMessage());
         case Result.NotSent(var reason) -> reports.addProblem(broker, reason);
-        case Result.NoAnswer(var reason) -> reports.addProblem(broker, reason);
+        case Result.NoResponse(var reason) -> reports.addProblem(broker, reason);
       }
     }
     return reports;
@@ -96,7 +96,7 @@ final class PartitionsDescribeCommand extends BaseCommand implements Callable<In
 
   private void print(ReplicaReports reports) {
     Console console = console();
-    reports.problems().forEach(problem -> console.say("no response from " + problem));
+    reports.problems().forEach(problem -> console.printErr("no response from " + problem));
     int different = reports.count(Agreement.DIFFERENT);
     int apart = reports.count(Agreement.APART);
     console.print(topic + ": " + (different > 0

@@ -15,7 +15,7 @@ final class ReplicaReports {
   private final boolean digests;
   private final SortedMap<Integer, List<Replica>> partitions = new TreeMap<>();
   private final List<String> problems = new ArrayList<>();
-  private boolean anyAnswer;
+  private boolean anyResponse;
 
   record Replica(int broker, String role, int leaderEpoch, long logStart, long highWatermark, long durable, long logEnd,
       String digest) {}
@@ -36,7 +36,7 @@ final class ReplicaReports {
   }
 
   void add(JsonNode report) {
-    anyAnswer = true;
+    anyResponse = true;
     for (JsonNode one : report.path("replicas")) {
       if (one.path("topic").asText().equals(topic)) {
         partitions.computeIfAbsent(one.path("partition").asInt(), _ -> new ArrayList<>())
@@ -52,8 +52,8 @@ final class ReplicaReports {
     problems.add(broker.getAuthority() + ": " + reason);
   }
 
-  boolean anyAnswer() {
-    return anyAnswer;
+  boolean anyResponse() {
+    return anyResponse;
   }
 
   List<String> problems() {

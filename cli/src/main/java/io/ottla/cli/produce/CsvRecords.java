@@ -26,7 +26,7 @@ final class CsvRecords implements RecordSource {
   private final String keyColumn;
   private final CsvOptions options;
   private final KeyBytes keys;
-  private final Consumer<String> notes;
+  private final Consumer<String> notices;
   private @Nullable Row header;
   private boolean firstRow = true;
   private boolean reportedEmptyKey;
@@ -36,12 +36,12 @@ final class CsvRecords implements RecordSource {
   /**
    * @param keyColumn the column that contains the key, or an empty string for records without a key
    */
-  CsvRecords(CsvRows rows, String keyColumn, CsvOptions options, KeyBytes keys, Consumer<String> notes) {
+  CsvRecords(CsvRows rows, String keyColumn, CsvOptions options, KeyBytes keys, Consumer<String> notices) {
     this.rows = rows;
     this.keyColumn = keyColumn;
     this.options = options;
     this.keys = keys;
-    this.notes = notes;
+    this.notices = notices;
   }
 
   @Override
@@ -83,7 +83,7 @@ final class CsvRecords implements RecordSource {
           "if the file has no header, name the columns with --columns a,b,c; if this row is the header, add --header");
     Row names = checked(first);
     if (!options.header())
-      notes.accept("line " + names.line() + " is the header, with the columns " + String.join(", ", names.cells()));
+      notices.accept("line " + names.line() + " is the header, with the columns " + String.join(", ", names.cells()));
     return names;
   }
 
@@ -157,7 +157,7 @@ final class CsvRecords implements RecordSource {
       throw new BadLine(row.line(), "it is the last row and looks like a row of totals", NOT_DATA);
     if (emptyKey && !reportedEmptyKey) {
       reportedEmptyKey = true;
-      notes.accept("the key column " + keyColumn + " is empty in line " + row.line()
+      notices.accept("the key column " + keyColumn + " is empty in line " + row.line()
           + "; all such rows share the same empty key");
     }
   }

@@ -58,7 +58,7 @@ record CsvStart(char separator, boolean blankAfter) {
    *
    * @param whole whether {@code head} is the entire input
    */
-  static void warn(byte[] head, boolean whole, Consumer<String> notes) throws IOException, BadLine {
+  static void warn(byte[] head, boolean whole, Consumer<String> notices) throws IOException, BadLine {
     CsvStart start = of(head);
     if (start.blankAfter)
       return;
@@ -67,7 +67,7 @@ record CsvStart(char separator, boolean blankAfter) {
       Row header = rows.next();
       if (header == null || !isHeader(header.cells()))
         return;
-      long cut = 0;
+      long multilineRow = 0;
       int count = 0;
       for (Row row = rows.next(); row != null; row = rows.next()) {
         if (row.isBlank())
@@ -75,13 +75,13 @@ record CsvStart(char separator, boolean blankAfter) {
         if (row.cells().size() != header.cells().size())
           return;
         count++;
-        cut = cut == 0 && row.cells().stream().anyMatch(cell -> cell.indexOf('\n') >= 0) ? row.line() : cut;
+        multilineRow = multilineRow == 0 && row.cells().stream().anyMatch(cell -> cell.indexOf('\n') >= 0) ? row.line() : multilineRow;
       }
-      if (cut > 0)
-        throw new BadLine(cut, "the input looks like CSV with a cell that spans several lines",
+      if (multilineRow > 0)
+        throw new BadLine(multilineRow, "the input looks like CSV with a cell that spans several lines",
             "use --input csv for one JSON object per row, or --input text for one record per line");
       if (count > 0)
-        notes.accept(
+        notices.accept(
             "the input looks like CSV, but each line is written as text; use --input csv for one JSON object per row");
     } catch (CsvRows.BadRow e) {
       // The input is not CSV, or the head ends in the middle of a row.

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** The result of one attempt to send a batch. */
 sealed interface Delivery {
   /** The server returned a result for each record, in the order in which the records were sent. */
-  record Answered(List<Entry> entries) implements Delivery {}
+  record Responded(List<Entry> entries) implements Delivery {}
 
   /** No record was written, and a retry of the same request may succeed. */
   record NotWritten(String reason) implements Delivery {}

@@ -16,7 +16,7 @@ import java.util.Arrays;
 record InputHead(byte[] bytes, boolean whole) {
   private static final int FILE_BYTES = 8 << 20;
   private static final int PIPE_BYTES = 64 << 10;
-  private static final int PATIENCE_MS = 20;
+  private static final int MAX_WAIT_MS = 20;
 
   static InputHead read(InputStream in) throws IOException, InterruptedException {
     boolean isFile = in instanceof FileInputStream file && file.getChannel().size() > 0;
@@ -49,7 +49,7 @@ record InputHead(byte[] bytes, boolean whole) {
    */
   private static boolean arrives(InputStream in) throws IOException, InterruptedException {
     for (int waited = 0; in.available() == 0; waited++) {
-      if (waited == PATIENCE_MS)
+      if (waited == MAX_WAIT_MS)
         return false;
       Thread.sleep(1);
     }

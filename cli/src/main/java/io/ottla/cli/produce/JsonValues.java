@@ -48,7 +48,7 @@ final class JsonValues implements RecordSource {
     try {
       return value(line, stripped(text), keyPath, keys);
     } catch (JsonEOFException e) {
-      return value(line, goOn(line, text));
+      return value(line, readMultilineValue(line, text));
     } catch (JsonProcessingException e) {
       throw notJson(line, e);
     }
@@ -126,7 +126,7 @@ final class JsonValues implements RecordSource {
    * Reads the rest of a value that spans several lines, and returns the whole value. A line that is not a valid
    * continuation is pushed back to the line source.
    */
-  private byte[] goOn(long first, byte[] start) throws IOException, BadLine {
+  private byte[] readMultilineValue(long first, byte[] start) throws IOException, BadLine {
     ByteArrayOutputStream whole = new ByteArrayOutputStream();
     try (JsonParser parser = PARSERS.createNonBlockingByteArrayParser()) {
       ByteArrayFeeder feeder = (ByteArrayFeeder) parser.getNonBlockingInputFeeder();
@@ -135,7 +135,7 @@ final class JsonValues implements RecordSource {
         ended[text.length] = '\n';
         if (!isAccepted(parser, feeder, ended)) {
           if (whole.size() > 0)
-            lines.giveBack(text);
+            lines.pushBack(text);
           throw new BadLine(first,
               "the JSON value that starts in this line is incomplete, and line " + lines.number() + " does not continue it");
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class LineSource {
   private final Lines lines;
   private final boolean anyBytes;
-  private byte @Nullable [] back;
+  private byte @Nullable [] pushedBack;
 
   /**
    * @param anyBytes whether to accept lines that are not valid UTF-8
@@ -22,8 +22,8 @@ final class LineSource {
 
   /** Returns the next line without its line ending, or null at the end of the input. */
   byte @Nullable [] next() throws IOException, BadLine {
-    byte[] line = back;
-    back = null;
+    byte[] line = pushedBack;
+    pushedBack = null;
     if (line != null)
       return line;
     line = lines.next();
@@ -38,8 +38,8 @@ final class LineSource {
   }
 
   /** Pushes the last line back, so that {@link #next} returns it again. */
-  void giveBack(byte[] line) {
-    back = line;
+  void pushBack(byte[] line) {
+    pushedBack = line;
   }
 
   private void check(byte[] line) throws BadLine {

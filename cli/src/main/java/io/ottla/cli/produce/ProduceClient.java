@@ -40,19 +40,19 @@ final class ProduceClient {
         + client.timeout().toMillis();
   }
 
-  /** Sends the batch once, to one server. A caller rotates through the servers by incrementing {@code turn}. */
-  Delivery send(List<InputRecord> batch, int turn) throws InterruptedException {
+  /** Sends the batch once, to one server. A caller rotates through the servers by incrementing {@code serverOffset}. */
+  Delivery send(List<InputRecord> batch, int serverOffset) throws InterruptedException {
     Call call = new Call("POST", path, ClusterClient.V2, BINARY, body(batch));
-    return switch (client.attempt(call, turn, client.timeout().plus(MARGIN))) {
-      case Result.Answered(var reply) -> verdict(reply, batch.size());
+    return switch (client.attempt(call, serverOffset, client.timeout().plus(MARGIN))) {
+      case Result.Responded(var reply) -> classify(reply, batch.size());
       case Result.NotSent(var reason) -> new Delivery.NotWritten(reason);
-      case Result.NoAnswer(var reason) -> new Delivery.Unknown(reason);
+      case Result.NoResponse(var reason) -> new Delivery.Unknown(reason);
     };
   }
 
-  private static Delivery verdict(Reply reply, int count) {
+  private static Delivery classify(Reply reply, int count) {
     // If an error response has per-record results, use them, because they are more precise than the status.
-    if (reply.ok() || reply.errorNames("offsets"))
+    if (reply.ok() || reply.hasErrorField("offsets"))
       return entries(reply, count);
     CommandFailure failure = ClusterClient.failure(reply);
     if (reply.status() == TOO_LARGE && count > 1)
@@ -72,7 +72,7 @@ final class ProduceClient {
     if (entries.size() != count) {
       return new Delivery.Unknown(count + " records were sent, but the response has " + entries.size() + " results");
     }
-    return new Delivery.Answered(entries);
+    return new Delivery.Responded(entries);
   }
 
   private static Entry entry(JsonNode offset) {

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 final class ProduceInput {
   private final InputOptions options;
   private final boolean skipRejected;
-  private final Consumer<String> notes;
+  private final Consumer<String> notices;
 
   /**
    * @param skipRejected whether invalid lines are skipped
-   * @param notes receives notices about interpretations of the input that the user may not expect
+   * @param notices receives notices about interpretations of the input that the user may not expect
    */
-  ProduceInput(InputOptions options, boolean skipRejected, Consumer<String> notes) {
+  ProduceInput(InputOptions options, boolean skipRejected, Consumer<String> notices) {
     this.options = options;
     this.skipRejected = skipRejected;
-    this.notes = notes;
+    this.notices = notices;
   }
 
   /** Returns a source of the stream's records. The rest of the stream is read lazily, as records are requested. */
@@ -36,14 +36,14 @@ final class ProduceInput {
     InputHead start = InputHead.read(in);
     if (options.anyBytes())
       return source(start.andRest(in), textOr(options.format()), start.bytes(), options.lineEnds() == LineEnds.ANY,
-          notes);
+          notices);
     try {
       TextEncoding encoding = TextEncoding.of(start.bytes(), start.bytes().length, options.encoding());
       byte[] head = text(encoding, start);
       InputFormat format = options.format() == InputFormat.AUTO ? recognised(head, start.whole()) : options.format();
       boolean carriageReturnEnds = format != InputFormat.TEXT || carriageReturnEnds(head);
-      tryOut(head, start.whole(), format, carriageReturnEnds);
-      return source(encoding.utf8(start.andRest(in)), format, head, carriageReturnEnds, notes);
+      validateHead(head, start.whole(), format, carriageReturnEnds);
+      return source(encoding.utf8(start.andRest(in)), format, head, carriageReturnEnds, notices);
     } catch (UnreadableText e) {
       throw new BadLine(e.line(), e.reason(), remedy(e));
     }
@@ -87,15 +87,15 @@ final class ProduceInput {
       return InputFormat.TEXT;
     if (!options.keyField().isEmpty())
       return InputFormat.JSON;
-    Recognition recognition = new Recognition(head, whole);
+    FormatDetector recognition = new FormatDetector(head, whole);
     InputFormat format = recognition.format();
     if (format == InputFormat.RECORD) {
-      notes.accept(
+      notices.accept(
           "the input is the output of `ottla consume`: keys, values, headers and timestamps are preserved");
     } else if (format == InputFormat.JSON && recognition.isOnlyAnArrayOfObjects()) {
-      notes.accept("the input is one JSON array and becomes one record; use --input array for one record per element");
+      notices.accept("the input is one JSON array and becomes one record; use --input array for one record per element");
     } else if (format == InputFormat.TEXT) {
-      CsvStart.warn(head, whole, notes);
+      CsvStart.warn(head, whole, notices);
     }
     return format;
   }
@@ -111,7 +111,7 @@ final class ProduceInput {
         single = i;
     }
     if (single >= 0 && lineFeeds)
-      throw new BadLine(Recognition.lineNumber(head, single),
+      throw new BadLine(FormatDetector.lineNumber(head, single),
           "it has a carriage return without a line feed, but other lines end with line feeds",
           "use --line-ends any to treat it as a line ending, or --line-ends lf to keep it in the text");
     return single >= 0;
@@ -121,7 +121,7 @@ final class ProduceInput {
    * Validates the start of the input by parsing it without sending anything. An error that may be caused by the
    * truncation of {@code head} is ignored here; the real run detects it if it is genuine.
    */
-  private void tryOut(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
+  private void validateHead(byte[] head, boolean whole, InputFormat format, boolean carriageReturnEnds)
       throws IOException, BadLine {
     Attempt attempt = new Attempt(head);
     RecordSource source = source(attempt, format, head, carriageReturnEnds, _ -> {});
@@ -154,16 +154,16 @@ final class ProduceInput {
   }
 
   private RecordSource source(InputStream text, InputFormat format, byte[] head, boolean carriageReturnEnds,
-      Consumer<String> sourceNotes) {
+      Consumer<String> sourceNotices) {
     if (format == InputFormat.CSV)
       return new CsvRecords(CsvStart.of(head).rows(text), options.keyField(), options.csv(),
-          options.keys(KeyBytes.JSON), sourceNotes);
+          options.keys(KeyBytes.JSON), sourceNotices);
     LineSource lines = new LineSource(new Lines(text, carriageReturnEnds), options.anyBytes());
     return switch (format) {
       case JSON -> new JsonValues(lines, options.keyField(), options.keys(KeyBytes.JSON));
       case ARRAY -> new JsonElements(lines, options.keyField(), options.keys(KeyBytes.JSON));
       case RECORD -> new RecordLines(lines, options);
-      default -> new TextLines(lines, options.keySeparator(), options.keys(KeyBytes.TEXT), sourceNotes);
+      default -> new TextLines(lines, options.keySeparator(), options.keys(KeyBytes.TEXT), sourceNotices);
     };
   }
 

@@ -66,7 +66,7 @@ public final class ProduceRun {
     }
     producer.close();
     progress.clear();
-    int exitCode = sumUp(startNs);
+    int exitCode = printSummary(startNs);
     console.flush();
     finished.countDown();
     removeHook(hook);
@@ -82,7 +82,7 @@ public final class ProduceRun {
     inputProblem = "interrupted";
     try {
       if (!finished.await(FINISH_AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS)) {
-        console.say("ottla: gave up waiting; every line through " + tally.counts().durableThrough() + " is settled");
+        console.printErr("ottla: gave up waiting; every line through " + tally.counts().durableThrough() + " is settled");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -99,7 +99,7 @@ public final class ProduceRun {
 
   private void read() {
     try {
-      send(new ProduceInput(request.input(), request.skipRejected(), console::say).open(console.in()));
+      send(new ProduceInput(request.input(), request.skipRejected(), console::printErr).open(console.in()));
     } catch (BadLine e) {
       inputProblem = problem(e) + "; nothing was written";
       remedy = e.remedy();
@@ -114,7 +114,7 @@ public final class ProduceRun {
     while (true) {
       try {
         InputRecord input = source.next();
-        if (input == null || !producer.put(placed(input)))
+        if (input == null || !producer.put(withPartition(input)))
           return;
       } catch (BadLine e) {
         tally.rejected(e.line(), e.reason());
@@ -131,7 +131,7 @@ public final class ProduceRun {
     return (e.line() == 0 ? "the input" : "line " + e.line()) + " cannot be sent: " + e.reason();
   }
 
-  private InputRecord placed(InputRecord input) {
+  private InputRecord withPartition(InputRecord input) {
     Integer partition = request.partition();
     return partition == null ? input
         : new InputRecord(input.line(), input.key(), input.value(), partition, input.timestamp(), input.headers());
@@ -154,27 +154,27 @@ public final class ProduceRun {
         counts.acknowledged() / seconds, producer.retrying() ? ", retrying" : "");
   }
 
-  private int sumUp(long startNs) {
+  private int printSummary(long startNs) {
     Counts counts = tally.counts();
     double seconds = (System.nanoTime() - startNs) / 1e9;
     int exitCode = exitCode(counts);
-    counts.problems().forEach(problem -> console.say("ottla: " + problem));
+    counts.problems().forEach(problem -> console.printErr("ottla: " + problem));
     String problem = inputProblem;
     if (problem != null)
-      console.say("ottla: " + problem);
+      console.printErr("ottla: " + problem);
     if (!remedy.isEmpty())
-      console.say("       " + remedy);
+      console.printErr("       " + remedy);
     if (request.json()) {
       console.print(Json.compact(Json.object().put("topic", request.topic()).put("acknowledged", counts.acknowledged())
           .put("rejected", counts.rejected()).put("unknown", counts.unknown()).put("notWritten", counts.notWritten())
           .put("settledThroughLine", counts.durableThrough()).put("seconds", seconds)));
     } else {
-      console.say(String.format(Locale.ROOT, "%,d records acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
+      console.printErr(String.format(Locale.ROOT, "%,d records acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
           seconds, counts.acknowledged() / seconds, counts.complete() && problem == null ? ""
               : "; every line through " + counts.durableThrough() + " is settled"));
     }
     if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
-      console.say(
+      console.printErr(
           "       it is unknown whether the remaining records were written; add --retry-unknown to retry such records (this may create duplicates)");
     }
     return exitCode;

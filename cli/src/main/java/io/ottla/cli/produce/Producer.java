@@ -171,8 +171,8 @@ final class Producer implements AutoCloseable {
     List<InputRecord> left = batch;
     long deadline = System.nanoTime() + options.retryFor().toNanos();
     long pauseMs = FIRST_PAUSE_MS;
-    for (int turn = 0; !left.isEmpty(); turn++) {
-      Attempt attempt = settle(left, client.send(left, turn));
+    for (int serverOffset = 0; !left.isEmpty(); serverOffset++) {
+      Attempt attempt = settle(left, client.send(left, serverOffset));
       left = attempt.again();
       String reason = attempt.reason();
       if (left.isEmpty() || reason == null)
@@ -214,7 +214,7 @@ final class Producer implements AutoCloseable {
         deliverUnlessFailed(batch.subList(half, batch.size()));
         yield Attempt.DONE;
       }
-      case Delivery.Answered answered -> settleEach(batch, answered.entries());
+      case Delivery.Responded responded -> settleEach(batch, responded.entries());
       case Delivery.NotWritten notWritten -> new Attempt(batch, notWritten.reason());
       case Delivery.Unknown unknown -> settleUnknown(batch, unknown.reason());
       case Delivery.Refused refused -> {

@@ -16,17 +16,17 @@ final class TextLines implements RecordSource {
   private final LineSource lines;
   private final byte[] separator;
   private final KeyBytes keys;
-  private final Consumer<String> notes;
+  private final Consumer<String> notices;
   private boolean reportedEmptyLine;
 
   /**
    * @param separator the key separator, or an empty string if lines have no key
    */
-  TextLines(LineSource lines, String separator, KeyBytes keys, Consumer<String> notes) {
+  TextLines(LineSource lines, String separator, KeyBytes keys, Consumer<String> notices) {
     this.lines = lines;
     this.separator = separator.getBytes(StandardCharsets.UTF_8);
     this.keys = keys;
-    this.notes = notes;
+    this.notices = notices;
   }
 
   @Override
@@ -38,13 +38,13 @@ final class TextLines implements RecordSource {
     if (separator.length == 0) {
       if (text.length == 0 && !reportedEmptyLine) {
         reportedEmptyLine = true;
-        notes.accept("line " + line + " is empty; each empty line becomes a record with an empty value"
+        notices.accept("line " + line + " is empty; each empty line becomes a record with an empty value"
             + " (`grep .` removes such lines)");
       }
       return new InputRecord(line, null, text, null, null, List.of());
     }
     if (text.length == 0)
-      return behindEmptyLines(line);
+      return skipTrailingEmptyLines(line);
     int at = indexOf(text);
     if (at < 0)
       throw new BadLine(line, "it does not contain the key separator");
@@ -52,14 +52,14 @@ final class TextLines implements RecordSource {
         Arrays.copyOfRange(text, at + separator.length, text.length), null, null, List.of());
   }
 
-  private @Nullable InputRecord behindEmptyLines(long firstEmpty) throws IOException, BadLine {
+  private @Nullable InputRecord skipTrailingEmptyLines(long firstEmpty) throws IOException, BadLine {
     byte[] text = lines.next();
     while (text != null && text.length == 0) {
       text = lines.next();
     }
     if (text == null)
       return null;
-    lines.giveBack(text);
+    lines.pushBack(text);
     throw new BadLine(firstEmpty, "it is empty and has no key separator; empty lines are allowed only at the end of the input");
   }
 

@@ -23,14 +23,14 @@ public final class FeaturesCommand extends ClientCommand {
   public Integer call() {
     JsonNode feature = client().list("/features").path(0);
     if (json) {
-      ObjectNode told = Json.object();
-      told.set("level", feature.path("level"));
-      told.set("newest", feature.path("newest_level"));
-      told.set("nodes", feature.path("nodes"));
-      console().print(Json.compact(told));
+      ObjectNode result = Json.object();
+      result.set("level", feature.path("level"));
+      result.set("newest", feature.path("newest_level"));
+      result.set("nodes", feature.path("nodes"));
+      console().print(Json.compact(result));
       return ExitCode.OK;
     }
-    console().say(feature.path("name").asText() + " is " + feature.path("level").asText());
+    console().printErr(feature.path("name").asText() + " is " + feature.path("level").asText());
     Table table = new Table("NODE", "ROLE", "SUPPORTS");
     feature.path("nodes").forEach(node -> table.row(node.path("node_id").asText(), node.path("role").asText(),
         node.path("max_level").isNull()

@@ -93,7 +93,7 @@ public final class QuorumCommand extends CommandGroup {
       long startMs = nowMs();
       long deadlineMs = startMs + timeoutSeconds * 1_000L;
       Progress progress = new Progress(console());
-      boolean answerLost = false;
+      boolean responseLost = false;
       while (true) {
         Reply reply = null;
         String reason;
@@ -105,15 +105,15 @@ public final class QuorumCommand extends CommandGroup {
           // only once.
           if (isLast(deadlineMs)) {
             progress.clear();
-            throw answerLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
+            throw responseLost && elected instanceof ServerUnreachable ? doubtful(elected.text()) : elected;
           }
-          answerLost |= elected instanceof OutcomeUnknown;
+          responseLost |= elected instanceof OutcomeUnknown;
           reason = elected.text();
         }
         boolean mayCome = reply != null && (mayCome(reply) || (mayAppear(reply) && nowMs() - startMs < APPEARS_MS));
         if (reply != null && (!mayCome || isLast(deadlineMs))) {
           progress.clear();
-          return conclude(reply, answerLost);
+          return conclude(reply, responseLost);
         }
         String why = reason;
         progress.update(() -> "waiting for controller " + nodeId + ": " + why);
@@ -130,8 +130,8 @@ public final class QuorumCommand extends CommandGroup {
      * Reports the final response. If an earlier response was lost, an error now does not prove that the earlier request
      * failed.
      */
-    private int conclude(Reply reply, boolean answerLost) {
-      if (reply.ok() || !answerLost) {
+    private int conclude(Reply reply, boolean responseLost) {
+      if (reply.ok() || !responseLost) {
         return report(reply, QuorumCommand::voters);
       }
       if (!message(reply).contains("is a voter already")) {
@@ -140,7 +140,7 @@ public final class QuorumCommand extends CommandGroup {
       if (directory == null) {
         throw lostBefore(message(reply), "this voter may be the intended directory, or the directory that it replaces");
       }
-      console().say("controller " + nodeId + " is a voter");
+      console().printErr("controller " + nodeId + " is a voter");
       return ExitCode.OK;
     }
 
@@ -194,7 +194,7 @@ public final class QuorumCommand extends CommandGroup {
       }
       Reply reply = active().post("/raft/v1/transfer", body);
       return report(reply,
-          answer -> "leader " + answer.path("leaderId").asText() + ", term " + answer.path("term").asText());
+          result -> "leader " + result.path("leaderId").asText() + ", term " + result.path("term").asText());
     }
   }
 
@@ -206,9 +206,9 @@ public final class QuorumCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       Reply reply = active().post("/raft/v1/snapshot", Json.object());
       return report(reply,
-          answer -> "snapshot up to index " + answer.path("lastIndex").asText() + ", term "
-              + answer.path("lastTerm").asText() + ", " + answer.path("sizeInBytes").asText() + " bytes, "
-              + answer.path("millis").asText() + " ms");
+          result -> "snapshot up to index " + result.path("lastIndex").asText() + ", term "
+              + result.path("lastTerm").asText() + ", " + result.path("sizeInBytes").asText() + " bytes, "
+              + result.path("millis").asText() + " ms");
     }
   }
 }

@@ -39,41 +39,41 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
   private boolean json;
 
   /** One controller's status report, or the reason why it could not be fetched. */
-  private record Answer(URI controller, @Nullable JsonNode report, String problem) {}
+  private record StatusResponse(URI controller, @Nullable JsonNode report, String problem) {}
 
   @Override
   public Integer call() throws InterruptedException {
-    List<Answer> answers = ask(controllers.transport(context()), controllers.urls(context()));
+    List<StatusResponse> responses = query(controllers.transport(context()), controllers.urls(context()));
     if (json) {
-      printJson(answers);
+      printJson(responses);
     } else {
-      print(answers);
+      print(responses);
     }
-    return leader(answers).isPresent() ? ExitCode.OK : ExitCode.UNREACHABLE;
+    return leader(responses).isPresent() ? ExitCode.OK : ExitCode.UNREACHABLE;
   }
 
   /** Returns the status report of the quorum's leader, or empty if no controller reports that it is the leader. */
   public static Optional<JsonNode> leader(HttpTransport transport, Collection<URI> controllers)
       throws InterruptedException {
-    return leader(ask(transport, controllers));
+    return leader(query(transport, controllers));
   }
 
-  private static List<Answer> ask(HttpTransport transport, Collection<URI> controllers)
+  private static List<StatusResponse> query(HttpTransport transport, Collection<URI> controllers)
       throws InterruptedException {
-    List<Answer> answers = new ArrayList<>();
+    List<StatusResponse> responses = new ArrayList<>();
     for (URI controller : controllers) {
-      answers.add(ask(transport, controller));
+      responses.add(query(transport, controller));
     }
-    return answers;
+    return responses;
   }
 
-  private static Answer ask(HttpTransport transport, URI controller) throws InterruptedException {
+  private static StatusResponse query(HttpTransport transport, URI controller) throws InterruptedException {
     Result result = transport.exchange(controller, Call.get("/raft/v1/status", "application/json"), TIMEOUT);
     return switch (result) {
-      case Result.Answered(var reply) when reply.ok() -> new Answer(controller, reply.json(), "");
-      case Result.Answered(var reply) -> new Answer(controller, null, reply.errorMessage());
-      case Result.NotSent(var reason) -> new Answer(controller, null, reason);
-      case Result.NoAnswer(var reason) -> new Answer(controller, null, reason);
+      case Result.Responded(var reply) when reply.ok() -> new StatusResponse(controller, reply.json(), "");
+      case Result.Responded(var reply) -> new StatusResponse(controller, null, reply.errorMessage());
+      case Result.NotSent(var reason) -> new StatusResponse(controller, null, reason);
+      case Result.NoResponse(var reason) -> new StatusResponse(controller, null, reason);
     };
   }
 
@@ -81,19 +81,19 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
    * Returns the report of the leader with the highest term, because a partitioned former leader may still report itself
    * as the leader.
    */
-  private static Optional<JsonNode> leader(List<Answer> answers) {
-    return answers.stream().flatMap(answer -> Optional.ofNullable(answer.report()).stream())
+  private static Optional<JsonNode> leader(List<StatusResponse> responses) {
+    return responses.stream().flatMap(response -> Optional.ofNullable(response.report()).stream())
         .filter(report -> report.path("role").asText().equalsIgnoreCase("leader"))
         .max(Comparator.comparingLong(report -> report.path("term").asLong()));
   }
 
-  private void printJson(List<Answer> answers) {
+  private void printJson(List<StatusResponse> responses) {
     ArrayNode array = Json.array();
-    for (Answer answer : answers) {
-      ObjectNode entry = array.addObject().put("controller", answer.controller().toString());
-      JsonNode report = answer.report();
+    for (StatusResponse response : responses) {
+      ObjectNode entry = array.addObject().put("controller", response.controller().toString());
+      JsonNode report = response.report();
       if (report == null) {
-        entry.put("problem", answer.problem());
+        entry.put("problem", response.problem());
       } else {
         entry.set("status", report);
       }
@@ -101,20 +101,20 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     console().print(Json.pretty(array));
   }
 
-  private void print(List<Answer> answers) {
+  private void print(List<StatusResponse> responses) {
     Console console = console();
-    Optional<JsonNode> leader = leader(answers);
+    Optional<JsonNode> leader = leader(responses);
     console.print(leader.map(report -> console.coloured(Console.Colour.GOOD,
         "leader " + report.path("nodeId").asText() + ", term " + report.path("term").asLong()))
         .orElse(console.coloured(Console.Colour.BAD, "no leader")));
     console.print("");
     Table table = new Table("ID", "CONTROLLER", "ROLE", "TERM", "COMMIT", "APPLIED", "BEHIND");
     long end = leader.map(report -> report.path("commitIndex").asLong()).orElse(-1L);
-    for (Answer answer : answers) {
-      String name = answer.controller().getAuthority();
-      JsonNode report = answer.report();
+    for (StatusResponse response : responses) {
+      String name = response.controller().getAuthority();
+      JsonNode report = response.report();
       if (report == null) {
-        table.row("?", name, answer.problem(), "-", "-", "-", "-");
+        table.row("?", name, response.problem(), "-", "-", "-", "-");
       } else {
         long commit = report.path("commitIndex").asLong();
         table.row(report.path("nodeId").asText(), name,
@@ -123,7 +123,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
             end < 0 ? "-" : Math.max(0, end - commit));
         String detail = report.path("detail").asText();
         if (!detail.isEmpty()) {
-          console.say("controller " + report.path("nodeId").asText() + " is " + report.path("state").asText() + ": "
+          console.printErr("controller " + report.path("nodeId").asText() + " is " + report.path("state").asText() + ": "
               + detail);
         }
       }
@@ -152,7 +152,7 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
     }
     table.printTo(console);
     if (leader.path("votersIndex").asLong() > leader.path("commitIndex").asLong()) {
-      console.say("the last change of the voters is not committed yet: it may still be undone");
+      console.printErr("the last change of the voters is not committed yet: it may still be undone");
     }
   }
 

@@ -13,14 +13,14 @@ public final class Confirmation {
   /**
    * Prompts the user to type the name, and throws a {@link CommandFailure} unless the input matches.
    *
-   * @param refusal the error message if standard input is not a terminal
+   * @param errorMessage the error message if standard input is not a terminal
    * @param warning a description of the consequences
    */
-  public static void require(Console console, String name, String refusal, String warning) {
+  public static void require(Console console, String name, String errorMessage, String warning) {
     if (!console.terminals().in()) {
-      throw new CommandFailure(ExitCode.USAGE, refusal + ": confirmation is required, but standard input is not a terminal", "add --yes to skip the confirmation");
+      throw new CommandFailure(ExitCode.USAGE, errorMessage + ": confirmation is required, but standard input is not a terminal", "add --yes to skip the confirmation");
     }
-    console.say(warning + " Type " + name + " to continue:");
+    console.printErr(warning + " Type " + name + " to continue:");
     if (!name.equals(readLine(console))) {
       throw new CommandFailure(ExitCode.FAILED, "the name does not match; nothing was changed");
     }

@@ -91,7 +91,7 @@ public final class Console {
   }
 
   /** Prints a message for the user to standard error. */
-  public void say(String line) {
+  public void printErr(String line) {
     out.flush();
     err.print(line);
     err.print('\n');
@@ -121,12 +121,12 @@ public final class Console {
   public boolean readerGone() {
     if (!isProcess || terminals.out())
       return false;
-    ReaderWatch asked = watch;
-    if (asked == null) {
-      asked = new ReaderWatch();
-      watch = asked;
+    ReaderWatch current = watch;
+    if (current == null) {
+      current = new ReaderWatch();
+      watch = current;
     }
-    return asked.isReaderGone();
+    return current.isReaderGone();
   }
 
   public void flush() {

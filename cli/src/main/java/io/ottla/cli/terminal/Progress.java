@@ -35,7 +35,7 @@ public final class Progress {
       console.err().flush();
       drawn = true;
     } else {
-      console.say(line.get());
+      console.printErr(line.get());
     }
   }
 

@@ -57,18 +57,18 @@ public final class TopicsCommand extends CommandGroup {
     @Override
     public Integer call() {
       Topics topics = new Topics(client());
-      JsonNode made;
+      JsonNode created;
       try {
-        made = topics.create(new NewTopic(topic, optional(partitions), optional(replicationFactor), configs));
+        created = topics.create(new NewTopic(topic, optional(partitions), optional(replicationFactor), configs));
       } catch (CommandFailure failure) {
         if (!ifNotExists || failure.exitCode() != ExitCode.CONFLICT)
           throw failure;
-        console().say("topic " + topic + " already exists");
+        console().printErr("topic " + topic + " already exists");
         return ExitCode.OK;
       }
-      console().print(json ? Json.compact(made)
-          : "created " + topic + ": " + made.path("partitions_count").asInt() + " partitions, replication factor "
-              + made.path("replication_factor").asInt());
+      console().print(json ? Json.compact(created)
+          : "created " + topic + ": " + created.path("partitions_count").asInt() + " partitions, replication factor "
+              + created.path("replication_factor").asInt());
       return ExitCode.OK;
     }
 

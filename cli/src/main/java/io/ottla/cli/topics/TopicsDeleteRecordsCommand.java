@@ -51,30 +51,30 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
   }
 
   /** A request to delete a partition's records before an offset. */
-  private record Cut(Partition partition, long before, long records) {}
+  private record Deletion(Partition partition, long before, long records) {}
 
   @Override
   public Integer call() {
     ClusterClient client = client();
-    List<Cut> cuts = cuts(new Topics(client));
-    if (cuts.isEmpty()) {
+    List<Deletion> deletions = deletions(new Topics(client));
+    if (deletions.isEmpty()) {
       if (json) {
         console().print("[]");
       }
-      console().say("there are no records before that offset");
+      console().printErr("there are no records before that offset");
       return ExitCode.OK;
     }
     if (!yes) {
       Confirmation.require(console(), topic, "not deleting records of " + topic,
-          "This permanently deletes the " + cuts.stream().mapToLong(Cut::records).sum() + " oldest records of " + topic
+          "This permanently deletes the " + deletions.stream().mapToLong(Deletion::records).sum() + " oldest records of " + topic
               + ".");
     }
-    return delete(new Maintenance(client), cuts);
+    return delete(new Maintenance(client), deletions);
   }
 
-  private List<Cut> cuts(Topics topics) {
+  private List<Deletion> deletions(Topics topics) {
     Map<Integer, Long> named = named();
-    List<Cut> cuts = new ArrayList<>();
+    List<Deletion> deletions = new ArrayList<>();
     for (JsonNode one : topics.describe(topic).path("partitions")) {
       Partition partition = new Partition(topic, one.path("partition").asInt());
       Long before = limit.all == null ? named.remove(partition.number()) : limit.all;
@@ -83,14 +83,14 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
         long reached = Math.clamp(before, range.beginning(), range.end());
         // Clamp --before-offset, which may exceed some end offsets. The broker validates per-partition offsets.
         if (limit.all == null || reached > range.beginning()) {
-          cuts.add(new Cut(partition, limit.all == null ? before : reached, reached - range.beginning()));
+          deletions.add(new Deletion(partition, limit.all == null ? before : reached, reached - range.beginning()));
         }
       }
     }
     if (!named.isEmpty()) {
       throw new CommandFailure(ExitCode.NOT_FOUND, topic + " has no partition " + named.keySet().iterator().next());
     }
-    return cuts;
+    return deletions;
   }
 
   private Map<Integer, Long> named() {
@@ -105,21 +105,21 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     return named;
   }
 
-  private int delete(Maintenance maintenance, List<Cut> cuts) {
+  private int delete(Maintenance maintenance, List<Deletion> deletions) {
     Table table = new Table("PARTITION", "BEGINNING");
     ArrayNode array = Json.array();
     int worst = ExitCode.OK;
-    for (Cut cut : cuts) {
+    for (Deletion deletion : deletions) {
       try {
-        long beginning = maintenance.deleteRecords(cut.partition(), cut.before());
-        table.row(cut.partition().number(), beginning);
-        array.addObject().put("partition", cut.partition().number()).put("beginning", beginning);
+        long beginning = maintenance.deleteRecords(deletion.partition(), deletion.before());
+        table.row(deletion.partition().number(), beginning);
+        array.addObject().put("partition", deletion.partition().number()).put("beginning", beginning);
       } catch (CommandFailure failure) {
-        if (cuts.size() == 1) {
+        if (deletions.size() == 1) {
           throw failure;
         }
         worst = worst == ExitCode.UNKNOWN_OUTCOME ? worst : failure.exitCode();
-        console().say(cut.partition() + ": " + failure.text());
+        console().printErr(deletion.partition() + ": " + failure.text());
       }
     }
     if (json) {
@@ -127,7 +127,7 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     } else if (!array.isEmpty()) {
       table.printTo(console());
     }
-    int failed = cuts.size() - array.size();
-    return failed == 0 ? ExitCode.OK : failed == cuts.size() ? worst : ExitCode.PARTLY_DONE;
+    int failed = deletions.size() - array.size();
+    return failed == 0 ? ExitCode.OK : failed == deletions.size() ? worst : ExitCode.PARTLY_DONE;
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -178,7 +178,7 @@ class LoadLoopTest {
   }
 
   private Endpoint endpoint() {
-    return Endpoint.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), Login.NONE);
+    return Endpoint.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()), ClientCredentials.NONE);
   }
 
   private ProduceScript script(int records, int requestCount) {

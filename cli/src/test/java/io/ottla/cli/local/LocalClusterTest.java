@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ottla.cli.Cli;
 import io.ottla.cli.Cli.Outcome;
-import io.ottla.cli.local.NodeProbe.Seen;
+import io.ottla.cli.local.NodeProbe.NodeStatus;
 import io.ottla.cli.Cli;
 import io.ottla.cli.terminal.CommandFailure;
 import io.ottla.cli.terminal.ExitCode;
@@ -131,10 +131,10 @@ class LocalClusterTest {
   @Test
   void aClusterStartsServesAndStops() throws Exception {
     startAll();
-    assertThat(cluster.look()).extracting(Seen::state).containsOnly(NodeState.READY);
+    assertThat(cluster.probeNodes()).extracting(NodeStatus::state).containsOnly(NodeState.READY);
     assertThat(cluster.stopped()).isEmpty();
     cluster.stop(cluster.spec().nodes(), LONG, heard);
-    assertThat(cluster.look()).extracting(Seen::state).containsOnly(NodeState.STOPPED);
+    assertThat(cluster.probeNodes()).extracting(NodeStatus::state).containsOnly(NodeState.STOPPED);
     assertThat(heard.events).startsWith("started 1", "started 101", "started 102").endsWith("stopped 101",
         "stopped 102",
         "stopped 1");
@@ -180,7 +180,7 @@ class LocalClusterTest {
   void brokersThatWantALoginAreAClusterThatServesOnceTheyAreReady() throws Exception {
     use(Map.of("fake.brokers", "", "fake.status", "401"));
     startAll();
-    assertThat(cluster.look()).extracting(Seen::state).containsOnly(NodeState.READY);
+    assertThat(cluster.probeNodes()).extracting(NodeStatus::state).containsOnly(NodeState.READY);
   }
 
   @Test
@@ -188,7 +188,7 @@ class LocalClusterTest {
   void soAreBrokersWhoseCertificateIsNotTrustedHere() throws Exception {
     use(Map.of("fake.brokers", "", "ssl.bundle.client", "web"));
     startAll();
-    assertThat(cluster.look()).extracting(Seen::state).containsOnly(NodeState.READY);
+    assertThat(cluster.probeNodes()).extracting(NodeStatus::state).containsOnly(NodeState.READY);
   }
 
   @Test

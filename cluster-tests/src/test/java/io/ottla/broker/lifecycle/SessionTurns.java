@@ -119,12 +119,12 @@ public final class SessionTurns {
 
     /** It was acknowledged. */
     public void answered(HeartbeatResponse answer) {
-      heartbeats.answered(sentAt, answer);
+      heartbeats.onResponse(sentAt, answer);
     }
 
     /** No controller acknowledged it in time. */
     public void unanswered() {
-      session.unanswered(sentAt);
+      session.onHeartbeatFailed(sentAt);
     }
   }
 
@@ -140,7 +140,7 @@ public final class SessionTurns {
 
   /** Asks to leave from the next heartbeat on (M19). */
   public void leave() {
-    heartbeats.leave();
+    heartbeats.requestShutdown();
   }
 
   /** Whether it may go. */

@@ -96,9 +96,9 @@ public enum ReplicaBug {
     LeaderReplica leader(ReplicaContext context, PartitionView view, long nowMs) {
       return new LeaderReplica(context, view, nowMs) {
         @Override
-        public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
-          super.onProposalAnswer(proposal, answer instanceof IsrAnswer.Unknown
-              ? new IsrAnswer.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE)
+        public void onProposalResult(IsrProposal proposal, IsrProposalResult answer) {
+          super.onProposalResult(proposal, answer instanceof IsrProposalResult.Unknown
+              ? new IsrProposalResult.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE)
               : answer);
         }
       };
@@ -129,10 +129,10 @@ public enum ReplicaBug {
         }
 
         @Override
-        public void onProposalAnswer(IsrProposal proposal, IsrAnswer answer) {
+        public void onProposalResult(IsrProposal proposal, IsrProposalResult answer) {
           boolean late = isrState() instanceof IsrState.Pending pending && !pending.proposal().equals(proposal);
-          super.onProposalAnswer(proposal, late && answer instanceof IsrAnswer.Refused
-              ? new IsrAnswer.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE)
+          super.onProposalResult(proposal, late && answer instanceof IsrProposalResult.Refused
+              ? new IsrProposalResult.Refused(ErrorCode.CONTROLLER_NOT_AVAILABLE)
               : answer);
         }
       };
@@ -266,8 +266,8 @@ public enum ReplicaBug {
       return new LeaderReplica(context, view, nowMs) {
         @Override
         public FetchDecision onFetch(FollowerFetch fetch, BrokerStates brokers, long now) {
-          if (refusal(fetch, brokers) == null && fetch.fetchOffset() <= context.log().logEndOffset()) {
-            noteProgress(fetch, now);
+          if (validateFetch(fetch, brokers) == null && fetch.fetchOffset() <= context.log().logEndOffset()) {
+            recordProgress(fetch, now);
           }
           return super.onFetch(fetch, brokers, now);
         }
@@ -317,11 +317,11 @@ public enum ReplicaBug {
     FollowerReplica follower(ReplicaContext context, PartitionView view) {
       return new FollowerReplica(context, view) {
         @Override
-        public FollowerStep onAnswer(FollowerAnswer answer) {
+        public FollowerStep onFetchResponse(LeaderResponse answer) {
           if (answer.leaderEpoch() == leaderEpoch()) {
-            believe(answer.highWatermark());
+            adoptHighWatermark(answer.highWatermark());
           }
-          return super.onAnswer(answer);
+          return super.onFetchResponse(answer);
         }
       };
     }

@@ -13,7 +13,7 @@ import io.ottla.broker.partition.LocalReplica;
 import io.ottla.broker.partition.LogDir;
 import io.ottla.broker.partition.PartitionObserver;
 import io.ottla.broker.partition.Purgatory;
-import io.ottla.broker.replica.IsrAnswer;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.runtime.FetchServices.FetchSettings;
 import io.ottla.common.config.NodeConfig;
@@ -224,7 +224,7 @@ public final class BrokerTurns {
 
   /** Takes over what a leader sent, and forces it. */
   public void apply(Fetch fetch, LeaderFetchCalls.Reply reply) {
-    fetch.loop.rounds().force(fetch.loop.rounds().append(reply));
+    fetch.loop.rounds().flush(fetch.loop.rounds().append(reply));
   }
 
   // ---- forcing
@@ -238,7 +238,7 @@ public final class BrokerTurns {
   public void force() {
     List<LocalReplica> next = List.copyOf(forces);
     forces.clear();
-    GroupCommit.force(next);
+    GroupCommit.flush(next);
   }
 
   /** Writes the hints for the next start. */
@@ -247,8 +247,8 @@ public final class BrokerTurns {
     manager.hosted().forEach(hosted -> marks.put(hosted.id(), hosted.highWatermark()));
     store.checkpointHighWatermarks(marks);
     store.checkpointRecoveryPoints();
-    record.noteTime(clock.believedMs());
-    manager.metadata().retryUndone();
+    record.checkpointTime(clock.trustedMs());
+    manager.metadata().retryDeferred();
   }
 
   /** Lets every log lose what is too old or too much. */
@@ -277,14 +277,14 @@ public final class BrokerTurns {
     /** The controllers' answer. */
     public void answered(AlterPartitionsResponse response) {
       for (int i = 0; i < sent.size(); i++) {
-        IsrLoop.answer(sent.get(i), IsrLoop.answer(response.partitions().get(i)));
+        IsrLoop.result(sent.get(i), IsrLoop.result(response.partitions().get(i)));
       }
     }
 
     /** There is none, or it is a refusal of all. */
     public void failed(OttlaException failure) {
-      IsrAnswer answer = IsrLoop.answer(failure);
-      sent.forEach(one -> IsrLoop.answer(one, answer));
+      IsrProposalResult answer = IsrLoop.result(failure);
+      sent.forEach(one -> IsrLoop.result(one, answer));
     }
   }
 

@@ -66,7 +66,7 @@ final class RecordingClient {
     long start = System.nanoTime();
     Result result = api(broker).read(topic, partition, from, waitMs, maxBytes, limit);
     long end = System.nanoTime();
-    if (result instanceof Result.Answered(Reply reply) && reply.status() == 200) {
+    if (result instanceof Result.Responded(Reply reply) && reply.status() == 200) {
       BrokerApi.Page page = BrokerApi.page(reply);
       history.add(new Event.Read(process, reader, broker.id(), topic, partition, from, start, end, Outcome.OK,
           page.records().stream().map(one -> new Event.Seen(one.offset(), one.key(), one.value())).toList(), ""));
@@ -83,7 +83,7 @@ final class RecordingClient {
     long start = System.nanoTime();
     Result result = api(broker).offsets(topic, partition, limit);
     long end = System.nanoTime();
-    if (result instanceof Result.Answered(Reply reply) && reply.status() == 200) {
+    if (result instanceof Result.Responded(Reply reply) && reply.status() == 200) {
       JsonNode json = reply.json();
       history.add(new Event.End(process, broker.id(), topic, partition, start, end, Outcome.OK,
           json.path("beginning_offset").longValue(), json.path("end_offset").longValue(), ""));

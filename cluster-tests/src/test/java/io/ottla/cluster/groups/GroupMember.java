@@ -63,7 +63,7 @@ final class GroupMember {
     long asked = System.nanoTime();
     history.polls(name, asked);
     Result result = call("GET", instance() + "/records?timeout=" + timeoutMs, "");
-    if (!(result instanceof Result.Answered(var reply))) {
+    if (!(result instanceof Result.Responded(var reply))) {
       return Polled.NOTHING;
     }
     if (reply.status() != 200) {
@@ -91,7 +91,7 @@ final class GroupMember {
   /** What the group has committed, by partition; null when nobody says it. */
   @Nullable
   Map<Integer, Long> committed() {
-    if (!(call("GET", "/consumers/" + group + "/offsets", "") instanceof Result.Answered(var reply))
+    if (!(call("GET", "/consumers/" + group + "/offsets", "") instanceof Result.Responded(var reply))
         || reply.status() != 200) {
       return null;
     }
@@ -102,7 +102,7 @@ final class GroupMember {
   }
 
   private static int status(Result result) {
-    return result instanceof Result.Answered(var reply) ? reply.status() : -1;
+    return result instanceof Result.Responded(var reply) ? reply.status() : -1;
   }
 
   private Result call(String method, String path, String body) {

@@ -71,7 +71,7 @@ public final class BrokerApi {
   }
 
   private static TopicOutcome changed(Result result) {
-    if (result instanceof Result.Answered(Reply reply) && reply.ok()) {
+    if (result instanceof Result.Responded(Reply reply) && reply.ok()) {
       return new TopicOutcome(TopicOutcome.Kind.ACKNOWLEDGED, reply.text());
     }
     return switch (failure(result)) {
@@ -83,10 +83,10 @@ public final class BrokerApi {
   /** What an answer that is no success, or none, says about the effect of the request. */
   public static WriteOutcome.Unacknowledged failure(Result result) {
     return switch (result) {
-      case Result.Answered(Reply reply) ->
+      case Result.Responded(Reply reply) ->
           failure(reply.errorCode(), reply.errorCode() + " " + reply.errorMessage() + " " + reply.text());
       case Result.NotSent(String reason) -> new WriteOutcome.Refused(reason);
-      case Result.NoAnswer(String reason) -> new WriteOutcome.Unknown(reason);
+      case Result.NoResponse(String reason) -> new WriteOutcome.Unknown(reason);
     };
   }
 
@@ -130,7 +130,7 @@ public final class BrokerApi {
           .append(",\"value\":").append(one.value()).append('}');
     }
     Result result = http.post(base + "/topics/" + topic, JSON_FORMAT, body.append("]}").toString(), limit);
-    if (!(result instanceof Result.Answered(Reply reply)) || reply.status() != 200) {
+    if (!(result instanceof Result.Responded(Reply reply)) || reply.status() != 200) {
       return Collections.nCopies(records.size(), failure(result));
     }
     JsonNode entries = reply.json().path("offsets");
@@ -183,7 +183,7 @@ public final class BrokerApi {
         throw new AssertionError("reading " + topic + "-" + partition + " at " + base + " stands at " + offset + " of "
             + end);
       }
-      if (read(topic, partition, offset, 1_000, READ_BYTES, READ_LIMIT) instanceof Result.Answered(Reply reply)
+      if (read(topic, partition, offset, 1_000, READ_BYTES, READ_LIMIT) instanceof Result.Responded(Reply reply)
           && reply.status() == 200) {
         Page page = page(reply);
         records.addAll(page.records());

@@ -47,7 +47,7 @@ public final class Http {
       return transport.exchange(URI.create(url), call, limit);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return new Result.NoAnswer("interrupted");
+      return new Result.NoResponse("interrupted");
     }
   }
 
@@ -58,7 +58,7 @@ public final class Http {
 
   /** The answer, which must be there and have status 200. */
   public static Reply answered(String url, Result result) {
-    if (result instanceof Result.Answered(Reply reply) && reply.status() == 200) {
+    if (result instanceof Result.Responded(Reply reply) && reply.status() == 200) {
       return reply;
     }
     throw new UnansweredException(url + ": " + text(result));
@@ -66,6 +66,6 @@ public final class Http {
 
   /** For messages. */
   public static String text(Result result) {
-    return result instanceof Result.Answered(Reply reply) ? reply.status() + " " + reply.text() : result.toString();
+    return result instanceof Result.Responded(Reply reply) ? reply.status() + " " + reply.text() : result.toString();
   }
 }

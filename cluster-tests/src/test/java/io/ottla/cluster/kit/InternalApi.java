@@ -58,7 +58,7 @@ public final class InternalApi {
   }
 
   private static boolean isBusy(Result result) {
-    return result instanceof Result.Answered(Reply answer) && answer.json().path("code").asText().equals("BUSY");
+    return result instanceof Result.Responded(Reply answer) && answer.json().path("code").asText().equals("BUSY");
   }
 
   /** Takes a voter with that directory out of the quorum; asks the active controller. */
@@ -76,10 +76,10 @@ public final class InternalApi {
   public boolean tell(Node node, String path, Object fault) {
     String body = new String(WireJson.write(fault), StandardCharsets.UTF_8);
     Result result = http.post(node.internalUrl() + path, "application/json", body, CHANGE_LIMIT);
-    if (result instanceof Result.Answered(Reply reply) && reply.status() / 100 == 4) {
+    if (result instanceof Result.Responded(Reply reply) && reply.status() / 100 == 4) {
       throw new IllegalStateException(node + " refuses " + path + " " + body + ": " + reply.text());
     }
-    return result instanceof Result.Answered(Reply reply) && reply.ok();
+    return result instanceof Result.Responded(Reply reply) && reply.ok();
   }
 
   /** From now on the disks of a node that has fault seams do this. */
@@ -125,7 +125,7 @@ public final class InternalApi {
 
   public boolean isReady(Node node) {
     return http.get(node.managementUrl() + "/actuator/health/readiness", "application/json",
-        STATUS_LIMIT) instanceof Result.Answered(Reply answer) && answer.status() == 200;
+        STATUS_LIMIT) instanceof Result.Responded(Reply answer) && answer.status() == 200;
   }
 
   /** Asks one controller, not following its hint to another. */
@@ -134,11 +134,11 @@ public final class InternalApi {
     Result result = http.post(controller.internalUrl() + "/cluster/v1/topics", "application/json",
         new String(WireJson.write(request), StandardCharsets.UTF_8), limit);
     return switch (result) {
-      case Result.Answered(Reply answer) when answer.ok() ->
+      case Result.Responded(Reply answer) when answer.ok() ->
           new TopicOutcome(TopicOutcome.Kind.ACKNOWLEDGED, answer.text());
-      case Result.Answered(Reply answer) -> new TopicOutcome(kind(answer), answer.status() + " " + answer.text());
+      case Result.Responded(Reply answer) -> new TopicOutcome(kind(answer), answer.status() + " " + answer.text());
       case Result.NotSent(String reason) -> new TopicOutcome(TopicOutcome.Kind.REFUSED, reason);
-      case Result.NoAnswer(String reason) -> new TopicOutcome(TopicOutcome.Kind.UNKNOWN, reason);
+      case Result.NoResponse(String reason) -> new TopicOutcome(TopicOutcome.Kind.UNKNOWN, reason);
     };
   }
 

@@ -11,10 +11,10 @@ import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.RecoveryReport;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.replica.FetchDecision;
-import io.ottla.broker.replica.FollowerAnswer;
+import io.ottla.broker.replica.LeaderResponse;
 import io.ottla.broker.replica.FollowerFetch;
 import io.ottla.broker.replica.FollowerReplica;
-import io.ottla.broker.replica.IsrAnswer;
+import io.ottla.broker.replica.IsrProposalResult;
 import io.ottla.broker.replica.IsrProposal;
 import io.ottla.broker.replica.LeaderReplica;
 import io.ottla.broker.replica.PartitionReplica;
@@ -95,7 +95,7 @@ final class RestartNode {
     DirectoryState manifest = new DirectoryState(disk);
     List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
     StartedDirectory evidence = new StartedDirectory(disk.directoryId(), manifest, "",
-        report.cleanShutdownEpoch().orElse(-1), manifest.isComplete(found) && !report.isDamaged(), !manifest.isNew());
+        report.cleanShutdownEpoch().orElse(-1), manifest.isComplete(found) && !report.isCorrupt(), !manifest.isNew());
     DirectoryState.Registration previous = manifest.registration();
     long epoch = world.register(new RegisterBrokerCommand(RestartWorld.CLUSTER, id, world.nextUuid(),
         List.of(disk.directoryId()), List.of(new Endpoint(Endpoint.INTERNAL, "h" + id, 9_000)), null,
@@ -159,7 +159,7 @@ final class RestartNode {
    */
   private void open(Process now, PartitionState state) {
     PartitionLog log = now.store.log(world.partition).orElse(null);
-    boolean lost = log == null && (now.store.isDamaged(world.partition) || now.manifest.lists(world.partition));
+    boolean lost = log == null && (now.store.isCorrupt(world.partition) || now.manifest.lists(world.partition));
     if (lost && (!state.hasLeader() || state.leader() == id)) {
       return;
     }
@@ -190,10 +190,10 @@ final class RestartNode {
   }
 
   void force() {
-    log().force();
+    log().flush();
     LeaderReplica leader = leader();
     if (leader != null) {
-      leader.onForced();
+      leader.onFlushed();
     }
   }
 
@@ -208,34 +208,34 @@ final class RestartNode {
     FetchDecision decision = leader.onFetch(new FollowerFetch(id, brokerEpoch(), requestSeq, at.incarnation(),
         at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), at.durableOffset()), world, nowMs);
     switch (decision) {
-      case FetchDecision.Refused(ErrorCode _, String _) -> {
+      case FetchDecision.Rejected(ErrorCode _, String _) -> {
       }
-      case FetchDecision.Diverged(EpochEnd end) -> follower.onAnswer(answer(at, leading, end, ByteBuffer.allocate(0)));
+      case FetchDecision.Diverged(EpochEnd end) -> follower.onFetchResponse(answer(at, leading, end, ByteBuffer.allocate(0)));
       case FetchDecision.Serve(long from) -> {
         PartitionLog source = leading.log();
         ByteBuffer batches = from < source.logEndOffset()
             ? source.verified(source.read(from, 1 << 20, source.logEndOffset()))
             : ByteBuffer.allocate(0);
-        follower.onAnswer(answer(at, leading, null, batches));
-        log().force();
+        follower.onFetchResponse(answer(at, leading, null, batches));
+        log().flush();
       }
     }
   }
 
-  private static FollowerAnswer answer(FollowerReplica.Position at, RestartNode leading, @Nullable EpochEnd diverged,
+  private static LeaderResponse answer(FollowerReplica.Position at, RestartNode leading, @Nullable EpochEnd diverged,
       ByteBuffer batches) {
-    return new FollowerAnswer(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), leading.highWatermark(),
+    return new LeaderResponse(at.leaderEpoch(), at.fetchOffset(), at.lastFetchedEpoch(), leading.highWatermark(),
         leading.log().logStartOffset(), diverged, false, batches);
   }
 
   void propose(LeaderReplica leader, IsrProposal proposal) {
-    AlterPartitionCommand.Answer answer = world.alter(new AlterPartitionCommand(id, brokerEpoch(),
+    AlterPartitionCommand.ProposalResult answer = world.alter(new AlterPartitionCommand(id, brokerEpoch(),
         List.of(new AlterPartitionCommand.Proposal(world.partition, proposal.leaderEpoch(), proposal.partitionEpoch(),
             proposal.newIsr().stream()
                 .map(member -> new AlterPartitionCommand.Member(member.brokerId(), member.brokerEpoch())).toList(),
             proposal.recovered() ? LeaderRecoveryState.RECOVERED : LeaderRecoveryState.RECOVERING))));
     ErrorCode error = answer.error();
-    leader.onProposalAnswer(proposal,
-        error == null ? new IsrAnswer.Accepted(answer.partitionEpoch()) : new IsrAnswer.Refused(error));
+    leader.onProposalResult(proposal,
+        error == null ? new IsrProposalResult.Accepted(answer.partitionEpoch()) : new IsrProposalResult.Refused(error));
   }
 }

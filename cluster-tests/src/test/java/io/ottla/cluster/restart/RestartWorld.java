@@ -136,7 +136,7 @@ final class RestartWorld implements BrokerStates {
     return run(control.register(command, nowMs)).brokerEpoch();
   }
 
-  AlterPartitionCommand.Answer alter(AlterPartitionCommand command) {
+  AlterPartitionCommand.ProposalResult alter(AlterPartitionCommand command) {
     return run(control.alterPartitions(command)).getFirst();
   }
 
@@ -250,7 +250,7 @@ final class RestartWorld implements BrokerStates {
     }
     long value = nextValue++;
     return switch (leader.append(batch(value), -1, 1_000)) {
-      case AppendDecision.Refused(ErrorCode code, String _) -> {
+      case AppendDecision.Rejected(ErrorCode code, String _) -> {
         assertThat(code).isEqualTo(ErrorCode.NOT_ENOUGH_REPLICAS);
         yield false;
       }

@@ -11,7 +11,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
@@ -208,7 +208,7 @@ public enum ControlBug {
     }
 
     @Override
-    public Decision<List<Answer>> alterPartitions(AlterPartitionCommand command) {
+    public Decision<List<ProposalResult>> alterPartitions(AlterPartitionCommand command) {
       AlterPartitionCommand seen = bug.alter(speculative(), command);
       return broken(super.alterPartitions(new AlterPartitionCommand(seen.brokerId(), seen.brokerEpoch(),
           seen.proposals().stream().map(one -> bug.proposal(speculative(), one)).toList())));

@@ -38,7 +38,7 @@ final class ControllerDisk {
 
   /** What a start makes of it: everything that is left is durable. */
   void open() {
-    entries.force();
+    entries.flush();
   }
 
   RaftLog log() {
@@ -123,9 +123,9 @@ final class ControllerDisk {
     }
 
     @Override
-    public void force() {
+    public void flush() {
       step();
-      entries.force();
+      entries.flush();
       step();
     }
 

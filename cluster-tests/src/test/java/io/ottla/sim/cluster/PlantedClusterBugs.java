@@ -3,7 +3,7 @@ package io.ottla.sim.cluster;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
-import io.ottla.broker.log.Remains;
+import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.replica.ReplicaBug;
 import io.ottla.broker.runtime.BrokerTurns;
 import io.ottla.common.random.RandomSource;
@@ -106,8 +106,8 @@ final class PlantedClusterBugs {
       }
     }), Named.of("REMAINS_ARE_FORCED_IN_PLACE", new Production() {
       @Override
-      Remains remains() {
-        return Remains.FORCE;
+      UnflushedTailPolicy remains() {
+        return UnflushedTailPolicy.FLUSH;
       }
     }), Named.of("BROKERS_STAY_WITH_A_CONTROLLER_WITHOUT_LEADER", new Production() {
       @Override

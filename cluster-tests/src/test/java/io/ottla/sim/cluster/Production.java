@@ -3,7 +3,7 @@ package io.ottla.sim.cluster;
 import io.ottla.broker.lifecycle.BrokerClock;
 import io.ottla.broker.lifecycle.DirectoryState;
 import io.ottla.broker.log.MemoryDisk;
-import io.ottla.broker.log.Remains;
+import io.ottla.broker.log.UnflushedTailPolicy;
 import io.ottla.broker.replica.PartitionReplica;
 import io.ottla.broker.runtime.BrokerTurns;
 import io.ottla.common.random.RandomSource;
@@ -37,8 +37,8 @@ class Production {
   }
 
   /** What a start does with records that may never have reached the disk. */
-  Remains remains() {
-    return Remains.COPY;
+  UnflushedTailPolicy remains() {
+    return UnflushedTailPolicy.COPY;
   }
 
   /** Whether followers force what they append before they fetch again. */

@@ -165,7 +165,7 @@ final class SimBroker extends SimProcess {
     List<TopicIdPartition> found = report.recoveries().stream().map(RecoveryReport::id).toList();
     DirectoryState record = new DirectoryState(disk);
     List<StartedDirectory> started = List.of(new StartedDirectory(disk.directoryId(), record, "",
-        report.cleanShutdownEpoch().orElse(-1), record.isComplete(found) && !report.isDamaged(), !record.isNew()));
+        report.cleanShutdownEpoch().orElse(-1), record.isComplete(found) && !report.isCorrupt(), !record.isNew()));
     RestartClass restart = Registrar.restartClass(started);
     cluster.note(id, "broker starts as " + restart + " with " + report.recoveries());
     cluster.checker().restarted(this, restart, store.logs());
@@ -207,7 +207,7 @@ final class SimBroker extends SimProcess {
 
   /** Whether its disk says what time it was. */
   boolean knowsTheTime() {
-    return new DirectoryState(disk).notedTime() > 0;
+    return new DirectoryState(disk).checkpointedTime() > 0;
   }
 
   /** Its wall clock jumps; 0 sets it right. */

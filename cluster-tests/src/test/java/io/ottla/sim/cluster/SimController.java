@@ -141,7 +141,7 @@ final class SimController extends SimProcess {
 
   private final class Transport implements RaftTransport {
     @Override
-    public void send(RaftMessage.Request request, AnswerHandler answer) {
+    public void send(RaftMessage.Request request, ReplyHandler answer) {
       disk.step();
       SimController peer = cluster.controllers().get(request.envelope().to().nodeId());
       cluster.calls().<Optional<RaftMessage.Reply>>call(SimController.this, peer, RPC_MS,

@@ -102,7 +102,7 @@ final class ClientModel {
   void noticed(RaftNotice notice) {
     switch (notice) {
       case RaftNotice.ProposalCommitted committed -> committed(committed);
-      case RaftNotice.ProposalRefused refused -> {
+      case RaftNotice.ProposalRejected refused -> {
         Proposal proposal = proposals.get(refused.proposalId());
         if (proposal != null) {
           proposal.fate = switch (refused.reason()) {
@@ -122,8 +122,8 @@ final class ClientModel {
       }
       // @formatter:off
       case RaftNotice.RoleChanged _, RaftNotice.LeaderActivated _, RaftNotice.CommitAdvanced _,
-          RaftNotice.ProposalAppended _, RaftNotice.ProposalIndeterminate _, RaftNotice.ReadRefused _,
-          RaftNotice.PeersChanged _, RaftNotice.SnapshotInstalled _, RaftNotice.SnapshotRefused _,
+          RaftNotice.ProposalAppended _, RaftNotice.ProposalIndeterminate _, RaftNotice.ReadRejected _,
+          RaftNotice.PeersChanged _, RaftNotice.SnapshotInstalled _, RaftNotice.SnapshotRejected _,
           RaftNotice.ConfirmedEntriesLost _ -> {}
       // @formatter:on
     }

@@ -31,7 +31,7 @@ enum PlantedBug {
   /** A voter votes for every candidate that asks (Q16). */
   VOTES_TWICE_IN_A_TERM(new BrokenRules() {
     @Override
-    public boolean voteIsFree(HardState state, ReplicaKey candidate) {
+    public boolean canVoteFor(HardState state, ReplicaKey candidate) {
       return true;
     }
   }),
@@ -131,7 +131,7 @@ enum PlantedBug {
   /** A voter that loses patience campaigns without asking first (Q10). */
   CAMPAIGNS_WITHOUT_ASKING(new BrokenRules() {
     @Override
-    public boolean asksBeforeCampaigning(boolean leaderIsGone) {
+    public boolean requiresPreVote(boolean leaderIsGone) {
       return false;
     }
   }),
@@ -139,7 +139,7 @@ enum PlantedBug {
   /** A hint that the leader is gone is taken for proof (Q10). */
   TAKES_HINTS_FOR_PROOF(new BrokenRules() {
     @Override
-    public boolean asksBeforeCampaigning(boolean leaderIsGone) {
+    public boolean requiresPreVote(boolean leaderIsGone) {
       return !leaderIsGone;
     }
   }),
@@ -163,7 +163,7 @@ enum PlantedBug {
   /** A new voter set counts only once it is committed (Q5). */
   VOTERS_COUNT_WHEN_COMMITTED(new BrokenRules() {
     @Override
-    public VoterSet votersInForce(VoterSet newest, VoterSet committed) {
+    public VoterSet effectiveVoters(VoterSet newest, VoterSet committed) {
       return committed;
     }
   }),
@@ -247,7 +247,7 @@ enum PlantedBug {
     @Override
     public List<StorageStep> storageSteps(List<StorageTask> tasks) {
       return moved(DriverOrder.PRODUCTION.storageSteps(tasks), StorageStep.ReportPersisted.class,
-          StorageStep.Force.class);
+          StorageStep.Flush.class);
     }
   }),
 
@@ -255,7 +255,7 @@ enum PlantedBug {
   NEVER_FORCES(new DriverOrder() {
     @Override
     public List<StorageStep> storageSteps(List<StorageTask> tasks) {
-      return without(DriverOrder.PRODUCTION.storageSteps(tasks), StorageStep.Force.class);
+      return without(DriverOrder.PRODUCTION.storageSteps(tasks), StorageStep.Flush.class);
     }
   }),
 
@@ -452,7 +452,7 @@ enum PlantedBug {
     var kept = new ArrayList<StorageStep>();
     for (StorageStep step : steps) {
       boolean behindTruncation = !kept.isEmpty() && kept.getLast() instanceof StorageStep.Truncate;
-      if (!(step instanceof StorageStep.Force && behindTruncation)) {
+      if (!(step instanceof StorageStep.Flush && behindTruncation)) {
         kept.add(step);
       }
     }

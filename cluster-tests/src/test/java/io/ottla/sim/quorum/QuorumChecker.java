@@ -80,9 +80,9 @@ final class QuorumChecker {
             node.key() + " believes that the disk of " + lost.peer() + " lost entries; here none does");
         // @formatter:off
         case RaftNotice.RoleChanged _, RaftNotice.LeaderActivated _, RaftNotice.ProposalAppended _,
-            RaftNotice.ProposalCommitted _, RaftNotice.ProposalRefused _, RaftNotice.ProposalIndeterminate _,
-            RaftNotice.ReadReady _, RaftNotice.ReadRefused _, RaftNotice.PeersChanged _,
-            RaftNotice.SnapshotRefused _ -> {}
+            RaftNotice.ProposalCommitted _, RaftNotice.ProposalRejected _, RaftNotice.ProposalIndeterminate _,
+            RaftNotice.ReadReady _, RaftNotice.ReadRejected _, RaftNotice.PeersChanged _,
+            RaftNotice.SnapshotRejected _ -> {}
         // @formatter:on
       }
     }

@@ -121,7 +121,7 @@ public final class SimRaftLog implements RaftLog {
   }
 
   @Override
-  public void force() {
+  public void flush() {
     file.force();
     claimedDurable = file.lastIndex();
   }

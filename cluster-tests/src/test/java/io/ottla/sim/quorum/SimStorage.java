@@ -102,7 +102,7 @@ final class SimStorage {
       }
       case StorageStep.Truncate(long from) -> log().truncateFrom(from);
       case StorageStep.Append append -> log().append(append.entries());
-      case StorageStep.Force _ -> storage.force(() -> log().force());
+      case StorageStep.Flush _ -> storage.force(() -> log().flush());
       case StorageStep.DropPrefix(long last) -> log().dropPrefix(last);
       case StorageStep.ReceiveSnapshot piece -> {
         snapshots.receive(piece.id(), piece.position(), piece.bytes());
@@ -127,7 +127,7 @@ final class SimStorage {
           require(snapshots.durable().map(SnapshotId::lastIndex).orElse(0L) >= last,
               "drops entries up to " + last + ", durable is " + snapshots.durable());
       // @formatter:off
-      case StorageStep.Truncate _, StorageStep.Force _, StorageStep.ReceiveSnapshot _, StorageStep.CompleteSnapshot _,
+      case StorageStep.Truncate _, StorageStep.Flush _, StorageStep.ReceiveSnapshot _, StorageStep.CompleteSnapshot _,
           StorageStep.PruneSnapshots _, StorageStep.ReportPersisted _ -> {}
       // @formatter:on
     }

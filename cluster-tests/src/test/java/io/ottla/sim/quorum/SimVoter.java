@@ -270,8 +270,8 @@ final class SimVoter extends SimNode {
       case RaftNotice.CommitAdvanced advanced -> commitIndex = advanced.commitIndex();
       // @formatter:off
       case RaftNotice.ProposalAppended _, RaftNotice.ProposalCommitted _, RaftNotice.ProposalIndeterminate _,
-          RaftNotice.ProposalRefused _, RaftNotice.ReadReady _, RaftNotice.ReadRefused _, RaftNotice.PeersChanged _,
-          RaftNotice.SnapshotRefused _, RaftNotice.ConfirmedEntriesLost _ -> {}
+          RaftNotice.ProposalRejected _, RaftNotice.ReadReady _, RaftNotice.ReadRejected _, RaftNotice.PeersChanged _,
+          RaftNotice.SnapshotRejected _, RaftNotice.ConfirmedEntriesLost _ -> {}
       // @formatter:on
     }
     quorum.noticed(this, notice);

@@ -59,7 +59,7 @@ public final class NodeApplication {
     SigtermExit.installIfRequested();
     HostNames.expireSoon();
     try {
-      TemporaryFiles.begin();
+      TemporaryFiles.prepare();
       String[] settings = NodeSettings.arguments(arguments);
       SpringApplication application = new SpringApplication(source);
       application.setEnvironment(environment(NodeSettings.variables(System.getenv())));

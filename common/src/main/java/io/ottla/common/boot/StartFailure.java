@@ -31,12 +31,12 @@ final class StartFailure {
         case ConfigException e -> e.getMessage();
         case ConfigDataException e -> e.getMessage();
         case PlaceholderResolutionException e -> e.getMessage();
-        case BindException e -> unusable(e);
+        case BindException e -> describeInvalidValue(e);
         case PortInUseException taken ->
             "port " + taken.getPort() + " is in use by another process; choose another port or stop that process";
         case IllegalStateException e when String.valueOf(e.getMessage()).startsWith("cannot listen on") ->
             e.getMessage();
-        case IllegalArgumentException e -> notListening(e);
+        case IllegalArgumentException e -> describeListenFailure(e);
         default -> null;
       };
       if (reason != null) {
@@ -47,7 +47,7 @@ final class StartFailure {
   }
 
   /** Describes an invalid value for one of Spring Boot's own settings. */
-  private static String unusable(BindException failure) {
+  private static String describeInvalidValue(BindException failure) {
     ConfigurationProperty property = failure.getProperty();
     Class<?> type = failure.getTarget().getType().resolve(Object.class);
     String expected = type.isEnum()
@@ -68,7 +68,7 @@ final class StartFailure {
    * Describes a failure to bind a port, or returns null for any other failure. Tomcat reports the address only as part
    * of the connector's name.
    */
-  private static @Nullable String notListening(IllegalArgumentException failure) {
+  private static @Nullable String describeListenFailure(IllegalArgumentException failure) {
     Matcher connector = CONNECTOR.matcher(Objects.requireNonNullElse(failure.getMessage(), ""));
     return connector.find()
         ? "cannot listen on " + connector.group(1) + ":" + connector.group(2) + ": " + root(failure).getMessage()

@@ -22,7 +22,7 @@ public record AllowedOrigin(@Nullable String listener, String origin) {
     return new AllowedOrigin(parts.group(1), parts.group(2));
   }
 
-  boolean holdsFor(Listener at) {
+  boolean appliesTo(Listener at) {
     return listener == null || listener.equals(at.name());
   }
 }

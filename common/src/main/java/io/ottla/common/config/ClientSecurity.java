@@ -161,8 +161,8 @@ public record ClientSecurity(
     }
   }
 
-  private static void require(boolean holds, String message) {
-    if (!holds) {
+  private static void require(boolean condition, String message) {
+    if (!condition) {
       throw new ConfigException(message);
     }
   }

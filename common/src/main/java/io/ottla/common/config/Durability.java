@@ -24,7 +24,7 @@ public enum Durability {
   OS;
 
   /** Returns whether an acknowledgement waits for a flush. */
-  public boolean forcesBeforeAck() {
+  public boolean flushesBeforeAck() {
     return this == SYNC;
   }
 

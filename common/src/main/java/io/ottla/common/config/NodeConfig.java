@@ -388,7 +388,7 @@ public record NodeConfig(
 
   /** Returns the CORS origins that may call the listener. */
   public List<String> allowedOrigins(Listener listener) {
-    return allowedOrigins.stream().filter(one -> one.holdsFor(listener)).map(AllowedOrigin::origin).toList();
+    return allowedOrigins.stream().filter(one -> one.appliesTo(listener)).map(AllowedOrigin::origin).toList();
   }
 
   /**
@@ -495,8 +495,8 @@ public record NodeConfig(
     }
   }
 
-  private static void require(boolean holds, String message) {
-    if (!holds) {
+  private static void require(boolean condition, String message) {
+    if (!condition) {
       throw new ConfigException(message);
     }
   }

@@ -17,7 +17,7 @@ public enum DiskTrouble {
   /**
    * The device is full or the disk quota is exceeded. Existing data is intact, and space may become available again.
    */
-  NO_ROOM,
+  NO_SPACE,
   /**
    * The process or the machine is out of file descriptors or memory. There is no evidence of a disk failure, and a
    * retry may succeed.
@@ -30,8 +30,8 @@ public enum DiskTrouble {
    * The error messages of the C library, in the wording of glibc and musl. Nodes are started with
    * {@code LC_ALL=C.UTF-8}, so the messages are in English.
    */
-  private static final List<String> NO_ROOM_WORDS = List.of("no space left", "quota exceeded");
-  private static final List<String> NO_RESOURCES_WORDS = List.of("too many open files", "no file descriptors available",
+  private static final List<String> NO_SPACE_MESSAGES = List.of("no space left", "quota exceeded");
+  private static final List<String> NO_RESOURCES_MESSAGES = List.of("too many open files", "no file descriptors available",
       "cannot allocate memory", "out of memory", "resource temporarily unavailable", "interrupted system call");
   private static final Path ALWAYS_OPENS = Path.of("/dev/null");
   private static final long SCARCE_BYTES = 1024 * 1024;
@@ -39,40 +39,40 @@ public enum DiskTrouble {
   /**
    * Classifies a failure to open, create or write a file.
    *
-   * @param place a file or directory on the same device, whose free space is checked if the message is not recognized,
+   * @param path a file or directory on the same device, whose free space is checked if the message is not recognized,
    *     for example because it is in another language
    */
-  public static DiskTrouble of(IOException failure, Path place) {
-    return of(failure, () -> isFull(place), DiskTrouble::opensNothing);
+  public static DiskTrouble of(IOException failure, Path path) {
+    return of(failure, () -> isFull(path), DiskTrouble::cannotOpenFiles);
   }
 
   /** Classifies a failure. The suppliers are called only if the message is not recognized. */
   static DiskTrouble of(IOException failure, BooleanSupplier full, BooleanSupplier starved) {
     String words = words(failure);
-    if (NO_ROOM_WORDS.stream().anyMatch(words::contains)) {
-      return NO_ROOM;
+    if (NO_SPACE_MESSAGES.stream().anyMatch(words::contains)) {
+      return NO_SPACE;
     }
-    if (NO_RESOURCES_WORDS.stream().anyMatch(words::contains)) {
+    if (NO_RESOURCES_MESSAGES.stream().anyMatch(words::contains)) {
       return NO_RESOURCES;
     }
-    boolean anything = failure.getClass() == IOException.class || failure.getClass() == FileSystemException.class;
-    if (!anything) {
+    boolean generic = failure.getClass() == IOException.class || failure.getClass() == FileSystemException.class;
+    if (!generic) {
       return BROKEN; // A more specific exception type already identifies the cause.
     }
-    return full.getAsBoolean() ? NO_ROOM : starved.getAsBoolean() ? NO_RESOURCES : BROKEN;
+    return full.getAsBoolean() ? NO_SPACE : starved.getAsBoolean() ? NO_RESOURCES : BROKEN;
   }
 
   private static String words(IOException failure) {
     // The message of a FileSystemException starts with the file name, which could contain any of the phrases.
-    String said = failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
-    return String.valueOf(said).toLowerCase(Locale.ROOT);
+    String message = failure instanceof FileSystemException named ? named.getReason() : failure.getMessage();
+    return String.valueOf(message).toLowerCase(Locale.ROOT);
   }
 
-  private static boolean isFull(Path place) {
-    return place.toFile().getTotalSpace() > 0 && place.toFile().getUsableSpace() < SCARCE_BYTES;
+  private static boolean isFull(Path path) {
+    return path.toFile().getTotalSpace() > 0 && path.toFile().getUsableSpace() < SCARCE_BYTES;
   }
 
-  private static boolean opensNothing() {
+  private static boolean cannotOpenFiles() {
     try (FileChannel channel = FileChannel.open(ALWAYS_OPENS, StandardOpenOption.READ)) {
       return !channel.isOpen();
     } catch (IOException e) {

@@ -17,16 +17,16 @@ public record CallFaults(String peer, boolean dropRequests, boolean dropAnswers,
   public static final String EVERYONE = "*";
   /** No network faults. */
   public static final CallFaults NONE = new CallFaults(EVERYONE, false, false, 0, 0);
-  private static final long MOST_DELAY_MS = 60_000;
+  private static final long MAX_DELAY_MS = 60_000;
 
   public CallFaults {
     if (peer == null || peer.isEmpty()) {
       throw new IllegalArgumentException("peer must be host:port, or *");
     }
-    boolean inRange = delayRequestsMs >= 0 && delayRequestsMs <= MOST_DELAY_MS && delayAnswersMs >= 0
-        && delayAnswersMs <= MOST_DELAY_MS;
+    boolean inRange = delayRequestsMs >= 0 && delayRequestsMs <= MAX_DELAY_MS && delayAnswersMs >= 0
+        && delayAnswersMs <= MAX_DELAY_MS;
     if (!inRange) {
-      throw new IllegalArgumentException("delays must be between 0 and " + MOST_DELAY_MS);
+      throw new IllegalArgumentException("delays must be between 0 and " + MAX_DELAY_MS);
     }
   }
 }

@@ -106,7 +106,7 @@ public final class NodeFaults {
   }
 
   /** Delays or fails the flush that is about to run, according to the current storage faults. */
-  public void beforeForce() throws IOException {
+  public void beforeFlush() throws IOException {
     StorageFaults now = storage;
     if (now.forceDelayMs() > 0) {
       pause(now.forceDelayMs());

@@ -20,7 +20,7 @@ public record StorageFaults(boolean dropUnforced, int writeBackPercent, long for
     boolean full, @Nullable UUID hungDirectory) {
   /** No storage faults. */
   public static final StorageFaults NONE = new StorageFaults(false, 0, 0, false, false);
-  private static final long MOST_DELAY_MS = 60_000;
+  private static final long MAX_DELAY_MS = 60_000;
 
   /** Creates faults without a hung directory. */
   public StorageFaults(boolean dropUnforced, int writeBackPercent, long forceDelayMs, boolean failForces,
@@ -29,8 +29,8 @@ public record StorageFaults(boolean dropUnforced, int writeBackPercent, long for
   }
 
   public StorageFaults {
-    if (forceDelayMs < 0 || forceDelayMs > MOST_DELAY_MS) {
-      throw new IllegalArgumentException("forceDelayMs must be between 0 and " + MOST_DELAY_MS);
+    if (forceDelayMs < 0 || forceDelayMs > MAX_DELAY_MS) {
+      throw new IllegalArgumentException("forceDelayMs must be between 0 and " + MAX_DELAY_MS);
     }
     if (writeBackPercent < 0 || writeBackPercent > 100) {
       throw new IllegalArgumentException("writeBackPercent must be between 0 and 100");

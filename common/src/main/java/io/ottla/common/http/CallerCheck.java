@@ -2,8 +2,8 @@ package io.ottla.common.http;
 
 import io.ottla.common.config.Role;
 import io.ottla.common.random.SecureRandomSource;
-import io.ottla.common.security.node.Refusal;
-import io.ottla.common.security.node.RefusedCallerException;
+import io.ottla.common.security.node.NodeAuthFailure;
+import io.ottla.common.security.node.NodeAuthException;
 import io.ottla.common.security.node.ServedSessions;
 import io.ottla.common.tomcat.AnyHostProtocol;
 import jakarta.servlet.ServletOutputStream;
@@ -35,16 +35,16 @@ final class CallerCheck {
 
   private final NodeCredentials credentials;
   private final ServedSessions sessions = new ServedSessions(new SecureRandomSource());
-  private final Map<Refusal, LongAdder> refused = new EnumMap<>(Refusal.class);
+  private final Map<NodeAuthFailure, LongAdder> refused = new EnumMap<>(NodeAuthFailure.class);
 
   CallerCheck(NodeCredentials credentials) {
     this.credentials = credentials;
-    for (Refusal reason : Refusal.COUNTED) {
+    for (NodeAuthFailure reason : NodeAuthFailure.COUNTED) {
       refused.put(reason, new LongAdder());
     }
   }
 
-  long refused(Refusal reason) {
+  long refused(NodeAuthFailure reason) {
     return Objects.requireNonNull(refused.get(reason)).sum();
   }
 
@@ -53,7 +53,7 @@ final class CallerCheck {
    * responded.
    */
   @Nullable
-  HttpServletResponse admit(HttpServletRequest request, HttpServletResponse response) throws RefusedCallerException {
+  HttpServletResponse admit(HttpServletRequest request, HttpServletResponse response) throws NodeAuthException {
     if (!credentials.present()) {
       return response;
     }
@@ -71,7 +71,7 @@ final class CallerCheck {
       return null;
     }
     if (shown == null && !credentials.required()) {
-      if (credentials.isNews("open " + request.getRemoteAddr())) {
+      if (credentials.shouldLog("open " + request.getRemoteAddr())) {
         LOG.warn("event=node_without_secret peer={} remedy=\"when this warning stops, all nodes have their secrets; then restart them without secret.optional\"", request.getRemoteAddr());
       }
       return response;
@@ -80,7 +80,7 @@ final class CallerCheck {
     ServedSessions.Call call = sessions.check(credentials.secrets(), request.getMethod(),
         request.getRequestURI() + (query == null ? "" : "?" + query), shown == null ? "" : shown, nowMs());
     if (call.role() != Role.CONTROLLER && needsControllerSecret(request)) {
-      throw new RefusedCallerException(Refusal.ROLE);
+      throw new NodeAuthException(NodeAuthFailure.ROLE);
     }
     request.setAttribute(CALL, call);
     return new SignedResponse(response, call);
@@ -96,7 +96,7 @@ final class CallerCheck {
   }
 
   /** Rejects a body that does not match the request's signature. */
-  static void requireSigned(HttpServletRequest request, byte[] body) throws RefusedCallerException {
+  static void requireSigned(HttpServletRequest request, byte[] body) throws NodeAuthException {
     if (request.getAttribute(CALL) instanceof ServedSessions.Call call) {
       call.requireBody(body);
     }
@@ -119,18 +119,18 @@ final class CallerCheck {
 
   private CertifiedNode certified(X509Certificate certificate, String peer) {
     return CertifiedNode.of(certificate, why -> {
-      Objects.requireNonNull(refused.get(Refusal.CERTIFICATE)).increment();
-      if (credentials.isNews("certificate " + peer)) {
+      Objects.requireNonNull(refused.get(NodeAuthFailure.CERTIFICATE)).increment();
+      if (credentials.shouldLog("certificate " + peer)) {
         LOG.warn("event=node_auth_refused peer={} reason={} remedy=\"give each node its own certificate: {}\"",
             peer,
-            Refusal.CERTIFICATE, why);
+            NodeAuthFailure.CERTIFICATE, why);
       }
     });
   }
 
-  void refuse(HttpServletRequest request, HttpServletResponse response, Refusal reason) {
+  void reject(HttpServletRequest request, HttpServletResponse response, NodeAuthFailure reason) {
     response.reset();
-    response.setStatus(reason == Refusal.ROLE ? HttpServletResponse.SC_FORBIDDEN : HttpServletResponse.SC_UNAUTHORIZED);
+    response.setStatus(reason == NodeAuthFailure.ROLE ? HttpServletResponse.SC_FORBIDDEN : HttpServletResponse.SC_UNAUTHORIZED);
     response.setHeader("WWW-Authenticate", NodeCredentials.HEADER);
     response.setContentLength(0);
     LongAdder counter = refused.get(reason);
@@ -138,7 +138,7 @@ final class CallerCheck {
       return;
     }
     counter.increment();
-    if (credentials.isNews(request.getRemoteAddr())) {
+    if (credentials.shouldLog(request.getRemoteAddr())) {
       LOG.warn("event=node_auth_refused peer={} reason={} path={}", request.getRemoteAddr(), reason,
           request.getRequestURI());
     }
@@ -159,7 +159,7 @@ final class CallerCheck {
     }
 
     void sign(byte @Nullable [] body) {
-      setHeader(NodeCredentials.HEADER, call.answer(getStatus(), body));
+      setHeader(NodeCredentials.HEADER, call.signResponse(getStatus(), body));
       signed = true;
     }
 

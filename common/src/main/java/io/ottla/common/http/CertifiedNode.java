@@ -17,19 +17,19 @@ import java.util.function.Consumer;
  *
  * @param names the names of that form; empty if the certificate has none or the caller has no certificate, in which
  *     case the caller may act as any node
- * @param refused called with the reason for each rejection
+ * @param onRejection called with the reason for each rejection
  */
-public record CertifiedNode(List<String> names, Consumer<String> refused) {
+public record CertifiedNode(List<String> names, Consumer<String> onRejection) {
   static final CertifiedNode ANY = new CertifiedNode(List.of(), _ -> {});
   private static final String SCHEME = "ottla://";
   /** The type of a URI entry in a certificate's subject alternative names (RFC 5280, GeneralName). */
   private static final Integer URI = 6;
 
-  static CertifiedNode of(X509Certificate certificate, Consumer<String> refused) {
+  static CertifiedNode of(X509Certificate certificate, Consumer<String> onRejection) {
     try {
       Collection<List<?>> names = Objects.requireNonNullElse(certificate.getSubjectAlternativeNames(), List.of());
       return new CertifiedNode(names.stream().filter(name -> URI.equals(name.getFirst()))
-          .map(name -> String.valueOf(name.getLast())).filter(name -> name.startsWith(SCHEME)).toList(), refused);
+          .map(name -> String.valueOf(name.getLast())).filter(name -> name.startsWith(SCHEME)).toList(), onRejection);
     } catch (CertificateParsingException e) {
       throw new OttlaException(ErrorCode.NOT_AUTHORIZED, "the names in the certificate cannot be read");
     }
@@ -41,8 +41,8 @@ public record CertifiedNode(List<String> names, Consumer<String> refused) {
    * @throws OttlaException NOT_AUTHORIZED, with the claimed and the certified names
    */
   public void require(String clusterId, Role role, int nodeId) {
-    String said = start(clusterId, role) + nodeId;
-    require(names.contains(said), said);
+    String claimed = start(clusterId, role) + nodeId;
+    require(names.contains(claimed), claimed);
   }
 
   /**
@@ -60,10 +60,10 @@ public record CertifiedNode(List<String> names, Consumer<String> refused) {
     return SCHEME + clusterId + "/" + role.name().toLowerCase(Locale.ROOT) + "/";
   }
 
-  private void require(boolean certified, String said) {
+  private void require(boolean certified, String claimed) {
     if (!names.isEmpty() && !certified) {
-      String reason = "the caller claims to be " + said + ", but its certificate is for " + String.join(", ", names);
-      refused.accept(reason);
+      String reason = "the caller claims to be " + claimed + ", but its certificate is for " + String.join(", ", names);
+      onRejection.accept(reason);
       throw new OttlaException(ErrorCode.NOT_AUTHORIZED, reason);
     }
   }

@@ -12,7 +12,7 @@ import reactor.netty.transport.NameResolverProvider;
  * TTL of ten minutes and the JDK caches for 30 seconds.
  */
 public final class HostNames {
-  private static final int BELIEVED_S = 1;
+  private static final int CACHE_TTL_SECONDS = 1;
   /** The resolver for all connections of {@link PeerClient}. */
   static final AddressResolverGroup<?> RESOLVER = resolution().build()
       .newNameResolverGroup(LoopResources.create("names", 1, true), LoopResources.DEFAULT_NATIVE);
@@ -22,7 +22,7 @@ public final class HostNames {
 
   /** Returns a resolver configuration that uses the system's name servers. */
   static NameResolverProvider.NameResolverSpec resolution() {
-    return NameResolverProvider.builder().cacheMaxTimeToLive(Duration.ofSeconds(BELIEVED_S));
+    return NameResolverProvider.builder().cacheMaxTimeToLive(Duration.ofSeconds(CACHE_TTL_SECONDS));
   }
 
   /**
@@ -30,7 +30,7 @@ public final class HostNames {
    * name.
    */
   public static void expireSoon() {
-    Security.setProperty("networkaddress.cache.ttl", Integer.toString(BELIEVED_S));
-    Security.setProperty("networkaddress.cache.negative.ttl", Integer.toString(BELIEVED_S));
+    Security.setProperty("networkaddress.cache.ttl", Integer.toString(CACHE_TTL_SECONDS));
+    Security.setProperty("networkaddress.cache.negative.ttl", Integer.toString(CACHE_TTL_SECONDS));
   }
 }

@@ -98,7 +98,7 @@ public final class InternalExchange {
   }
 
   /** Sends an error response. */
-  public static void refuse(HttpServletResponse response, ErrorCode code, String message,
+  public static void reject(HttpServletResponse response, ErrorCode code, String message,
       @Nullable LeaderAddress leader)
       throws IOException {
     // Statuses 401 and 403 refer to the calling node, not to the client on whose behalf the node sends the request.

@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.OttlaException;
 import io.ottla.common.metadata.MetadataLevel;
-import io.ottla.common.security.node.Refusal;
-import io.ottla.common.security.node.RefusedCallerException;
+import io.ottla.common.security.node.NodeAuthFailure;
+import io.ottla.common.security.node.NodeAuthException;
 import io.ottla.common.tomcat.EmbeddedTomcat;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -86,7 +86,7 @@ public final class InternalServer implements AutoCloseable {
   }
 
   /** Returns the number of requests that were rejected for the given reason. */
-  public long refused(Refusal reason) {
+  public long refused(NodeAuthFailure reason) {
     return callers.refused(reason);
   }
 
@@ -98,7 +98,7 @@ public final class InternalServer implements AutoCloseable {
     Gauge.builder("ottla.build.info", () -> 1).tag("version", MetadataLevel.VERSION)
         .tag("level", Integer.toString(MetadataLevel.SUPPORTED.max()))
         .description("Always 1; the tags give this node's version and the highest metadata level that it supports").register(registry);
-    for (Refusal reason : Refusal.COUNTED) {
+    for (NodeAuthFailure reason : NodeAuthFailure.COUNTED) {
       FunctionCounter.builder("ottla.node.auth.refused", this, from -> from.refused(reason))
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
           .description("Requests between nodes that were rejected because of a missing or wrong secret, or another node's certificate")
@@ -139,12 +139,12 @@ public final class InternalServer implements AutoCloseable {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
       try {
-        HttpServletResponse answer = callers.admit(request, response);
-        if (answer != null) {
-          serve(request, answer);
+        HttpServletResponse admittedResponse = callers.admit(request, response);
+        if (admittedResponse != null) {
+          serve(request, admittedResponse);
         }
-      } catch (RefusedCallerException e) {
-        callers.refuse(request, response, e.reason());
+      } catch (NodeAuthException e) {
+        callers.reject(request, response, e.reason());
       }
     }
 
@@ -159,11 +159,11 @@ public final class InternalServer implements AutoCloseable {
       try {
         handler.handle(request, response);
       } catch (OttlaException e) {
-        InternalExchange.refuse(response, e.code(), e.getMessage(), null);
+        InternalExchange.reject(response, e.code(), e.getMessage(), null);
       } catch (RuntimeException e) {
         LOG.error("event=internal_call_failed path={}", request.getRequestURI(), e);
         if (!response.isCommitted()) {
-          InternalExchange.refuse(response, ErrorCode.INTERNAL, "internal error", null);
+          InternalExchange.reject(response, ErrorCode.INTERNAL, "internal error", null);
         }
       }
     }

@@ -8,7 +8,7 @@ import io.ottla.common.config.SecretFiles;
 import io.ottla.common.process.NodeThreads;
 import io.ottla.common.random.RandomSource;
 import io.ottla.common.random.SecureRandomSource;
-import io.ottla.common.security.node.RefusedCallerException;
+import io.ottla.common.security.node.NodeAuthException;
 import io.ottla.common.security.node.ServedSessions;
 import io.ottla.formats.security.CallerSession;
 import io.ottla.formats.security.NodeSecret;
@@ -49,7 +49,7 @@ public final class NodeCredentials implements AutoCloseable {
   /** The header that carries the handshake and the signatures of requests and responses. */
   public static final String HEADER = "Ottla-Session";
   private static final Logger LOG = LoggerFactory.getLogger(NodeCredentials.class);
-  private static final long READ_AGAIN_MS = 5_000;
+  private static final long RELOAD_INTERVAL_MS = 5_000;
   /** How long plaintext is used for a peer without TLS before TLS is tried again. */
   private static final long PLAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long LOG_EVERY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -68,7 +68,7 @@ public final class NodeCredentials implements AutoCloseable {
   private volatile NodeSecrets secrets;
   private volatile String clusterId;
   private final Map<Peer, PeerSession.State> sessions = new ConcurrentHashMap<>();
-  private String complaint = "";
+  private String lastReloadError = "";
   private final Map<String, Long> logged = new LinkedHashMap<>() {
     private static final long serialVersionUID = 1L;
 
@@ -144,17 +144,17 @@ public final class NodeCredentials implements AutoCloseable {
     try {
       warmUp();
       report("node_secrets_read");
-      warnOfOthers(controllerFile);
-      warnOfOthers(brokerFile);
-      while (!closed.await(READ_AGAIN_MS, TimeUnit.MILLISECONDS)) {
-        readAgain();
+      warnIfExposed(controllerFile);
+      warnIfExposed(brokerFile);
+      while (!closed.await(RELOAD_INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+        reload();
       }
     } catch (InterruptedException e) {
       LOG.debug("event=secrets_thread_interrupted"); // Not expected; if it happens, the thread exits.
     }
   }
 
-  private static void warnOfOthers(@Nullable Path file) {
+  private static void warnIfExposed(@Nullable Path file) {
     try {
       if (file != null && !Collections.disjoint(Files.getPosixFilePermissions(file), TOO_OPEN)) {
         LOG.warn("event=node_secret_exposed file={} remedy=\"other users can read it; chmod 0640\"", file);
@@ -165,18 +165,18 @@ public final class NodeCredentials implements AutoCloseable {
   }
 
   /** Reloads the secrets from their files. */
-  void readAgain() {
+  void reload() {
     try {
       NodeSecrets now = read();
-      complaint = "";
+      lastReloadError = "";
       if (!now.equals(secrets)) {
         secrets = now;
         report("node_secrets_changed");
       }
     } catch (ConfigException e) {
-      if (!complaint.equals(e.getMessage())) {
-        complaint = String.valueOf(e.getMessage());
-        LOG.error("event=node_secrets_unreadable remedy=\"{}; the previously loaded secrets remain in use\"", complaint);
+      if (!lastReloadError.equals(e.getMessage())) {
+        lastReloadError = String.valueOf(e.getMessage());
+        LOG.error("event=node_secrets_unreadable remedy=\"{}; the previously loaded secrets remain in use\"", lastReloadError);
       }
     }
   }
@@ -186,12 +186,12 @@ public final class NodeCredentials implements AutoCloseable {
     CallerSession.Hello hello = hello();
     ServedSessions served = new ServedSessions(random);
     try {
-      CallerSession session = hello.answered(served.begin(secrets, clusterId, hello.text(), 0));
+      CallerSession session = hello.complete(served.begin(secrets, clusterId, hello.text(), 0));
       if (session != null) {
         String signature = session.sign("GET", "/", new byte[0]).text();
-        served.check(secrets, "GET", "/", signature, 0).answer(200, new byte[0]);
+        served.check(secrets, "GET", "/", signature, 0).signResponse(200, new byte[0]);
       }
-    } catch (RefusedCallerException e) {
+    } catch (NodeAuthException e) {
       LOG.debug("event=warm_up_failed", e); // The secrets changed during the warm-up.
     }
   }
@@ -237,7 +237,7 @@ public final class NodeCredentials implements AutoCloseable {
   /** Returns the SSL context for a new connection to the peer, or null if the connection should use plaintext. */
   public @Nullable SslContext tlsWith(String peer) {
     Long plain = plainPeers.get(peer);
-    return tls == null || (plain != null && System.nanoTime() - plain < PLAIN_NANOS) ? null : tls.calls();
+    return tls == null || (plain != null && System.nanoTime() - plain < PLAIN_NANOS) ? null : tls.clientContext();
   }
 
   /**
@@ -251,14 +251,14 @@ public final class NodeCredentials implements AutoCloseable {
       warnOfPlain(peer);
       return true;
     }
-    if ((plain || failure instanceof SSLHandshakeException) && isNews("handshake " + peer)) {
+    if ((plain || failure instanceof SSLHandshakeException) && shouldLog("handshake " + peer)) {
       LOG.warn("event=node_tls_failed peer={} reason=\"{}\" remedy=\"compare the certificates and CAs of both nodes, and the host names in the certificates\"", peer, failure.getMessage());
     }
     return false;
   }
 
   void warnOfPlain(String peer) {
-    if (isNews("plain " + peer)) {
+    if (shouldLog("plain " + peer)) {
       LOG.warn("event=node_without_tls peer={} remedy=\"when this warning stops, all nodes use TLS; then restart them without ssl.internal.optional\"", peer);
     }
   }
@@ -294,22 +294,22 @@ public final class NodeCredentials implements AutoCloseable {
    * Completes the handshake and returns the session. Returns null if the peer has no secrets yet and secrets are
    * optional.
    *
-   * @param answer the value of the session header in the peer's response
+   * @param responseHeader the value of the session header in the peer's response
    * @throws PeerException if either node cannot authenticate the other
    */
-  public @Nullable CallerSession begun(CallerSession.Hello hello, String peer, int status, @Nullable String answer)
+  public @Nullable CallerSession completeHandshake(CallerSession.Hello hello, String peer, int status, @Nullable String responseHeader)
       throws PeerException {
     if (status == 404 && !required) {
       return null;
     }
-    CallerSession session = status == 200 && answer != null ? hello.answered(answer) : null;
+    CallerSession session = status == 200 && responseHeader != null ? hello.complete(responseHeader) : null;
     if (session == null) {
       String reason = peer + switch (status) {
         case 400 -> " requires TLS";
         case 404 -> " has no secret";
         default -> " has a different secret or cluster.id";
       };
-      if (isNews("called " + peer)) {
+      if (shouldLog("called " + peer)) {
         LOG.warn("event=node_auth_failed reason=\"{}\" remedy=\"compare the fingerprints in event=node_secrets_read on"
             + " both nodes\"", reason);
       }
@@ -319,12 +319,12 @@ public final class NodeCredentials implements AutoCloseable {
   }
 
   /** Rate-limits warnings that can occur many times per second. Returns true at most once a minute for each key. */
-  synchronized boolean isNews(String what) {
-    Long last = logged.get(what);
+  synchronized boolean shouldLog(String key) {
+    Long last = logged.get(key);
     if (last != null && System.nanoTime() - last < LOG_EVERY_NANOS) {
       return false;
     }
-    logged.put(what, System.nanoTime());
+    logged.put(key, System.nanoTime());
     return true;
   }
 

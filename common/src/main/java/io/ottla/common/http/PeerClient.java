@@ -57,10 +57,10 @@ public final class PeerClient implements AutoCloseable {
    * The maximum wait for a connection when all connections are in use. It is shorter than the request timeouts, so that
    * a caller without a connection learns that nothing was sent.
    */
-  private static final Duration ACQUIRE = Duration.ofSeconds(1);
+  private static final Duration ACQUIRE_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration IDLE = Duration.ofSeconds(60);
   /** How long an exchange keeps waiting for its connection or response, even if the caller has already timed out. */
-  private static final Duration LATE = Duration.ofSeconds(5);
+  private static final Duration LATE_TIMEOUT = Duration.ofSeconds(5);
 
   private final WebClient client;
   private final ConnectionProvider connections;
@@ -102,7 +102,7 @@ public final class PeerClient implements AutoCloseable {
     this.faults = faults;
     this.encrypted = credentials.tls() != null;
     this.connections = ConnectionProvider.builder(trafficClass + "-" + host + "-" + port).maxConnections(maxConnections)
-        .pendingAcquireMaxCount(4_096).pendingAcquireTimeout(ACQUIRE).maxIdleTime(IDLE).lifo().build();
+        .pendingAcquireMaxCount(4_096).pendingAcquireTimeout(ACQUIRE_TIMEOUT).maxIdleTime(IDLE).lifo().build();
     HttpClient http = HttpClient.create(connections).protocol(HttpProtocol.HTTP11).runOn(loops)
         .resolver(HostNames.RESOLVER).disableRetry(true)
         .keepAlive(true).followRedirect(false).option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
@@ -157,13 +157,13 @@ public final class PeerClient implements AutoCloseable {
     return faulty(sendState, session.send(as -> {
       Optional<Signature> signature = call.sign(as);
       return request(call, signature, sendState).retrieve().onStatus(status -> true, response -> Mono.empty())
-          .toEntityFlux(DataBuffer.class).flatMap(answer -> readable(signature, answer));
-    }, answer -> answer.getStatusCode().value(), sendState::refused)).timeout(timeout)
-        .map(answer -> new PeerStream(answer.getStatusCode().value(), answer.getHeaders(),
-            Objects.requireNonNullElse(answer.getBody(), Flux.<DataBuffer>empty())
-                .contextWrite(PeerClient::lateFailuresAreNoErrors),
+          .toEntityFlux(DataBuffer.class).flatMap(reply -> readable(signature, reply));
+    }, reply -> reply.getStatusCode().value(), sendState::refused)).timeout(timeout)
+        .map(reply -> new PeerStream(reply.getStatusCode().value(), reply.getHeaders(),
+            Objects.requireNonNullElse(reply.getBody(), Flux.<DataBuffer>empty())
+                .contextWrite(PeerClient::ignoreLateFailures),
             stall, total))
-        .contextWrite(PeerClient::lateFailuresAreNoErrors)
+        .contextWrite(PeerClient::ignoreLateFailures)
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
   }
 
@@ -172,14 +172,14 @@ public final class PeerClient implements AutoCloseable {
    * connection out of the pool.
    */
   private static Mono<ResponseEntity<Flux<DataBuffer>>> readable(Optional<Signature> signature,
-      ResponseEntity<Flux<DataBuffer>> answer) {
-    int status = answer.getStatusCode().value();
-    boolean signed = isSigned(signature, status, answer.getHeaders(), null);
-    if (signed && !isRefusal(status)) {
-      return Mono.just(answer);
+      ResponseEntity<Flux<DataBuffer>> reply) {
+    int status = reply.getStatusCode().value();
+    boolean signed = isSigned(signature, status, reply.getHeaders(), null);
+    if (signed && !isRejection(status)) {
+      return Mono.just(reply);
     }
-    return Objects.requireNonNullElse(answer.getBody(), Flux.<DataBuffer>empty()).doOnNext(DataBufferUtils::release)
-        .then(signed ? Mono.just(answer) : Mono.error(unsigned(status)));
+    return Objects.requireNonNullElse(reply.getBody(), Flux.<DataBuffer>empty()).doOnNext(DataBufferUtils::release)
+        .then(signed ? Mono.just(reply) : Mono.error(unsigned(status)));
   }
 
   private record Call(HttpMethod method, String uri, @Nullable MediaType type, byte[] body) {
@@ -200,12 +200,12 @@ public final class PeerClient implements AutoCloseable {
           response -> response.bodyToFlux(DataBuffer.class)
               .collect(() -> new ResponseBody(response.headers().contentLength().orElse(0), memory), ResponseBody::add)
               .map(body -> new PeerResponse(response.statusCode().value(), body.whole()))
-              .flatMap(answer -> isSigned(signature, answer.status(), response.headers().asHttpHeaders(), answer.body())
-                  ? Mono.just(answer)
-                  : Mono.error(unsigned(answer.status()))));
+              .flatMap(reply -> isSigned(signature, reply.status(), response.headers().asHttpHeaders(), reply.body())
+                  ? Mono.just(reply)
+                  : Mono.error(unsigned(reply.status()))));
     }, PeerResponse::status, sendState::refused));
     return (encrypted ? outliving(exchange, sendState) : exchange).timeout(timeout)
-        .contextWrite(PeerClient::lateFailuresAreNoErrors)
+        .contextWrite(PeerClient::ignoreLateFailures)
         .onErrorMap(error -> !(error instanceof PeerException), error -> failure(error, sendState)).toFuture();
   }
 
@@ -216,8 +216,8 @@ public final class PeerClient implements AutoCloseable {
    */
   private static <T> Mono<T> outliving(Mono<T> exchange, SendState sendState) {
     return Mono.defer(() -> {
-      CompletableFuture<T> answer = exchange.timeout(LATE).contextWrite(PeerClient::lateFailuresAreNoErrors).toFuture();
-      return Mono.fromFuture(answer, true).doOnCancel(sendState::giveUp);
+      CompletableFuture<T> reply = exchange.timeout(LATE_TIMEOUT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+      return Mono.fromFuture(reply, true).doOnCancel(sendState::cancel);
     });
   }
 
@@ -235,10 +235,10 @@ public final class PeerClient implements AutoCloseable {
   private static boolean isSigned(Optional<Signature> signature, int status, HttpHeaders headers,
       byte @Nullable [] body) {
     String signed = Objects.requireNonNullElse(headers.getFirst(NodeCredentials.HEADER), "");
-    return isRefusal(status) || signature.isEmpty() || signature.get().isAnsweredBy(signed, status, body);
+    return isRejection(status) || signature.isEmpty() || signature.get().verifyResponse(signed, status, body);
   }
 
-  private static boolean isRefusal(int status) {
+  private static boolean isRejection(int status) {
     return status == 401 || status == 403;
   }
 
@@ -258,9 +258,9 @@ public final class PeerClient implements AutoCloseable {
       sendState.begin();
       CallFaults there = faults.callsTo(peer);
       return faultOnTheWay(there.dropRequests(), there.delayRequestsMs()).then(call);
-    }).flatMap(answer -> {
+    }).flatMap(reply -> {
       CallFaults back = faults.callsTo(peer);
-      return faultOnTheWay(back.dropAnswers(), back.delayAnswersMs()).thenReturn(answer);
+      return faultOnTheWay(back.dropAnswers(), back.delayAnswersMs()).thenReturn(reply);
     });
   }
 
@@ -271,26 +271,26 @@ public final class PeerClient implements AutoCloseable {
   private static final class SendState {
     private enum State {
       WAITING,
-      BEGUN,
-      GIVEN_UP
+      STARTED,
+      CANCELLED
     }
 
     private final AtomicReference<State> state = new AtomicReference<>(State.WAITING);
 
     void begin() {
-      if (!state.compareAndSet(State.WAITING, State.BEGUN) && state.get() == State.GIVEN_UP) {
+      if (!state.compareAndSet(State.WAITING, State.STARTED) && state.get() == State.CANCELLED) {
         throw new CancellationException("the request was cancelled before it was sent");
       }
     }
 
     /** Resets the state after the peer has rejected the request without processing it, so that it may be retried. */
     void refused() {
-      state.compareAndSet(State.BEGUN, State.WAITING);
+      state.compareAndSet(State.STARTED, State.WAITING);
     }
 
     /** Cancels the request if sending has not started. Returns true if nothing was or will be sent. */
-    boolean giveUp() {
-      return state.compareAndSet(State.WAITING, State.GIVEN_UP) || state.get() == State.GIVEN_UP;
+    boolean cancel() {
+      return state.compareAndSet(State.WAITING, State.CANCELLED) || state.get() == State.CANCELLED;
     }
   }
 
@@ -301,7 +301,7 @@ public final class PeerClient implements AutoCloseable {
     return delayMs > 0 ? Mono.delay(Duration.ofMillis(delayMs)).then() : Mono.empty();
   }
 
-  static Context lateFailuresAreNoErrors(Context context) {
+  static Context ignoreLateFailures(Context context) {
     return context.put(LATE_FAILURE_HOOK, (Consumer<Throwable>) PeerClient::late);
   }
 
@@ -320,13 +320,13 @@ public final class PeerClient implements AutoCloseable {
         return PeerException.notSent(refused, baseUrl + " cannot be reached: " + cause.getMessage(), error);
       }
     }
-    if (sendState.giveUp()) {
+    if (sendState.cancel()) {
       return PeerException.notSent(false, error instanceof TimeoutException
           ? "no connection to " + baseUrl + " was free in time"
           : baseUrl + " cannot be reached: " + error.getMessage(), error);
     }
     String what = error instanceof TimeoutException ? "did not respond in time" : "did not complete the request: " + error.getMessage();
-    return PeerException.unanswered(baseUrl + " " + what, error);
+    return PeerException.noResponse(baseUrl + " " + what, error);
   }
 
   /**
@@ -341,7 +341,7 @@ public final class PeerClient implements AutoCloseable {
       if (e.getCause() instanceof PeerException failure) {
         throw failure;
       }
-      throw PeerException.unanswered("request failed: " + e.getCause(), e);
+      throw PeerException.noResponse("request failed: " + e.getCause(), e);
     }
   }
 

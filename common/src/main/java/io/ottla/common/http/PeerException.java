@@ -25,7 +25,7 @@ public final class PeerException extends IOException {
   }
 
   /** Returns an exception for a request that was or may have been sent. */
-  public static PeerException unanswered(String message, @Nullable Throwable cause) {
+  public static PeerException noResponse(String message, @Nullable Throwable cause) {
     return new PeerException(true, false, message, cause);
   }
 

@@ -21,7 +21,7 @@ final class PeerSession {
   /** How long requests to a peer without a secret stay unsigned before the handshake is tried again. */
   private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(10);
   /** After this time, another handshake starts in parallel with the one in progress, which may have been lost. */
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long HANDSHAKE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
   private final NodeCredentials credentials;
@@ -35,20 +35,20 @@ final class PeerSession {
    * just started may complete the handshake late, and that session is still used.
    */
   static final class State {
-    private @Nullable Begun latest;
-    private @Nullable CompletableFuture<Begun> beginning;
+    private @Nullable Established latest;
+    private @Nullable CompletableFuture<Established> handshake;
     private long sinceNanos;
 
-    private synchronized void set(Begun begun) {
-      latest = begun;
+    private synchronized void set(Established established) {
+      latest = established;
     }
   }
 
   /**
    * @param session the session, or empty if the peer has no secret
    */
-  private record Begun(Optional<CallerSession> session, long atNanos) {
-    boolean isOver() {
+  private record Established(Optional<CallerSession> session, long atNanos) {
+    boolean isExpired() {
       return session.isEmpty() && System.nanoTime() - atNanos > OPEN_NANOS;
     }
   }
@@ -66,28 +66,28 @@ final class PeerSession {
    * case the peer has not processed the request.
    *
    * @param call sends the request, signed if there is a session
-   * @param refused called when the peer has rejected the request, so that it may be retried
+   * @param rejected called when the peer has rejected the request, so that it may be retried
    */
-  <T> Mono<T> send(Function<Optional<CallerSession>, Mono<T>> call, ToIntFunction<T> status, Runnable refused) {
+  <T> Mono<T> send(Function<Optional<CallerSession>, Mono<T>> call, ToIntFunction<T> status, Runnable rejected) {
     if (!credentials.present()) {
-      return call.apply(Optional.empty()).flatMap(answer -> admitted(answer, status));
+      return call.apply(Optional.empty()).flatMap(reply -> admitted(reply, status));
     }
-    return Mono.defer(() -> begun(null)).flatMap(first -> call.apply(first.session()).flatMap(answer -> {
-      if (status.applyAsInt(answer) != 401) {
-        return admitted(answer, status);
+    return Mono.defer(() -> established(null)).flatMap(first -> call.apply(first.session()).flatMap(reply -> {
+      if (status.applyAsInt(reply) != 401) {
+        return admitted(reply, status);
       }
-      refused.run();
-      return begun(first).flatMap(second -> call.apply(second.session()))
+      rejected.run();
+      return established(first).flatMap(second -> call.apply(second.session()))
           .flatMap(again -> admitted(again, status));
     }));
   }
 
-  private <T> Mono<T> admitted(T answer, ToIntFunction<T> status) {
-    return switch (status.applyAsInt(answer)) {
+  private <T> Mono<T> admitted(T reply, ToIntFunction<T> status) {
+    return switch (status.applyAsInt(reply)) {
       case 401 ->
           Mono.error(PeerException.notSent(false, peer + " requires a secret that this node does not have", null));
       case 403 -> Mono.error(PeerException.notSent(false, peer + " accepts this request only from controllers", null));
-      default -> Mono.just(answer);
+      default -> Mono.just(reply);
     };
   }
 
@@ -95,32 +95,32 @@ final class PeerSession {
    * Returns the current session. Starts a new one if there is none, or if the current one is the session in which the
    * peer rejected a request.
    */
-  private Mono<Begun> begun(@Nullable Begun refused) {
+  private Mono<Established> established(@Nullable Established rejected) {
     synchronized (state) {
-      Begun latest = state.latest;
-      if (latest != null && !latest.equals(refused) && !latest.isOver()) {
+      Established latest = state.latest;
+      if (latest != null && !latest.equals(rejected) && !latest.isExpired()) {
         return Mono.just(latest);
       }
-      CompletableFuture<Begun> beginning = state.beginning;
-      if (beginning == null || beginning.isDone() || System.nanoTime() - state.sinceNanos > PATIENCE_NANOS) {
-        beginning = begin().timeout(LIMIT).contextWrite(PeerClient::lateFailuresAreNoErrors).toFuture();
-        state.beginning = beginning;
+      CompletableFuture<Established> handshake = state.handshake;
+      if (handshake == null || handshake.isDone() || System.nanoTime() - state.sinceNanos > HANDSHAKE_RETRY_NANOS) {
+        handshake = begin().timeout(LIMIT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+        state.handshake = handshake;
         state.sinceNanos = System.nanoTime();
-        beginning.thenAccept(state::set);
+        handshake.thenAccept(state::set);
       }
-      return Mono.fromFuture(beginning, true);
+      return Mono.fromFuture(handshake, true);
     }
   }
 
-  private Mono<Begun> begin() {
+  private Mono<Established> begin() {
     CallerSession.Hello hello = betweenControllers ? credentials.helloToController() : credentials.hello();
     return client.post().uri(NodeCredentials.SESSION_PATH).header(NodeCredentials.HEADER, hello.text()).retrieve()
         .onStatus(status -> true, response -> Mono.empty()).toBodilessEntity()
-        .flatMap(answer -> Mono.fromCallable(() -> begun(hello, answer)));
+        .flatMap(reply -> Mono.fromCallable(() -> established(hello, reply)));
   }
 
-  private Begun begun(CallerSession.Hello hello, ResponseEntity<Void> answer) throws PeerException {
-    return new Begun(Optional.ofNullable(credentials.begun(hello, peer, answer.getStatusCode().value(),
-        answer.getHeaders().getFirst(NodeCredentials.HEADER))), System.nanoTime());
+  private Established established(CallerSession.Hello hello, ResponseEntity<Void> reply) throws PeerException {
+    return new Established(Optional.ofNullable(credentials.completeHandshake(hello, peer, reply.getStatusCode().value(),
+        reply.getHeaders().getFirst(NodeCredentials.HEADER))), System.nanoTime());
   }
 }

@@ -50,7 +50,7 @@ public final class Tls implements MeterBinder {
   private static final String ANY_USE = "2.5.29.37.0";
 
   private final String bundleName;
-  private final ClientAuth callers;
+  private final ClientAuth clientAuth;
   private final List<TomcatListener> servers = new ArrayList<>();
   private final InstantSource clock;
   private final BiConsumer<Runnable, Duration> scheduler;
@@ -61,26 +61,26 @@ public final class Tls implements MeterBinder {
   /**
    * @param chain the certificate chain, with the leaf first
    */
-  private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext calls) {}
+  private record Current(SslBundle bundle, List<X509Certificate> chain, SslContext clientContext) {}
 
   /**
    * Loads the bundle.
    *
    * @param setting the setting that names the bundle, for error messages
-   * @param callers whether clients must present a certificate
+   * @param clientAuth whether clients must present a certificate
    * @throws ConfigException if the bundle is missing or invalid
    */
-  public Tls(String setting, String bundleName, SslBundles bundles, ClientAuth callers) {
-    this(setting, bundleName, bundles, callers, InstantSource.system(),
+  public Tls(String setting, String bundleName, SslBundles bundles, ClientAuth clientAuth) {
+    this(setting, bundleName, bundles, clientAuth, InstantSource.system(),
         (task, delay) -> CompletableFuture.delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS).execute(task));
   }
 
-  Tls(String setting, String bundleName, SslBundles bundles, ClientAuth callers, InstantSource clock,
+  Tls(String setting, String bundleName, SslBundles bundles, ClientAuth clientAuth, InstantSource clock,
       BiConsumer<Runnable, Duration> scheduler) {
     this.clock = clock;
     this.scheduler = scheduler;
     this.bundleName = bundleName;
-    this.callers = callers;
+    this.clientAuth = clientAuth;
     try {
       current = checked(bundles.getBundle(bundleName));
       current.chain().stream().filter(one -> !isValid(one)).forEach(one -> LOG.warn(
@@ -97,7 +97,7 @@ public final class Tls implements MeterBinder {
 
   /** Enables TLS on a listener. */
   public synchronized void secure(TomcatListener listener) {
-    listener.useTls(current.bundle(), password(current.bundle()), callers);
+    listener.useTls(current.bundle(), password(current.bundle()), clientAuth);
     servers.add(listener);
   }
 
@@ -105,8 +105,8 @@ public final class Tls implements MeterBinder {
    * Returns the client-side SSL context, which verifies that the peer's certificate matches its host name. A new
    * context is returned after a renewal.
    */
-  SslContext calls() {
-    return current.calls();
+  SslContext clientContext() {
+    return current.clientContext();
   }
 
   private long expiry() {
@@ -131,7 +131,7 @@ public final class Tls implements MeterBinder {
     try {
       Current renewed = checked(bundle);
       requireValid(renewed, () -> renew(bundle, update));
-      servers.forEach(listener -> listener.useTls(bundle, password(bundle), callers));
+      servers.forEach(listener -> listener.useTls(bundle, password(bundle), clientAuth));
       current = renewed;
       LOG.info("event=certificate_renewed bundle={} expires={}", bundleName, expiry());
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
@@ -175,7 +175,7 @@ public final class Tls implements MeterBinder {
    * by peers, during the handshake.
    */
   private Current checked(SslBundle bundle) throws GeneralSecurityException, IOException {
-    if (callers != ClientAuth.NONE && bundle.getStores().getTrustStore() == null) {
+    if (clientAuth != ClientAuth.NONE && bundle.getStores().getTrustStore() == null) {
       throw new GeneralSecurityException("verifying client certificates requires the bundle's truststore.certificate");
     }
     KeyStore keys = Objects.requireNonNull(bundle.getStores().getKeyStore(), "it has no certificate");
@@ -188,7 +188,7 @@ public final class Tls implements MeterBinder {
       throw new GeneralSecurityException("the private key does not belong to the certificate");
     }
     List<String> uses = certificate.getExtendedKeyUsage();
-    if (callers == ClientAuth.NEED && uses != null && !uses.contains(ANY_USE)
+    if (clientAuth == ClientAuth.NEED && uses != null && !uses.contains(ANY_USE)
         && !uses.containsAll(List.of(FOR_SERVERS, FOR_CLIENTS))) {
       throw new GeneralSecurityException("the certificate must be valid for both server and client authentication (extended key usage"
           + " serverAuth, clientAuth)");

@@ -16,13 +16,13 @@ public final class HeldMemory implements AutoCloseable {
   private static final int PAGE_SHARE = 8;
   private static final int MIN_PAGE = 64 * 1024;
   /** A request yields the CPU each time its reservation has changed by this many bytes in total. */
-  private static final int TURN_BYTES = 256 * 1024;
+  private static final int YIELD_BYTES = 256 * 1024;
 
   private final MemoryBudget budget;
   private final MemoryUse use;
   private long held;
   private long reserved;
-  private long turn;
+  private long bytesSinceYield;
   private boolean closed;
 
   HeldMemory(MemoryBudget budget, MemoryUse use) {
@@ -71,16 +71,16 @@ public final class HeldMemory implements AutoCloseable {
 
   private boolean change(long bytes, boolean more) {
     boolean granted;
-    boolean endOfTurn;
+    boolean shouldYield;
     synchronized (this) {
       long wanted = more ? held + bytes : bytes;
-      turn += Math.abs(wanted - held);
-      endOfTurn = turn >= TURN_BYTES;
-      turn = endOfTurn ? 0 : turn;
+      bytesSinceYield += Math.abs(wanted - held);
+      shouldYield = bytesSinceYield >= YIELD_BYTES;
+      bytesSinceYield = shouldYield ? 0 : bytesSinceYield;
       granted = closed ? wanted <= held : budget.change(use, taken(held), taken(wanted));
       held = granted && !closed ? wanted : held;
     }
-    if (endOfTurn) {
+    if (shouldYield) {
       // A virtual thread releases its carrier only when it blocks, which large requests rarely do. Yield so that small
       // requests can run.
       Thread.yield();
@@ -119,19 +119,19 @@ public final class HeldMemory implements AutoCloseable {
   /** Sets the held amount even if that exceeds the budget. Used for work that clients must not be able to block. */
   public synchronized void holdAnyway(long bytes) {
     if (!closed) {
-      budget.force(use, taken(held), taken(bytes));
+      budget.changeUnchecked(use, taken(held), taken(bytes));
       held = bytes;
     }
   }
 
   /** Returns how many bytes this request could hold right now. Other requests may take the memory first. */
-  public synchronized long room() {
-    return closed ? 0 : budget.room(use, taken(held), true);
+  public synchronized long available() {
+    return closed ? 0 : budget.available(use, taken(held), true);
   }
 
   /** Returns how many of the wanted bytes to read in one page, given the available memory. */
   public int page(int wanted) {
-    return (int) Math.min(wanted, Math.max(MIN_PAGE, room() / PAGE_SHARE));
+    return (int) Math.min(wanted, Math.max(MIN_PAGE, available() / PAGE_SHARE));
   }
 
   /** Returns the most that this request could hold if the budget were otherwise unused. */
@@ -147,7 +147,7 @@ public final class HeldMemory implements AutoCloseable {
   @Override
   public synchronized void close() {
     if (!closed) {
-      budget.force(use, taken(held), 0);
+      budget.changeUnchecked(use, taken(held), 0);
       held = 0;
       reserved = 0;
       closed = true;

@@ -31,7 +31,7 @@ public final class MemoryBudget {
   static final long SMALL_BYTES = 256 * 1024;
 
   /** How long memory is kept free for a rejected request. Clients retry after one second, as Retry-After specifies. */
-  static final long OWED_NANOS = 3_000_000_000L;
+  static final long RETRY_RESERVE_NANOS = 3_000_000_000L;
 
   private final long limit;
   private final List<LongSupplier> connections = new CopyOnWriteArrayList<>();
@@ -39,8 +39,8 @@ public final class MemoryBudget {
   private final long[] used = new long[MemoryUse.values().length];
   private final long[] refused = new long[MemoryUse.values().length];
   /** For each use, the size of its last rejected request, and the time until which that memory is kept free. */
-  private final long[] owed = new long[MemoryUse.values().length];
-  private final long[] owedUntil = new long[MemoryUse.values().length];
+  private final long[] retryReserve = new long[MemoryUse.values().length];
+  private final long[] retryReserveUntil = new long[MemoryUse.values().length];
 
   /**
    * @param limit the total size of the budget, in bytes
@@ -99,18 +99,18 @@ public final class MemoryBudget {
   }
 
   /** Returns the size to which a reservation that currently holds {@code held} bytes can grow. */
-  synchronized long room(MemoryUse use, long held, boolean large) {
+  synchronized long available(MemoryUse use, long held, boolean large) {
     long taken = connectionBytes() + used[use.ordinal()];
     for (int other = 0; other < used.length; other++) {
       if (other != use.ordinal()) {
-        taken += Math.max(used[other], Math.max(limit / SHARE, large ? owed(other) : 0));
+        taken += Math.max(used[other], Math.max(limit / SHARE, large ? retryReserve(other) : 0));
       }
     }
     return Math.max(0, limit - taken - (large ? limit / FOR_SMALL : 0)) + held;
   }
 
-  private long owed(int use) {
-    return owed[use] > 0 && nanoTime.getAsLong() - owedUntil[use] < 0 ? owed[use] : 0;
+  private long retryReserve(int use) {
+    return retryReserve[use] > 0 && nanoTime.getAsLong() - retryReserveUntil[use] < 0 ? retryReserve[use] : 0;
   }
 
   /**
@@ -118,13 +118,13 @@ public final class MemoryBudget {
    * memory is kept free for a retry.
    */
   synchronized boolean fits(MemoryUse use, long from, long to) {
-    if (to <= from || to <= room(use, from, to > SMALL_BYTES)) {
+    if (to <= from || to <= available(use, from, to > SMALL_BYTES)) {
       return true;
     }
     refused[use.ordinal()]++;
     if (use.indivisible) {
-      owed[use.ordinal()] = Math.min(to, largestHolding() / 4 * 3);
-      owedUntil[use.ordinal()] = nanoTime.getAsLong() + OWED_NANOS;
+      retryReserve[use.ordinal()] = Math.min(to, largestHolding() / 4 * 3);
+      retryReserveUntil[use.ordinal()] = nanoTime.getAsLong() + RETRY_RESERVE_NANOS;
     }
     return false;
   }
@@ -137,14 +137,14 @@ public final class MemoryBudget {
       return false;
     }
     used[use.ordinal()] += to - from;
-    if (to > from && to >= owed[use.ordinal()]) {
-      owed[use.ordinal()] = 0;
+    if (to > from && to >= retryReserve[use.ordinal()]) {
+      retryReserve[use.ordinal()] = 0;
     }
     return true;
   }
 
   /** Resizes a reservation even if that exceeds the limit. */
-  synchronized void force(MemoryUse use, long from, long to) {
+  synchronized void changeUnchecked(MemoryUse use, long from, long to) {
     used[use.ordinal()] += to - from;
   }
 

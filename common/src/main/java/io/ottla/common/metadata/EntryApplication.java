@@ -180,7 +180,7 @@ final class EntryApplication {
   private void apply(FeatureLevel feature) {
     require(feature.name().equals(MetadataLevel.FEATURE), "unknown feature", feature);
     require(feature.level() > level, "the metadata level is already " + level, feature);
-    level = MetadataLevel.known(feature.level());
+    level = MetadataLevel.requireSupported(feature.level());
   }
 
   private void apply(SecurityRecord change) {

@@ -87,12 +87,12 @@ final class EntryInvariants {
     }
     if (!left.isEmpty()) {
       for (TopicImage topic : image.topics()) {
-        left.stream().filter(id -> topic.shares().of(id).inSync() > 0).forEach(id -> refuseMember(topic, id));
+        left.stream().filter(id -> topic.shares().of(id).inSync() > 0).forEach(id -> checkNotInIsr(topic, id));
       }
     }
   }
 
-  private static void refuseMember(TopicImage topic, int brokerId) {
+  private static void checkNotInIsr(TopicImage topic, int brokerId) {
     for (int number = 0; number < topic.partitions().size(); number++) {
       PartitionState state = topic.partitions().get(number);
       if (state.isr().contains(brokerId)) {

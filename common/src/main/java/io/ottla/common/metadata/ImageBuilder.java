@@ -63,7 +63,7 @@ public final class ImageBuilder {
           add(resource, key, value);
       case FeatureLevel(String name, int next) when name.equals(MetadataLevel.FEATURE) -> {
         require(level == MetadataLevel.FIRST, "level " + next + " after level " + level);
-        level = MetadataLevel.known(next);
+        level = MetadataLevel.requireSupported(next);
       }
       case SecurityRecord change -> security = SecurityRecords.apply(security, change, index);
       case ConfigRecord _,FeatureLevel _ -> throw new IllegalArgumentException("invalid record " + part);

@@ -98,7 +98,7 @@ public final class MetadataImage {
    * Returns a view of this image whose name index omits the topics that fail {@code visible}, to hide them from a
    * client. Takes time linear in the number of topics.
    */
-  public MetadataImage showing(Predicate<String> visible) {
+  public MetadataImage withVisibleTopics(Predicate<String> visible) {
     List<String> hidden = topicIdsByName.keySet().stream().filter(visible.negate()).toList();
     return hidden.isEmpty()
         ? this
@@ -174,7 +174,7 @@ public final class MetadataImage {
    * version is treated as unset. The setting must be defined in {@link TopicConfigs}.
    */
   public ConfigValue topicConfig(TopicImage topic, String name) {
-    return inForce(configs(ConfigResource.topic(topic.name())), keyOf(name));
+    return effectiveValue(configs(ConfigResource.topic(topic.name())), keyOf(name));
   }
 
   /** Returns the parsed effective settings of a topic. */
@@ -184,7 +184,7 @@ public final class MetadataImage {
 
   /** Returns the parsed effective settings that a topic would have with the given topic-level overrides. */
   public TopicSettings settings(Map<String, String> own) {
-    return new TopicSettings(name -> inForce(own, keyOf(name)).value());
+    return new TopicSettings(name -> effectiveValue(own, keyOf(name)).value());
   }
 
   /**
@@ -205,7 +205,7 @@ public final class MetadataImage {
   /** Returns all effective settings of a topic, sorted by name. */
   public List<ConfigValue> topicConfigs(TopicImage topic) {
     return TopicConfigs.all().values().stream()
-        .map(key -> inForce(configs(ConfigResource.topic(topic.name())), key)).toList();
+        .map(key -> effectiveValue(configs(ConfigResource.topic(topic.name())), key)).toList();
   }
 
   /** Returns the effective values of a topic's settings by name, or an empty map if the topic is unknown. */
@@ -289,7 +289,7 @@ public final class MetadataImage {
         .orElseThrow(() -> new IllegalArgumentException("unknown topic configuration " + name));
   }
 
-  private ConfigValue inForce(Map<String, String> own, ConfigKey key) {
+  private ConfigValue effectiveValue(Map<String, String> own, ConfigKey key) {
     return usable(own.get(key.name()), key, ConfigValue.Source.TOPIC)
         .or(() -> usable(configs(ConfigResource.CLUSTER).get(key.clusterName()), key, ConfigValue.Source.CLUSTER))
         .orElseGet(() -> new ConfigValue(key.name(), key.defaultValue(), ConfigValue.Source.DEFAULT));

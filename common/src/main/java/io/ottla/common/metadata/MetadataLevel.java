@@ -39,7 +39,7 @@ public final class MetadataLevel {
    *
    * @throws UnsupportedLevelException if this version does not support the level
    */
-  public static int known(int level) {
+  public static int requireSupported(int level) {
     if (!SUPPORTED.includes(level)) {
       throw new UnsupportedLevelException(level);
     }

@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  * read one at a time. This class is thread-safe.
  */
 public final class PartitionCounter {
-  private final Predicate<PartitionState> which;
+  private final Predicate<PartitionState> filter;
   private volatile Counted last = new Counted(MetadataImage.EMPTY, Map.of());
 
   /** A condition that a partition can be in. Several conditions can hold at the same time. */
@@ -48,8 +48,8 @@ public final class PartitionCounter {
   private record Counted(MetadataImage image, Map<Condition, Integer> counts) {}
 
   /** Creates a counter that considers only the partitions that match the predicate. */
-  public PartitionCounter(Predicate<PartitionState> which) {
-    this.which = which;
+  public PartitionCounter(Predicate<PartitionState> filter) {
+    this.filter = filter;
   }
 
   /** Returns the number of partitions in the image that are in the given condition. */
@@ -69,7 +69,7 @@ public final class PartitionCounter {
     for (TopicImage topic : image.topics()) {
       int minIsr = image.configuredMinIsr(topic);
       for (PartitionState partition : topic.partitions()) {
-        if (which.test(partition)) {
+        if (filter.test(partition)) {
           for (Condition condition : Condition.values()) {
             if (condition.holds(partition, minIsr, leaving)) {
               counts.merge(condition, 1, Integer::sum);

@@ -61,10 +61,10 @@ final class PartitionList extends AbstractList<PartitionState> implements Random
   /** Returns a copy of this list with one partition appended. */
   PartitionList plus(PartitionState state) {
     int at = size >> CHUNK_BITS;
-    boolean begun = at < chunks.length;
-    PartitionState[] chunk = begun ? Arrays.copyOf(chunks[at], chunks[at].length + 1) : new PartitionState[1];
+    boolean chunkExists = at < chunks.length;
+    PartitionState[] chunk = chunkExists ? Arrays.copyOf(chunks[at], chunks[at].length + 1) : new PartitionState[1];
     chunk[chunk.length - 1] = state;
-    return withChunk(Arrays.copyOf(chunks, begun ? chunks.length : at + 1), at, chunk, size + 1);
+    return withChunk(Arrays.copyOf(chunks, chunkExists ? chunks.length : at + 1), at, chunk, size + 1);
   }
 
   private static PartitionList withChunk(PartitionState[][] chunks, int at, PartitionState[] chunk, int size) {

@@ -109,9 +109,9 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     if (!within) {
       return "a broker in isr, elr, adding or removing that is not a replica";
     }
-    boolean moves = distinct(adding) && distinct(removing) && Collections.disjoint(adding, removing)
+    boolean validReassignment = distinct(adding) && distinct(removing) && Collections.disjoint(adding, removing)
         && adding.size() < replicas.size() && removing.size() < replicas.size();
-    if (!moves) {
+    if (!validReassignment) {
       return "a reassignment with no original or no target replicas, or that lists a broker twice";
     }
     return elr.isEmpty() || Collections.disjoint(isr, elr) ? null : "a broker in both isr and elr";

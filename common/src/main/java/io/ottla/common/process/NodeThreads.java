@@ -37,14 +37,14 @@ public final class NodeThreads {
     // them.
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
       if (cause instanceof Error) {
-        ended(thread, cause);
+        onFatalError(thread, cause);
       } else {
         LOG.warn("event=thread_ended thread=\"{}\"", thread.getName(), cause);
       }
     });
   }
 
-  private static void ended(Thread thread, Throwable cause) {
+  private static void onFatalError(Thread thread, Throwable cause) {
     try {
       LOG.error("event=thread_lost thread=\"{}\" remedy=\"see the cause; the process will exit\"", thread.getName(), cause);
     } finally {
@@ -58,7 +58,7 @@ public final class NodeThreads {
    */
   private static Thread.Builder.OfPlatform ofNode(String name) {
     return Thread.ofPlatform().name(name).inheritInheritableThreadLocals(false)
-        .uncaughtExceptionHandler(NodeThreads::ended);
+        .uncaughtExceptionHandler(NodeThreads::onFatalError);
   }
 
   /** Returns an unstarted thread for work that runs as long as the node does. */
@@ -87,7 +87,7 @@ public final class NodeThreads {
     try {
       thread.start();
     } catch (OutOfMemoryError e) {
-      ended(thread, e);
+      onFatalError(thread, e);
       throw e;
     }
     return thread;
@@ -95,7 +95,7 @@ public final class NodeThreads {
 
   /** Starts a virtual thread whose failure halts the process. */
   public static Thread startVirtual(String name, Runnable work) {
-    return Thread.ofVirtual().name(name).uncaughtExceptionHandler(NodeThreads::ended).start(work);
+    return Thread.ofVirtual().name(name).uncaughtExceptionHandler(NodeThreads::onFatalError).start(work);
   }
 
   /** Returns a factory of daemon threads, for an executor whose tasks have no future. */
@@ -113,7 +113,7 @@ public final class NodeThreads {
       protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
         Throwable cause = thrown == null ? failure(task) : thrown;
         if (cause != null) {
-          ended(Thread.currentThread(), cause);
+          onFatalError(Thread.currentThread(), cause);
         }
       }
     };

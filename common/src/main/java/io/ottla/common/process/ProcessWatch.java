@@ -55,8 +55,8 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
   /** Replaces the set of targets, whose keys must be distinct. Unchanged targets keep their connection. */
   @Override
   public void watch(Collection<Target<K>> targets) {
-    List<WatchedProcess<K>> begun = new ArrayList<>();
-    List<WatchedProcess<K>> ended = new ArrayList<>();
+    List<WatchedProcess<K>> added = new ArrayList<>();
+    List<WatchedProcess<K>> removed = new ArrayList<>();
     synchronized (this) {
       if (closed) {
         return;
@@ -70,16 +70,16 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
         if (old == null || !old.target().equals(target)) {
           WatchedProcess<K> fresh = new WatchedProcess<>(target, confirmMs, clock, listener, counts);
           watched.put(target.key(), fresh);
-          begun.add(fresh);
+          added.add(fresh);
           if (old != null) {
-            ended.add(old);
+            removed.add(old);
           }
         }
       }
-      watched.values().removeIf(one -> !wanted.contains(one.target().key()) && ended.add(one));
+      watched.values().removeIf(one -> !wanted.contains(one.target().key()) && removed.add(one));
     }
-    ended.forEach(WatchedProcess::stop);
-    begun.forEach(WatchedProcess::start);
+    removed.forEach(WatchedProcess::stop);
+    added.forEach(WatchedProcess::start);
   }
 
   /** Returns the event counters, for tests. */
@@ -90,13 +90,13 @@ public final class ProcessWatch<K> implements ProcessWatcher<K> {
   /** Closes all connections. A report that is in progress may still be delivered. */
   @Override
   public void close() {
-    List<WatchedProcess<K>> ended;
+    List<WatchedProcess<K>> removed;
     synchronized (this) {
       closed = true;
-      ended = List.copyOf(watched.values());
+      removed = List.copyOf(watched.values());
       watched.clear();
     }
-    ended.forEach(WatchedProcess::stop);
+    removed.forEach(WatchedProcess::stop);
   }
 
   /** The numbers of successful, refused and inconclusive connection attempts. */

@@ -41,7 +41,7 @@ public final class RefusalTracker {
     record Gone(long observedMs, long pauseMs) implements Verdict {}
 
     /** The connection was refused, but not for long enough to conclude that the process has exited. */
-    record Ask(long pauseMs) implements Verdict {}
+    record Retry(long pauseMs) implements Verdict {}
 
     /** The attempt was inconclusive, and earlier refusals no longer count. */
     record Unclear(long pauseMs) implements Verdict {}
@@ -77,7 +77,7 @@ public final class RefusalTracker {
     }
     long missingMs = (proven ? confirmMs : unprovenMs) - (startMs - refusingSinceMs);
     if (missingMs > 0 || startMs == refusingSinceMs) {
-      return new Verdict.Ask(Math.clamp(missingMs, 1, UNPROVEN_PAUSE_MS));
+      return new Verdict.Retry(Math.clamp(missingMs, 1, UNPROVEN_PAUSE_MS));
     }
     Verdict gone = new Verdict.Gone(refusingSinceMs, nextPause());
     refusingSinceMs = NONE;

@@ -19,11 +19,11 @@ public final class TemporaryFiles {
   }
 
   /** Creates or empties the temporary directory. Does nothing if the directory has a different name. */
-  public static void begin() {
-    begin(Path.of(System.getProperty("java.io.tmpdir")));
+  public static void prepare() {
+    prepare(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
-  static void begin(Path directory) {
+  static void prepare(Path directory) {
     if (!directory.endsWith(NAME)) {
       return;
     }

@@ -20,7 +20,7 @@ final class WatchedProcess<K> {
   private static final Logger LOG = LoggerFactory.getLogger(WatchedProcess.class);
 
   private final ProcessWatcher.Target<K> target;
-  private final RefusalTracker judge;
+  private final RefusalTracker tracker;
   private final MonotonicClock clock;
   private final ProcessWatcher.Listener<K> listener;
   private final ProcessWatch.Counts counts;
@@ -33,7 +33,7 @@ final class WatchedProcess<K> {
   WatchedProcess(ProcessWatcher.Target<K> target, long confirmMs, MonotonicClock clock,
       ProcessWatcher.Listener<K> listener, ProcessWatch.Counts counts) {
     this.target = target;
-    this.judge = new RefusalTracker(confirmMs, target.unprovenMs());
+    this.tracker = new RefusalTracker(confirmMs, target.unprovenMs());
     this.clock = clock;
     this.listener = listener;
     this.counts = counts;
@@ -82,12 +82,12 @@ final class WatchedProcess<K> {
       }
       case TcpProbe.Outcome.Refused() -> {
         counts.refused.incrementAndGet();
-        follow(judge.refused(startMs));
+        follow(tracker.refused(startMs));
       }
       case TcpProbe.Outcome.Unclear(String reason) -> {
         counts.unclear.incrementAndGet();
         LOG.debug("event=process_watch_unclear target={} reason=\"{}\"", target.key(), reason);
-        follow(judge.unclear());
+        follow(tracker.unclear());
       }
     }
   }
@@ -99,7 +99,7 @@ final class WatchedProcess<K> {
         addresses = List.of();
       }
       case RefusalTracker.Verdict.Unclear _ -> addresses = List.of();
-      case RefusalTracker.Verdict.Ask _ -> {
+      case RefusalTracker.Verdict.Retry _ -> {
         // Retry with the same addresses.
       }
     }
@@ -126,9 +126,9 @@ final class WatchedProcess<K> {
       LOG.info("event=process_back target={} address={}:{}", target.key(), target.host(), target.port());
     }
     reported = false;
-    judge.connected();
+    tracker.connected();
     holdUntilLost(socket);
-    pause(judge.lost(clock.millis() - sinceMs));
+    pause(tracker.lost(clock.millis() - sinceMs));
   }
 
   /** Blocks until the connection is lost. Sends nothing and discards all input. */

@@ -108,7 +108,7 @@ public final class BatchBuilder {
     long timestampDelta = timestamp - baseTimestamp;
     byte[][] headerKeys = headerKeys(headers);
     int bodySize = bodySize(timestampDelta, count, keySize, valueSize, headers, headerKeys);
-    ensureRoom(Varint.MAX_INT_BYTES + bodySize);
+    ensureCapacity(Varint.MAX_INT_BYTES + bodySize);
     int at = Varint.putInt(buffer, position, bodySize);
     buffer[at++] = 0;
     at = Varint.putLong(buffer, at, timestampDelta);
@@ -194,7 +194,7 @@ public final class BatchBuilder {
     return Math.toIntExact(size);
   }
 
-  private void ensureRoom(int more) {
+  private void ensureCapacity(int more) {
     int needed = Math.addExact(position, more);
     if (needed > buffer.length) {
       buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 8L, Math.max(needed, 2L * buffer.length)));

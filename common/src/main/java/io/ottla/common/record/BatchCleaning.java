@@ -26,7 +26,7 @@ public final class BatchCleaning {
     batch.putLong(BatchFormat.PRODUCER_ID, -1);
     batch.putShort(BatchFormat.PRODUCER_EPOCH, (short) -1);
     batch.putInt(BatchFormat.BASE_SEQUENCE, -1);
-    return sealed(batch);
+    return withChecksum(batch);
   }
 
   /** Returns whether the valid batch at {@code at} is a vacancy. */
@@ -60,7 +60,7 @@ public final class BatchCleaning {
     empty.putShort(BatchFormat.ATTRIBUTES, (short) attributes);
     empty.putLong(BatchFormat.BASE_TIMESTAMP, batch.maxTimestamp());
     empty.putInt(BatchFormat.COUNT, 0);
-    return sealed(empty);
+    return withChecksum(empty);
   }
 
   /**
@@ -79,7 +79,7 @@ public final class BatchCleaning {
       if (kept.get(i)) {
         long delta = cursor.timestamp() - base;
         int body = 1 + Varint.sizeOfLong(delta) + Varint.sizeOfInt(cursor.offsetDelta()) + cursor.restSize();
-        out = withRoom(out, length, Varint.MAX_INT_BYTES + body);
+        out = withCapacity(out, length, Varint.MAX_INT_BYTES + body);
         int at = Varint.putInt(out, length, body);
         out[at++] = 0;
         at = Varint.putInt(out, Varint.putLong(out, at, delta), cursor.offsetDelta());
@@ -91,7 +91,7 @@ public final class BatchCleaning {
     return assemble(batch, Arrays.copyOf(out, length), kept.cardinality(), base, max, deleteHorizonMs >= 0);
   }
 
-  private static byte[] withRoom(byte[] out, int length, int more) {
+  private static byte[] withCapacity(byte[] out, int length, int more) {
     return length + more <= out.length ? out : Arrays.copyOf(out, Math.max(length + more, 2 * out.length));
   }
 
@@ -105,10 +105,10 @@ public final class BatchCleaning {
     plain.putLong(BatchFormat.BASE_TIMESTAMP, baseTimestamp);
     plain.putLong(BatchFormat.MAX_TIMESTAMP, maxTimestamp);
     plain.putInt(BatchFormat.COUNT, count);
-    return BatchCompression.recompress(sealed(plain), batch.compression());
+    return BatchCompression.recompress(withChecksum(plain), batch.compression());
   }
 
-  private static ByteBuffer sealed(ByteBuffer batch) {
+  private static ByteBuffer withChecksum(ByteBuffer batch) {
     batch.putInt(BatchFormat.CRC, BatchFormat.computeCrc(batch, 0));
     return batch;
   }

@@ -55,7 +55,7 @@ public final class BatchValidator {
    * Validates a batch from a producer, including every record, and returns its size in bytes.
    *
    * @param nowMs the leader's wall-clock time, with which timestamps are compared
-   * @throws RecordsRefusedException INVALID_TIMESTAMP or INVALID_REQUEST if only individual records are invalid
+   * @throws RecordsRejectedException INVALID_TIMESTAMP or INVALID_REQUEST if only individual records are invalid
    * @throws OttlaException CORRUPT_BATCH, RECORD_TOO_LARGE, UNSUPPORTED_COMPRESSION, INVALID_TIMESTAMP or
    *     INVALID_REQUEST
    */
@@ -104,7 +104,7 @@ public final class BatchValidator {
     }
     long max = Long.MIN_VALUE;
     int expected = 0;
-    List<RefusedRecord> refused = new ArrayList<>();
+    List<RecordError> rejected = new ArrayList<>();
     try {
       RecordCursor cursor = new RecordCursor(buffer, at);
       while (cursor.next()) {
@@ -112,12 +112,12 @@ public final class BatchValidator {
           throw new OttlaException(ErrorCode.CORRUPT_BATCH, "record " + expected + " carries offset delta "
               + cursor.offsetDelta());
         }
-        RefusedRecord refusal = limits.keysRequired() && cursor.keySize() < 0
-            ? new RefusedRecord(expected, ErrorCode.INVALID_REQUEST,
+        RecordError rejection = limits.keysRequired() && cursor.keySize() < 0
+            ? new RecordError(expected, ErrorCode.INVALID_REQUEST,
                 "The topic is compacted, so every record needs a key.")
-            : limits.times().refusal(expected, cursor.timestamp(), nowMs);
-        if (refusal != null) {
-          refused.add(refusal);
+            : limits.times().rejection(expected, cursor.timestamp(), nowMs);
+        if (rejection != null) {
+          rejected.add(rejection);
         }
         expected++;
         max = Math.max(max, cursor.timestamp());
@@ -131,8 +131,8 @@ public final class BatchValidator {
       throw new OttlaException(ErrorCode.INVALID_TIMESTAMP, "largest timestamp is " + max + " but the batch claims "
           + BatchFormat.maxTimestamp(buffer, at));
     }
-    if (!refused.isEmpty()) {
-      throw new RecordsRefusedException(refused);
+    if (!rejected.isEmpty()) {
+      throw new RecordsRejectedException(rejected);
     }
   }
 }

@@ -17,7 +17,7 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
   private static final int OFFSET = 0;
   private static final int TIMESTAMP = 1;
   /** The chunk index in the high 32 bits, and the key's position in that chunk in the low 32 bits. */
-  private static final int PLACE = 2;
+  private static final int LOCATION = 2;
   /** The key size in the high 32 bits, and the value size in the low 32 bits. */
   private static final int SIZES = 3;
   private static final int FIELDS = 4;
@@ -69,12 +69,12 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
 
   /** Returns the array that contains the record's key and value. The caller must not modify it. */
   public byte[] bytes(int index) {
-    return chunks[(int) (field(index, PLACE) >> 32)];
+    return chunks[(int) (field(index, LOCATION) >> 32)];
   }
 
   /** Returns the position of the key in {@link #bytes}. */
   public int keyAt(int index) {
-    return (int) field(index, PLACE);
+    return (int) field(index, LOCATION);
   }
 
   /** Returns the size of the key, or -1 for a null key. */
@@ -134,15 +134,15 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     private int used;
 
     /** Adds the cursor's current record, with the headers that the caller has read from the cursor. */
-    public void add(RecordCursor cursor, List<Header> itsHeaders) {
-      long place = note(cursor.offset(), cursor.timestamp(), cursor.keySize(), cursor.valueSize(), itsHeaders);
+    public void add(RecordCursor cursor, List<Header> recordHeaders) {
+      long place = addFields(cursor.offset(), cursor.timestamp(), cursor.keySize(), cursor.valueSize(), recordHeaders);
       cursor.copyPayload(chunks.get((int) (place >> 32)), (int) place);
     }
 
     private void add(Record record) {
       byte[] key = record.key();
       byte[] value = record.value();
-      long place = note(record.offset(), record.timestamp(), key == null ? -1 : key.length,
+      long place = addFields(record.offset(), record.timestamp(), key == null ? -1 : key.length,
           value == null ? -1 : value.length, record.headers());
       ByteBuffer target = ByteBuffer.wrap(chunks.get((int) (place >> 32))).position((int) place);
       if (key != null) {
@@ -154,23 +154,23 @@ public final class PackedRecords extends AbstractList<Record> implements RandomA
     }
 
     /** Stores all fields except the key and value, and returns the location allocated for the key and value. */
-    private long note(long offset, long timestamp, int keySize, int valueSize, List<Header> itsHeaders) {
+    private long addFields(long offset, long timestamp, int keySize, int valueSize, List<Header> recordHeaders) {
       int at = count * FIELDS;
       if (at == fields.length) {
         fields = Arrays.copyOf(fields, 2 * at);
       }
       fields[at + OFFSET] = offset;
       fields[at + TIMESTAMP] = timestamp;
-      fields[at + PLACE] = place(Math.max(0, keySize) + Math.max(0, valueSize));
+      fields[at + LOCATION] = place(Math.max(0, keySize) + Math.max(0, valueSize));
       fields[at + SIZES] = pair(keySize, valueSize);
-      if (!itsHeaders.isEmpty()) {
+      if (!recordHeaders.isEmpty()) {
         while (headers.size() < count) {
           headers.add(List.of());
         }
-        headers.add(itsHeaders);
+        headers.add(recordHeaders);
       }
       count++;
-      return fields[at + PLACE];
+      return fields[at + LOCATION];
     }
 
     /**

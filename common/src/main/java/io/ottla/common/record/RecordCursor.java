@@ -175,8 +175,8 @@ public final class RecordCursor {
     return bytes;
   }
 
-  private void require(boolean holds, String problem) {
-    if (!holds) {
+  private void require(boolean condition, String problem) {
+    if (!condition) {
       throw new MalformedBatchException(problem + " (batch at offset " + baseOffset + ", record " + index + ")");
     }
   }

@@ -63,9 +63,9 @@ final class SnappyFrames {
     if (length + more > target.length) {
       grown = Arrays.copyOf(target, length == 0 ? more : (int) Math.min(limit, Math.max(length + more, 2L * length)));
     }
-    int made = Snappy.uncompress(source, at, size, grown, length);
-    if (made != more) {
-      throw new IOException("block decompressed to " + made + " bytes instead of " + more);
+    int actual = Snappy.uncompress(source, at, size, grown, length);
+    if (actual != more) {
+      throw new IOException("block decompressed to " + actual + " bytes instead of " + more);
     }
     return grown;
   }

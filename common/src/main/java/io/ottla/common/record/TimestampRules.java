@@ -25,22 +25,22 @@ public record TimestampRules(boolean appendTime, long beforeMaxMs, long afterMax
 
   /** Returns the rejection for a record with an invalid timestamp, or null if the timestamp is valid. */
   @Nullable
-  RefusedRecord refusal(int index, long timestamp, long nowMs) {
+  RecordError rejection(int index, long timestamp, long nowMs) {
     if (appendTime || timestamp == NONE) {
       return null;
     }
     if (timestamp < 0) {
-      return new RefusedRecord(index, ErrorCode.INVALID_TIMESTAMP, "The record's timestamp " + timestamp
+      return new RecordError(index, ErrorCode.INVALID_TIMESTAMP, "The record's timestamp " + timestamp
           + " is negative.");
     }
     if (nowMs - timestamp > beforeMaxMs) {
-      return refusal(index, timestamp, "before", beforeMaxMs, nowMs);
+      return rejection(index, timestamp, "before", beforeMaxMs, nowMs);
     }
-    return timestamp - nowMs > afterMaxMs ? refusal(index, timestamp, "after", afterMaxMs, nowMs) : null;
+    return timestamp - nowMs > afterMaxMs ? rejection(index, timestamp, "after", afterMaxMs, nowMs) : null;
   }
 
-  private static RefusedRecord refusal(int index, long timestamp, String side, long limitMs, long nowMs) {
-    return new RefusedRecord(index, ErrorCode.INVALID_TIMESTAMP, "The record's timestamp " + timestamp + " ("
+  private static RecordError rejection(int index, long timestamp, String side, long limitMs, long nowMs) {
+    return new RecordError(index, ErrorCode.INVALID_TIMESTAMP, "The record's timestamp " + timestamp + " ("
         + Instant.ofEpochMilli(timestamp) + ") is " + Math.abs(timestamp - nowMs) + " ms " + side
         + " the clock of the partition's leader (" + Instant.ofEpochMilli(nowMs) + "); message.timestamp." + side
         + ".max.ms allows " + limitMs + ".");

@@ -86,7 +86,7 @@ public final class Authorizer {
     Set<AclOperation> allowing = allowing(operation);
     Acl allowed = null;
     for (Acl acl : found) {
-      if (!concerns(acl, caller)) {
+      if (!appliesTo(acl, caller)) {
         continue;
       }
       boolean all = acl.operation() == AclOperation.ALL;
@@ -106,7 +106,7 @@ public final class Authorizer {
     return superUsers.stream().anyMatch(caller::is);
   }
 
-  private static boolean concerns(Acl acl, Caller caller) {
+  private static boolean appliesTo(Acl acl, Caller caller) {
     return (acl.principal().equals(Principals.ALL) || caller.is(acl.principal()))
         && (acl.host().equals(Acl.ANY) || Addresses.same(acl.host(), caller.host()));
   }

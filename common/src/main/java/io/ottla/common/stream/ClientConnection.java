@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The client side of one stream connection to a peer, from the HTTP upgrade until it is closed. The event loop's thread
  * reads from the connection, and any thread may write to it.
  */
-final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
+final class ClientConnection implements FrameWriter.Output, StreamLoop.Connection {
   /** The maximum number of bytes queued for a peer that is not reading. */
   private static final long MAX_WAITING_BYTES = 64L * 1024 * 1024;
   private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -61,7 +61,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   private volatile @Nullable SelectionKey key;
   private volatile long retireMs = Long.MAX_VALUE;
   private volatile long openedByMs;
-  private volatile boolean takesBinary;
+  private volatile boolean acceptsBinary;
 
   ClientConnection(StreamLoop loop, NodeCredentials credentials, String host, int port) {
     this.credentials = credentials;
@@ -76,12 +76,12 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
 
   @Nullable
   CompletableFuture<PeerResponse> call(int kind, Duration timeout, HeldMemory memory, ByteBuffer... body) {
-    CompletableFuture<PeerResponse> answer = calls.call(kind, loop.nowMs(), timeout.toMillis(), memory, body);
-    if (answer != null && key != null) {
+    CompletableFuture<PeerResponse> response = calls.call(kind, loop.nowMs(), timeout.toMillis(), memory, body);
+    if (response != null && key != null) {
       // Nothing leaves the queue before the connection is open, so a failure until then means "not sent".
       writer.queued(loop.eventLoop());
     }
-    return answer;
+    return response;
   }
 
   /** Returns whether the peer has accepted the upgrade. */
@@ -89,13 +89,13 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     return key != null;
   }
 
-  boolean takesCalls() {
-    return calls.takesCalls();
+  boolean acceptsCalls() {
+    return calls.acceptsCalls();
   }
 
   /** Returns whether the peer has announced that it accepts binary headers. */
-  boolean takesBinary() {
-    return takesBinary;
+  boolean acceptsBinary() {
+    return acceptsBinary;
   }
 
   /** Connects to the peer and performs the HTTP upgrade. This method blocks. */
@@ -125,7 +125,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
       opened.configureBlocking(false);
       key = loop.register(opened, this);
       writer.flush();
-      if (calls.isOver()) {
+      if (calls.isDrained()) {
         close(null); // close() was called before the channel existed.
       }
     } catch (IOException e) {
@@ -147,28 +147,28 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     CallerSession session = credentials.present() ? beginSession(opened) : null;
     retireMs = session == null ? Long.MAX_VALUE : loop.nowMs() + SIGNED_LIFE_MS;
     String signature = session == null ? "" : header(session.sign("GET", StreamServer.PATH, new byte[0]).text());
-    String answer = exchange(opened, "GET " + StreamServer.PATH,
+    String response = exchange(opened, "GET " + StreamServer.PATH,
         signature + "Connection: Upgrade\r\nUpgrade: " + StreamServer.PROTOCOL + "\r\n");
-    if (answer.startsWith("HTTP/1.1 401 ")) {
+    if (response.startsWith("HTTP/1.1 401 ")) {
       throw new IOException("the peer requires a secret that this node does not have");
     }
-    if (!answer.startsWith("HTTP/1.1 101 ")) {
-      throw new NoStreamException(answer.substring(0, answer.indexOf("\r\n")));
+    if (!response.startsWith("HTTP/1.1 101 ")) {
+      throw new NoStreamException(response.substring(0, response.indexOf("\r\n")));
     }
-    takesBinary = answer.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
+    acceptsBinary = response.contains("\r\n" + StreamServer.HEADERS + ": " + StreamServer.BINARY + "\r\n");
   }
 
   /** Performs the session handshake. Returns null if the peer has no secret. */
   private @Nullable CallerSession beginSession(ByteChannel opened) throws IOException {
     CallerSession.Hello hello = credentials.hello();
-    String answer = exchange(opened, "POST " + NodeCredentials.SESSION_PATH, header(hello.text()));
-    String shown = answer.lines().filter(line -> line.startsWith(NodeCredentials.HEADER + ": ")).findFirst()
+    String response = exchange(opened, "POST " + NodeCredentials.SESSION_PATH, header(hello.text()));
+    String shown = response.lines().filter(line -> line.startsWith(NodeCredentials.HEADER + ": ")).findFirst()
         .map(line -> line.substring(line.indexOf(' ') + 1)).orElse(null);
-    return credentials.begun(hello, peer, status(answer), shown);
+    return credentials.completeHandshake(hello, peer, status(response), shown);
   }
 
-  private static int status(String answer) throws IOException {
-    Matcher line = STATUS.matcher(answer);
+  private static int status(String response) throws IOException {
+    Matcher line = STATUS.matcher(response);
     if (!line.lookingAt()) {
       throw new IOException("the response is not HTTP, so the peer is not an Ottla node");
     }
@@ -202,7 +202,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   public boolean read(ByteBuffer buffer) {
     ByteChannel from = channel;
     try {
-      for (int turn = 0; from != null && turn < MAX_READS; turn++) {
+      for (int reads = 0; from != null && reads < MAX_READS; reads++) {
         int bytes = from.read(buffer.clear());
         if (bytes < 0) {
           throw new EOFException("closed by the peer");
@@ -262,7 +262,7 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
     if (nowMs > retireMs) {
       calls.retire();
     }
-    if (calls.isOver()) {
+    if (calls.isDrained()) {
       close(null);
       return true;
     }
@@ -289,8 +289,8 @@ final class ClientConnection implements FrameWriter.Output, StreamLoop.Reading {
   static final class NoStreamException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    NoStreamException(String answer) {
-      super("the peer did not upgrade to a stream: " + answer);
+    NoStreamException(String response) {
+      super("the peer did not upgrade to a stream: " + response);
     }
 
     static boolean isCauseOf(Throwable failure) {

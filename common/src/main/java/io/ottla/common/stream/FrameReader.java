@@ -19,7 +19,7 @@ public final class FrameReader {
 
   private final Receiver receiver;
   private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
-  private final Map<Long, Incoming> begun = new HashMap<>();
+  private final Map<Long, Incoming> incomplete = new HashMap<>();
   private @Nullable Incoming current;
   private int left;
 
@@ -91,7 +91,7 @@ public final class FrameReader {
       }
       current = null;
       if (message.filled == message.length) {
-        begun.remove(message.id);
+        incomplete.remove(message.id);
         if (message.body != null) {
           receiver.whole(message.kind, message.id, message.body);
         }
@@ -100,7 +100,7 @@ public final class FrameReader {
   }
 
   private Incoming part(int part, int length, long id, int kind) throws IOException {
-    Incoming message = begun.get(id);
+    Incoming message = incomplete.get(id);
     int filled = message == null ? 0 : message.filled;
     boolean fits = part >= 0 && part <= MAX_PART_BYTES && length >= 0 && part <= length - filled
         && (part > 0 || length == 0) && (message == null || (message.length == length && message.kind == kind));
@@ -110,7 +110,7 @@ public final class FrameReader {
     if (message == null) {
       message = new Incoming(kind, id, length, receiver.begin(kind, id, length));
       if (part < length) {
-        begun.put(id, message);
+        incomplete.put(id, message);
       }
     }
     left = part;

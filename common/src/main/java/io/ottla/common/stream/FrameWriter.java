@@ -55,15 +55,15 @@ final class FrameWriter {
     flush(MAX_WRITES_IN_LOOP);
   }
 
-  private void flush(long mostWrites) {
+  private void flush(long maxWrites) {
     if (requests.getAndIncrement() == 0) {
-      writeForAll(mostWrites);
+      writeForAll(maxWrites);
     }
   }
 
-  /** Writes the queued messages of all threads. After {@code mostWrites} writes, a new thread takes over. */
-  private void writeForAll(long mostWrites) {
-    long left = mostWrites;
+  /** Writes the queued messages of all threads. After {@code maxWrites} writes, a new thread takes over. */
+  private void writeForAll(long maxWrites) {
+    long left = maxWrites;
     int served;
     do {
       served = requests.get();

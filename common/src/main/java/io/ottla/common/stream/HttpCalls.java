@@ -81,14 +81,14 @@ final class HttpCalls implements AutoCloseable {
         memory.hold(MemoryBudget.REQUEST_BYTES);
         body = InternalExchange.body(request, route.maxBytes(), memory);
       }
-      CompletableFuture<Answer> answer = new CompletableFuture<>();
+      CompletableFuture<Reply> reply = new CompletableFuture<>();
       route.serve(new ServedCall(InternalExchange.certified(request),
-          (kind, done, parts) -> answer.complete(new Answer(kind, List.of(parts))), () -> {}), body, memory);
-      answer.join().write(response);
+          (kind, done, parts) -> reply.complete(new Reply(kind, List.of(parts))), () -> {}), body, memory);
+      reply.join().write(response);
     }
   }
 
-  private record Answer(int kind, List<ByteBuffer> body) {
+  private record Reply(int kind, List<ByteBuffer> body) {
     void write(HttpServletResponse response) throws IOException {
       response.setStatus(kind == PendingCalls.DONE ? HttpServletResponse.SC_OK
           : HttpServletResponse.SC_SERVICE_UNAVAILABLE);

@@ -8,18 +8,18 @@ final class Message {
   private final long id;
   private final int length;
   private final ByteBuffer[] body;
-  private final Runnable gone;
+  private final Runnable release;
   private int buffer;
   private int taken;
-  private boolean begun;
+  private boolean started;
 
   /**
-   * @param gone called when the body is no longer needed, whether or not it was sent
+   * @param release called when the body is no longer needed, whether or not it was sent
    */
-  Message(int kind, long id, Runnable gone, ByteBuffer... body) {
+  Message(int kind, long id, Runnable release, ByteBuffer... body) {
     this.kind = kind;
     this.id = id;
-    this.gone = gone;
+    this.release = release;
     this.body = new ByteBuffer[body.length];
     long bytes = 0;
     for (int i = 0; i < body.length; i++) {
@@ -34,15 +34,15 @@ final class Message {
   }
 
   boolean isWhole() {
-    return begun && taken == length;
+    return started && taken == length;
   }
 
-  boolean isBegun() {
-    return begun;
+  boolean isStarted() {
+    return started;
   }
 
-  void gone() {
-    gone.run();
+  void release() {
+    release.run();
   }
 
   /** Writes the next frame, as large as the space in {@code out} allows. */
@@ -50,7 +50,7 @@ final class Message {
     int part = Math.min(length - taken,
         Math.min(FrameReader.MAX_PART_BYTES, out.remaining() - FrameReader.HEADER_BYTES));
     out.putInt(part).putInt(length).putLong(id).put((byte) kind);
-    begun = true;
+    started = true;
     taken += part;
     while (part > 0) {
       ByteBuffer from = body[buffer];

@@ -22,7 +22,7 @@ public final class PendingCalls implements FrameReader.Receiver {
   /** The frame kind of a successful response. */
   static final int DONE = 0;
   /** The frame kind of a response that contains an {@link io.ottla.common.wire.ErrorReply}. */
-  static final int REFUSED = 1;
+  static final int REJECTED = 1;
   private static final int OK = 200;
   private static final int NOT_OK = 500;
 
@@ -33,8 +33,8 @@ public final class PendingCalls implements FrameReader.Receiver {
   private long heardMs;
   private boolean closed;
 
-  private record Call(long id, Message message, long begunMs, long deadlineMs, HeldMemory memory,
-      CompletableFuture<PeerResponse> answer) {}
+  private record Call(long id, Message message, long startMs, long deadlineMs, HeldMemory memory,
+      CompletableFuture<PeerResponse> response) {}
 
   /**
    * @param peer the peer's address, for error messages
@@ -67,12 +67,12 @@ public final class PendingCalls implements FrameReader.Receiver {
     if (!queue.offer(call.message)) {
       fail(call, false, "is not accepting requests at the moment", null);
     }
-    call.answer.whenComplete((answer, failure) -> {
-      if (call.answer.isCancelled() && remove(call.id) != null) {
+    call.response.whenComplete((response, failure) -> {
+      if (call.response.isCancelled() && remove(call.id) != null) {
         queue.withdraw(call.message);
       }
     });
-    return call.answer;
+    return call.response;
   }
 
   private synchronized @Nullable Call remove(long id) {
@@ -82,8 +82,8 @@ public final class PendingCalls implements FrameReader.Receiver {
   private void fail(Call call, boolean sent, String what, @Nullable Throwable cause) {
     if (remove(call.id) != null) {
       String message = peer + " " + what;
-      call.answer.completeExceptionally(sent
-          ? PeerException.unanswered(message, cause)
+      call.response.completeExceptionally(sent
+          ? PeerException.noResponse(message, cause)
           : PeerException.notSent(cause instanceof java.net.ConnectException, message, cause));
     }
   }
@@ -92,7 +92,7 @@ public final class PendingCalls implements FrameReader.Receiver {
   public byte @Nullable [] begin(int kind, long id, int length) throws IOException {
     Call call;
     synchronized (this) {
-      if (id <= 0 || id > lastId || (kind != DONE && kind != REFUSED)) {
+      if (id <= 0 || id > lastId || (kind != DONE && kind != REJECTED)) {
         throw new IOException(peer + " sent an invalid response: id " + id + " (last request id " + lastId + "), kind " + kind);
       }
       call = calls.get(id);
@@ -113,7 +113,7 @@ public final class PendingCalls implements FrameReader.Receiver {
   public void whole(int kind, long id, byte[] body) {
     Call call = remove(id);
     if (call != null) {
-      call.answer.complete(new PeerResponse(kind == DONE ? OK : NOT_OK, body));
+      call.response.complete(new PeerResponse(kind == DONE ? OK : NOT_OK, body));
     }
   }
 
@@ -132,19 +132,19 @@ public final class PendingCalls implements FrameReader.Receiver {
       for (Call call : calls.values()) {
         if (call.deadlineMs <= nowMs) {
           late.add(call);
-          closed |= heardMs <= call.begunMs;
+          closed |= heardMs <= call.startMs;
         }
       }
     }
     late.forEach(call -> fail(call, !queue.withdraw(call.message), "did not respond in time", null));
   }
 
-  synchronized boolean takesCalls() {
+  synchronized boolean acceptsCalls() {
     return !closed;
   }
 
   /** Returns whether the connection accepts no more requests and has none in flight. */
-  public synchronized boolean isOver() {
+  public synchronized boolean isDrained() {
     return closed && calls.isEmpty();
   }
 

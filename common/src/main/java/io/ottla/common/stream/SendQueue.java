@@ -38,12 +38,12 @@ public final class SendQueue {
   /** Removes a message from the queue. Returns false if part of it may already have been sent. */
   boolean withdraw(Message message) {
     synchronized (this) {
-      if (message.isBegun() || !(small.remove(message) || large.remove(message))) {
+      if (message.isStarted() || !(small.remove(message) || large.remove(message))) {
         return false;
       }
       bytes -= message.length();
     }
-    message.gone();
+    message.release();
     return true;
   }
 
@@ -59,7 +59,7 @@ public final class SendQueue {
         takeFrame(large, out, whole);
       }
     }
-    whole.forEach(Message::gone);
+    whole.forEach(Message::release);
   }
 
   private void takeFrame(Deque<Message> from, ByteBuffer out, List<Message> whole) {
@@ -86,7 +86,7 @@ public final class SendQueue {
       large.clear();
       bytes = 0;
     }
-    left.forEach(Message::gone);
+    left.forEach(Message::release);
   }
 
   /** Returns whether all frames of the message have been taken from the queue. */

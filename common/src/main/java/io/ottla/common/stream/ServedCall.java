@@ -18,22 +18,22 @@ public final class ServedCall {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
 
   private final CertifiedNode caller;
-  private final Way back;
+  private final Responder responder;
   private final Runnable done;
-  private final AtomicBoolean answered = new AtomicBoolean();
+  private final AtomicBoolean responded = new AtomicBoolean();
 
   /** Delivers a response to the caller. */
   @FunctionalInterface
-  interface Way {
+  interface Responder {
     /**
      * @param done runs when the response has been sent, or when the caller no longer waits for it
      */
     void send(int kind, Runnable done, ByteBuffer... body);
   }
 
-  ServedCall(CertifiedNode caller, Way back, Runnable done) {
+  ServedCall(CertifiedNode caller, Responder responder, Runnable done) {
     this.caller = caller;
-    this.back = back;
+    this.responder = responder;
     this.done = done;
   }
 
@@ -54,27 +54,27 @@ public final class ServedCall {
     try {
       work.run();
     } catch (OttlaException e) {
-      refuse(e.code(), e.getMessage());
+      reject(e.code(), e.getMessage());
     } catch (InterruptedException e) {
-      refuse(ErrorCode.INDETERMINATE, "this broker is stopping");
+      reject(ErrorCode.INDETERMINATE, "this broker is stopping");
     } catch (IOException | RuntimeException e) {
       LOG.error("event=internal_call_failed path={}", StreamServer.PATH, e);
-      refuse(ErrorCode.INTERNAL, "internal error");
+      reject(ErrorCode.INTERNAL, "internal error");
     }
   }
 
   /** Sends a successful response. The buffers are read later and must not be modified. */
-  public void answer(ByteBuffer... body) {
+  public void respond(ByteBuffer... body) {
     send(PendingCalls.DONE, body);
   }
 
-  public void refuse(ErrorCode code, String message) {
-    send(PendingCalls.REFUSED, ByteBuffer.wrap(WireJson.write(new ErrorReply(code, message, null))));
+  public void reject(ErrorCode code, String message) {
+    send(PendingCalls.REJECTED, ByteBuffer.wrap(WireJson.write(new ErrorReply(code, message, null))));
   }
 
   private void send(int kind, ByteBuffer... body) {
-    if (answered.compareAndSet(false, true)) {
-      back.send(kind, done, body);
+    if (responded.compareAndSet(false, true)) {
+      responder.send(kind, done, body);
     }
   }
 }

@@ -25,7 +25,7 @@ public final class ServerConnection extends UpgradedSocket
     implements
       FrameReader.Receiver,
       FrameWriter.Output,
-      StreamLoop.Reading {
+      StreamLoop.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(ServerConnection.class);
   /**
    * The maximum bytes of responses queued for a peer that is not reading. Each response also counts against the memory
@@ -46,7 +46,7 @@ public final class ServerConnection extends UpgradedSocket
   private volatile long heardMs = nowMs();
   private volatile long stuckSinceMs;
   private volatile long endMs = Long.MAX_VALUE;
-  private volatile boolean isOver;
+  private volatile boolean closed;
 
   /** The servlet container calls this constructor. */
   public ServerConnection() {
@@ -86,7 +86,7 @@ public final class ServerConnection extends UpgradedSocket
   @Override
   public boolean read(ByteBuffer buffer) {
     try {
-      for (int turn = 0; turn < MAX_READS; turn++) {
+      for (int reads = 0; reads < MAX_READS; reads++) {
         int bytes = readSocket(buffer.clear());
         if (bytes < 0) {
           throw new IOException("closed by the peer");
@@ -103,7 +103,7 @@ public final class ServerConnection extends UpgradedSocket
     } catch (IOException e) {
       LOG.debug("event=stream_ended reason=\"{}\"", e.getMessage());
     } catch (RuntimeException e) {
-      if (!isOver) { // Contain the failure, because this thread also reads from the other peers.
+      if (!closed) { // Contain the failure, because this thread also reads from the other peers.
         LOG.error("event=stream_failed", e);
       }
     }
@@ -125,13 +125,13 @@ public final class ServerConnection extends UpgradedSocket
         memory.hold((long) MemoryBudget.REQUEST_BYTES + length);
       }
       incoming.put(id, memory);
-      if (isOver) {
+      if (closed) {
         throw new IOException("closed"); // Another thread closed the connection and may have missed this message.
       }
       return new byte[length];
     } catch (OttlaException busy) {
       memory.close();
-      servedCall(id, () -> {}).refuse(busy.code(), busy.getMessage());
+      servedCall(id, () -> {}).reject(busy.code(), busy.getMessage());
       return null;
     }
   }
@@ -153,11 +153,11 @@ public final class ServerConnection extends UpgradedSocket
         done);
   }
 
-  private void send(Message answer) {
-    if (queue.offer(answer)) {
+  private void send(Message response) {
+    if (queue.offer(response)) {
       writer.queued(server().loop().eventLoop());
     } else {
-      answer.gone();
+      response.release();
       closeSocket();
     }
   }
@@ -195,7 +195,7 @@ public final class ServerConnection extends UpgradedSocket
     if ((stuck != 0 && stuck < nowMs - STUCK_MS) || heardMs < nowMs - IDLE_MS || nowMs > endMs) {
       closeSocket();
     }
-    return isOver;
+    return closed;
   }
 
   @Override
@@ -205,13 +205,13 @@ public final class ServerConnection extends UpgradedSocket
 
   @Override
   protected void closeSocket() {
-    isOver = true;
+    closed = true;
     super.closeSocket();
   }
 
   @Override
   public void destroy() {
-    isOver = true;
+    closed = true;
     queue.close();
     incoming.values().forEach(HeldMemory::close);
   }

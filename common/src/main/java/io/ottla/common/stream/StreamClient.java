@@ -70,7 +70,7 @@ public final class StreamClient {
    */
   public void open() {
     ClientConnection current = connection;
-    if ((current == null || !current.takesCalls()) && !loop.isClosed()) {
+    if ((current == null || !current.acceptsCalls()) && !loop.isClosed()) {
       replace(current);
     }
   }
@@ -81,21 +81,21 @@ public final class StreamClient {
    */
   private CompletableFuture<PeerResponse> faulty(Supplier<CompletableFuture<PeerResponse>> call, Duration timeout) {
     String peer = host + ":" + port;
-    CompletableFuture<PeerResponse> answer = new CompletableFuture<>();
+    CompletableFuture<PeerResponse> response = new CompletableFuture<>();
     CallFaults there = faults.callsTo(peer);
     if (!there.dropRequests()) {
       after(there.delayRequestsMs(), () -> call.get().whenComplete((value, failure) -> {
         CallFaults back = faults.callsTo(peer);
         if (failure != null) {
-          answer.completeExceptionally(failure);
+          response.completeExceptionally(failure);
         } else if (!back.dropAnswers()) {
-          after(back.delayAnswersMs(), () -> answer.complete(value));
+          after(back.delayAnswersMs(), () -> response.complete(value));
         }
       }));
     }
-    return answer.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionallyCompose(
+    return response.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).exceptionallyCompose(
         failure -> CompletableFuture.failedFuture(failure instanceof TimeoutException
-            ? PeerException.unanswered(peer + " did not respond in time", failure)
+            ? PeerException.noResponse(peer + " did not respond in time", failure)
             : failure));
   }
 
@@ -113,10 +113,10 @@ public final class StreamClient {
         return loop.http().call(host, port, kind, timeout, memory, body.write(false));
       }
       ClientConnection current = connection;
-      CompletableFuture<PeerResponse> answer = current == null ? null
-          : current.call(kind, timeout, memory, body.write(current.takesBinary()));
-      if (current != null && answer != null) {
-        return current.isOpen() ? answer : answer.exceptionallyCompose(failure -> {
+      CompletableFuture<PeerResponse> response = current == null ? null
+          : current.call(kind, timeout, memory, body.write(current.acceptsBinary()));
+      if (current != null && response != null) {
+        return current.isOpen() ? response : response.exceptionallyCompose(failure -> {
           if (!NoStreamException.isCauseOf(failure)) {
             return CompletableFuture.failedFuture(failure);
           }

@@ -35,11 +35,11 @@ public final class StreamLoop implements AutoCloseable {
   private final NodeCredentials credentials;
   private final Selector selector;
   private final Map<Endpoint, StreamClient> clients = new ConcurrentHashMap<>();
-  private final Set<Reading> connections = ConcurrentHashMap.newKeySet();
+  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final EventLoop eventLoop = new EventLoop(this::nowMs, new Threads());
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(READ_BUFFER_BYTES);
   /** The connections that may have more data to read. Accessed only by the loop's thread. */
-  private Set<Reading> unfinished = new HashSet<>();
+  private Set<Connection> unfinished = new HashSet<>();
   private @Nullable HttpCalls http;
   private volatile boolean closed;
 
@@ -118,7 +118,7 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   /** The client or server end of a connection that the loop reads. */
-  interface Reading {
+  interface Connection {
     /**
      * Reads the available data. Like {@link #writable}, it is called by the loop's thread.
      *
@@ -139,7 +139,7 @@ public final class StreamLoop implements AutoCloseable {
   }
 
   /** Registers an incoming connection, so that the loop reads it and enforces its timeouts. */
-  void serve(SocketChannel channel, Reading connection) throws IOException {
+  void serve(SocketChannel channel, Connection connection) throws IOException {
     connections.add(connection);
     register(channel, connection);
     if (closed) {
@@ -147,7 +147,7 @@ public final class StreamLoop implements AutoCloseable {
     }
   }
 
-  SelectionKey register(SocketChannel channel, Reading connection) throws IOException {
+  SelectionKey register(SocketChannel channel, Connection connection) throws IOException {
     SelectionKey key = channel.register(selector, SelectionKey.OP_READ, connection);
     selector.wakeup();
     return key;
@@ -161,7 +161,7 @@ public final class StreamLoop implements AutoCloseable {
           selector.select(this::ready, connections.isEmpty() ? 0 : TICK_MS);
           eventLoop.awake();
         } else {
-          Set<Reading> again = unfinished;
+          Set<Connection> again = unfinished;
           unfinished = new HashSet<>();
           selector.selectNow(this::ready);
           again.forEach(this::read);
@@ -180,7 +180,7 @@ public final class StreamLoop implements AutoCloseable {
     }
   }
 
-  private void read(Reading connection) {
+  private void read(Connection connection) {
     if (connection.read(buffer)) {
       unfinished.add(connection);
     }
@@ -188,7 +188,7 @@ public final class StreamLoop implements AutoCloseable {
 
   private void ready(SelectionKey key) {
     eventLoop.awake();
-    Reading connection = (Reading) key.attachment();
+    Connection connection = (Connection) key.attachment();
     try {
       if (key.isWritable()) {
         key.interestOpsAnd(~SelectionKey.OP_WRITE);

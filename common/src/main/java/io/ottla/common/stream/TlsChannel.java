@@ -21,8 +21,8 @@ final class TlsChannel implements ByteChannel {
   private final ByteChannel socket;
   private final SSLEngine engine;
   private final ByteBuffer received;
-  private final ByteBuffer opened;
-  private final ByteBuffer sealed;
+  private final ByteBuffer decrypted;
+  private final ByteBuffer encrypted;
   /** The number of plaintext bytes that the pending encrypted bytes represent. */
   private int covered;
 
@@ -38,23 +38,23 @@ final class TlsChannel implements ByteChannel {
     this.engine = engine;
     SSLSession session = engine.getSession();
     received = ByteBuffer.allocateDirect(session.getPacketBufferSize()).flip();
-    opened = ByteBuffer.allocateDirect(session.getApplicationBufferSize()).flip();
-    sealed = ByteBuffer.allocateDirect(session.getPacketBufferSize()).flip();
+    decrypted = ByteBuffer.allocateDirect(session.getApplicationBufferSize()).flip();
+    encrypted = ByteBuffer.allocateDirect(session.getPacketBufferSize()).flip();
     try {
-      shakeHands();
+      handshake();
     } catch (SSLException e) {
       throw received.hasRemaining() && received.get(0) == 'H' ? new NotSslRecordException("the peer responded in plain HTTP", e) : e;
     }
   }
 
-  private void shakeHands() throws IOException {
+  private void handshake() throws IOException {
     engine.beginHandshake();
     HandshakeStatus next = engine.getHandshakeStatus();
     while (next != HandshakeStatus.NOT_HANDSHAKING) {
       if (next == HandshakeStatus.NEED_WRAP) {
-        seal(NOTHING);
-        socket.write(sealed);
-      } else if (open() < 0) {
+        encrypt(NOTHING);
+        socket.write(encrypted);
+      } else if (decrypt() < 0) {
         throw new SSLException("closed by the peer during the handshake");
       }
       next = engine.getHandshakeStatus();
@@ -65,9 +65,9 @@ final class TlsChannel implements ByteChannel {
    * Decrypts one TLS record, or reads from the socket if no complete record is buffered. Returns less than 1 if no more
    * data is available.
    */
-  private int open() throws IOException {
-    SSLEngineResult result = engine.unwrap(received, opened.clear());
-    opened.flip();
+  private int decrypt() throws IOException {
+    SSLEngineResult result = engine.unwrap(received, decrypted.clear());
+    decrypted.flip();
     runTasks(result);
     if (result.getStatus() == Status.BUFFER_UNDERFLOW) {
       int bytes = socket.read(received.compact());
@@ -77,9 +77,9 @@ final class TlsChannel implements ByteChannel {
     return result.getStatus() == Status.OK ? 1 : -1;
   }
 
-  private void seal(ByteBuffer from) throws IOException {
-    SSLEngineResult result = engine.wrap(from, sealed.clear());
-    sealed.flip();
+  private void encrypt(ByteBuffer from) throws IOException {
+    SSLEngineResult result = engine.wrap(from, encrypted.clear());
+    encrypted.flip();
     covered = result.bytesConsumed();
     runTasks(result);
     if (result.getStatus() != Status.OK) {
@@ -100,12 +100,12 @@ final class TlsChannel implements ByteChannel {
   public int read(ByteBuffer into) throws IOException {
     int before = into.position();
     while (into.hasRemaining()) {
-      if (opened.hasRemaining()) {
-        int bytes = Math.min(opened.remaining(), into.remaining());
-        into.put(into.position(), opened, opened.position(), bytes).position(into.position() + bytes);
-        opened.position(opened.position() + bytes);
+      if (decrypted.hasRemaining()) {
+        int bytes = Math.min(decrypted.remaining(), into.remaining());
+        into.put(into.position(), decrypted, decrypted.position(), bytes).position(into.position() + bytes);
+        decrypted.position(decrypted.position() + bytes);
       } else {
-        int more = open();
+        int more = decrypt();
         if (more <= 0) {
           return into.position() > before ? into.position() - before : more;
         }
@@ -122,11 +122,11 @@ final class TlsChannel implements ByteChannel {
   public int write(ByteBuffer from) throws IOException {
     int before = from.position();
     while (from.hasRemaining()) {
-      if (!sealed.hasRemaining()) {
-        seal(from.duplicate());
+      if (!encrypted.hasRemaining()) {
+        encrypt(from.duplicate());
       }
-      socket.write(sealed);
-      if (sealed.hasRemaining()) {
+      socket.write(encrypted);
+      if (encrypted.hasRemaining()) {
         break;
       }
       from.position(from.position() + covered);

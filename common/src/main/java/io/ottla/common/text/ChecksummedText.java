@@ -29,12 +29,12 @@ public final class ChecksummedText {
       }
       text.append(name).append('=').append(value).append('\n');
     });
-    return seal(text.toString(), VALUES_END);
+    return appendChecksum(text.toString(), VALUES_END);
   }
 
   /** Decodes the output of {@link #encode(SequencedMap)}. */
   public static @Nullable SequencedMap<String, String> decodeValues(byte @Nullable [] content) {
-    String text = open(content, VALUES_END);
+    String text = verifyAndStripChecksum(content, VALUES_END);
     if (text == null) {
       return null;
     }
@@ -48,12 +48,12 @@ public final class ChecksummedText {
 
   /** Encodes the lines of a checkpoint file, preceded by a header line with the file's kind and version. */
   public static byte[] encode(String kind, List<String> lines) {
-    return seal(firstLine(kind) + text(lines), CHECKPOINT_END);
+    return appendChecksum(firstLine(kind) + text(lines), CHECKPOINT_END);
   }
 
   /** Decodes the output of {@link #encode(String, List)} for a checkpoint file of the given kind. */
   public static @Nullable List<String> decode(String kind, byte @Nullable [] content) {
-    String text = open(content, CHECKPOINT_END);
+    String text = verifyAndStripChecksum(content, CHECKPOINT_END);
     String first = firstLine(kind);
     return text == null || !text.startsWith(first) ? null : text.substring(first.length()).lines().toList();
   }
@@ -64,12 +64,12 @@ public final class ChecksummedText {
 
   /** Encodes lines without a header line. */
   public static byte[] encode(List<String> lines) {
-    return seal(text(lines), LINES_END);
+    return appendChecksum(text(lines), LINES_END);
   }
 
   /** Decodes the output of {@link #encode(List)}. */
   public static @Nullable List<String> decodeLines(byte @Nullable [] content) {
-    String text = open(content, LINES_END);
+    String text = verifyAndStripChecksum(content, LINES_END);
     return text == null ? null : text.lines().toList();
   }
 
@@ -77,11 +77,11 @@ public final class ChecksummedText {
     return lines.isEmpty() ? "" : String.join("\n", lines) + "\n";
   }
 
-  private static byte[] seal(String text, String end) {
+  private static byte[] appendChecksum(String text, String end) {
     return (text + lastLine(text, end)).getBytes(StandardCharsets.UTF_8);
   }
 
-  private static @Nullable String open(byte @Nullable [] content, String end) {
+  private static @Nullable String verifyAndStripChecksum(byte @Nullable [] content, String end) {
     if (content == null) {
       return null;
     }

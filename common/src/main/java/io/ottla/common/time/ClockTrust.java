@@ -9,14 +9,14 @@ package io.ottla.common.time;
  * <p>This record is immutable and reads no clock. A wall clock is represented by its offset from the monotonic clock,
  * which changes only when the wall clock jumps.
  *
- * @param believed the trusted offset, or {@link #NONE}
+ * @param trusted the trusted offset, or {@link #NONE}
  * @param lowest the smallest offset in the current period; while no offset is trusted, the smallest offset of the
  *     timestamps assigned to records
  * @param highest the largest offset in the current period
  * @param sinceMs the monotonic time at which the current period started
  * @param others the range of the offsets of the majority's clocks
  */
-public record ClockTrust(long believed, long lowest, long highest, long sinceMs, TimeInterval others) {
+public record ClockTrust(long trusted, long lowest, long highest, long sinceMs, TimeInterval others) {
   /**
    * The period is long enough to notice and correct a wrong clock, and short enough for retention to resume promptly
    * after a long downtime.
@@ -39,13 +39,13 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
     return beginPeriod(knownMs == 0 ? NONE : knownMs - monotonicMs, monotonicMs, ANY);
   }
 
-  private static ClockTrust beginPeriod(long believed, long monotonicMs, TimeInterval others) {
-    return new ClockTrust(believed, Long.MAX_VALUE, Long.MIN_VALUE, monotonicMs, others);
+  private static ClockTrust beginPeriod(long trusted, long monotonicMs, TimeInterval others) {
+    return new ClockTrust(trusted, Long.MAX_VALUE, Long.MIN_VALUE, monotonicMs, others);
   }
 
   /** Returns whether there is a trusted time. */
   public boolean isKnown() {
-    return believed != NONE;
+    return trusted != NONE;
   }
 
   /**
@@ -53,7 +53,7 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
    * look old as soon as the correct time is known.
    */
   public ClockTrust given(long ms, long monotonicMs) {
-    return new ClockTrust(believed, Math.min(lowest, ms - monotonicMs), highest, sinceMs, others);
+    return new ClockTrust(trusted, Math.min(lowest, ms - monotonicMs), highest, sinceMs, others);
   }
 
   /**
@@ -66,7 +66,7 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
     TimeInterval now = new TimeInterval(clocks.earliestMs() - monotonicMs, clocks.latestMs() - sentMs);
     long offset = now.nearestTo(wallMs - monotonicMs);
     boolean periodIsOver = monotonicMs - sinceMs >= PERIOD_MS;
-    if (believed == NONE) {
+    if (trusted == NONE) {
       // If two clocks differ, this broker's own clock may be the wrong one.
       boolean agreed = now.latestMs() - Math.min(now.earliestMs(), lowest) <= NEAR_MS;
       return periodIsOver || agreed
@@ -76,13 +76,13 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
     long low = Math.min(lowest, offset);
     long high = Math.max(highest, offset);
     return periodIsOver
-        ? beginPeriod(Math.clamp(believed, low, high), monotonicMs, now)
-        : new ClockTrust(believed, low, high, sinceMs, now);
+        ? beginPeriod(Math.clamp(trusted, low, high), monotonicMs, now)
+        : new ClockTrust(trusted, low, high, sinceMs, now);
   }
 
   /** Returns the trusted time, or 0 if there is none. */
-  public long believedAt(long monotonicMs) {
-    return believed == NONE ? 0 : believed + monotonicMs;
+  public long trustedAt(long monotonicMs) {
+    return trusted == NONE ? 0 : trusted + monotonicMs;
   }
 
   /**
@@ -96,8 +96,8 @@ public record ClockTrust(long believed, long lowest, long highest, long sinceMs,
 
   /** Returns the interval that contains the current time. */
   public TimeInterval at(long wallMs, long monotonicMs) {
-    long saidMs = others.nearestTo(wallMs - monotonicMs) + monotonicMs;
-    long believedMs = believedAt(monotonicMs);
-    return new TimeInterval(Math.min(saidMs, believedMs), Math.max(saidMs, believedMs));
+    long reportedMs = others.nearestTo(wallMs - monotonicMs) + monotonicMs;
+    long trustedMs = trustedAt(monotonicMs);
+    return new TimeInterval(Math.min(reportedMs, trustedMs), Math.max(reportedMs, trustedMs));
   }
 }

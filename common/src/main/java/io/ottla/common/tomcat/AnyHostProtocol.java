@@ -122,7 +122,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
   }
 
   private static final class AnyHostProcessor extends Http11Processor {
-    private static final long NOT_BEGUN = -1;
+    private static final long NOT_STARTED = -1;
     private static final int BULK_BYTES = 32 * 1024;
 
     private final AnyHostProtocol http;
@@ -137,7 +137,7 @@ public final class AnyHostProtocol extends Http11NioProtocol {
     /** Tomcat calls this whenever data arrives. The deadline applies only until the headers are complete. */
     @Override
     public SocketState service(SocketWrapperBase<?> socket) throws IOException {
-      if (request.getStartTimeNanos() != NOT_BEGUN) {
+      if (request.getStartTimeNanos() != NOT_STARTED) {
         socket.setReadTimeout(http.getConnectionTimeout());
       }
       SocketState state = super.service(socket);

@@ -30,7 +30,7 @@ final class PlainOrTlsEndpoint extends NioEndpoint {
   }
 
   private static final class Channel extends SecureNioChannel {
-    private boolean begun;
+    private boolean protocolSelected;
     private boolean plain;
 
     Channel(SocketBufferHandler buffers, NioEndpoint endpoint) {
@@ -39,13 +39,13 @@ final class PlainOrTlsEndpoint extends NioEndpoint {
 
     @Override
     public int handshake(boolean read, boolean write) throws IOException {
-      if (!begun) {
+      if (!protocolSelected) {
         int bytes = sc.read(netInBuffer.limit(1));
         if (bytes <= 0) {
           return bytes < 0 ? -1 : SelectionKey.OP_READ;
         }
         netInBuffer.limit(netInBuffer.capacity());
-        begun = true;
+        protocolSelected = true;
         plain = netInBuffer.get(0) != TLS_HANDSHAKE;
         if (plain) {
           handshakeComplete = true;

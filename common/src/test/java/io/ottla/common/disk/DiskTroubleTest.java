@@ -41,7 +41,7 @@ class DiskTroubleTest {
   @Test
   void inAnotherLanguageTheDiskAndTheProcessAreAskedThemselves() {
     IOException german = new IOException("Auf dem Gerät ist kein Speicherplatz mehr verfügbar");
-    assertThat(DiskTrouble.of(german, () -> true, () -> false)).isEqualTo(DiskTrouble.NO_ROOM);
+    assertThat(DiskTrouble.of(german, () -> true, () -> false)).isEqualTo(DiskTrouble.NO_SPACE);
     assertThat(DiskTrouble.of(new IOException("Zu viele offene Dateien"), () -> false, () -> true))
         .isEqualTo(DiskTrouble.NO_RESOURCES);
     assertThat(DiskTrouble.of(german, directory)).isEqualTo(DiskTrouble.BROKEN);
@@ -53,7 +53,7 @@ class DiskTroubleTest {
     try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
       full.write(ByteBuffer.allocate(1));
     } catch (IOException e) {
-      assertThat(DiskTrouble.of(e, directory)).isEqualTo(DiskTrouble.NO_ROOM);
+      assertThat(DiskTrouble.of(e, directory)).isEqualTo(DiskTrouble.NO_SPACE);
     }
   }
 }

@@ -137,11 +137,11 @@ class FaultEndpointsTest {
   @Test
   void aForceIsLateOrFailsWhenSaid() throws IOException {
     NodeFaults faults = NodeFaults.of(true);
-    faults.beforeForce();
+    faults.beforeFlush();
     faults.storage(new StorageFaults(false, 0, 20, true, false));
     long before = System.nanoTime();
-    assertThatThrownBy(faults::beforeForce).isInstanceOf(IOException.class);
+    assertThatThrownBy(faults::beforeFlush).isInstanceOf(IOException.class);
     assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofMillis(19));
-    NodeFaults.OFF.beforeForce();
+    NodeFaults.OFF.beforeFlush();
   }
 }

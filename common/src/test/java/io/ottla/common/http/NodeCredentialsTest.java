@@ -10,7 +10,7 @@ import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.memory.MemoryBudget;
 import io.ottla.common.memory.MemoryUse;
 import io.ottla.common.metadata.Endpoint;
-import io.ottla.common.security.node.Refusal;
+import io.ottla.common.security.node.NodeAuthFailure;
 import io.ottla.common.stream.StreamLoop;
 import io.ottla.common.stream.StreamServer;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
@@ -100,7 +100,7 @@ class NodeCredentialsTest {
     StreamLoop reading = new StreamLoop(NodeFaults.OFF, NodeCredentials.NONE);
     opened.add(reading);
     new StreamServer(MemoryBudget.unlimited(), reading)
-        .route(1, MemoryUse.REPLICATION, 1_000, (call, body, held) -> call.answer(ByteBuffer.wrap(body))).addTo(server);
+        .route(1, MemoryUse.REPLICATION, 1_000, (call, body, held) -> call.respond(ByteBuffer.wrap(body))).addTo(server);
     return server;
   }
 
@@ -140,7 +140,7 @@ class NodeCredentialsTest {
     PeerClient broker = client(server, node("broker", "", "b"));
     assertThat(outcome(broker.get(path, PATIENCE))).isEqualTo("200");
     assertThat(call(broker, path)).isEqualTo("refused");
-    assertThat(server.refused(Refusal.ROLE)).isPositive();
+    assertThat(server.refused(NodeAuthFailure.ROLE)).isPositive();
     assertThat(call(client(server, node("controller", "c", "b")), path)).isEqualTo("200");
   }
 
@@ -205,7 +205,7 @@ class NodeCredentialsTest {
     }
     assertThat(calls).allSatisfy(one -> assertThat(one.join().ok()).isTrue());
     assertThat(served.get()).isEqualTo(1 + CONNECTIONS);
-    assertThat(second.refused(Refusal.BAD_MAC)).isZero();
+    assertThat(second.refused(NodeAuthFailure.BAD_MAC)).isZero();
   }
 
   @Test
@@ -232,13 +232,13 @@ class NodeCredentialsTest {
     PeerClient client = client(server, caller);
     for (String step : List.of("on", "no", "n")) {
       secret(Objects.requireNonNull(file.getFileName()).toString(), step);
-      callee.readAgain();
+      callee.reload();
       assertThat(call(client, HEARTBEAT)).as(step).isEqualTo("200");
-      caller.readAgain();
+      caller.reload();
       assertThat(call(client, HEARTBEAT)).as(step).isEqualTo("200");
     }
     Files.writeString(file, "garbage");
-    callee.readAgain();
+    callee.reload();
     assertThat(call(client, HEARTBEAT)).as("what was read before stays in force").isEqualTo("200");
   }
 
@@ -264,29 +264,29 @@ class NodeCredentialsTest {
       assertThat(answer.statusCode()).as(path).isEqualTo(401);
       assertThat(answer.body()).isEmpty();
     }
-    assertThat(server.refused(Refusal.NO_CREDENTIAL)).isEqualTo(6);
+    assertThat(server.refused(NodeAuthFailure.NO_CREDENTIAL)).isEqualTo(6);
 
     NodeCredentials other = node("controller", "c", "b", "cluster.id", "two");
     assertThat(send(server, "POST", "/session", other.hello().text(), "").statusCode()).isEqualTo(401);
-    assertThat(server.refused(Refusal.CLUSTER_ID)).isEqualTo(1);
+    assertThat(server.refused(NodeAuthFailure.CLUSTER_ID)).isEqualTo(1);
     assertThat(send(server, "POST", "/session", node("controller", "x", "y").hello().text(), "").statusCode())
         .isEqualTo(401);
-    assertThat(server.refused(Refusal.BAD_MAC)).isEqualTo(1);
+    assertThat(server.refused(NodeAuthFailure.BAD_MAC)).isEqualTo(1);
     assertThat(served.get()).isZero();
 
     CallerSession.Hello hello = credentials.hello();
-    CallerSession session = Objects.requireNonNull(hello.answered(send(server, "POST", "/session", hello.text(), "")
+    CallerSession session = Objects.requireNonNull(hello.complete(send(server, "POST", "/session", hello.text(), "")
         .headers().firstValue(NodeCredentials.HEADER).orElseThrow()));
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
     String signature = session.sign("POST", VOTE, bytes).text();
     assertThat(send(server, "POST", VOTE, signature, body).statusCode()).isEqualTo(200);
     assertThat(send(server, "POST", VOTE, signature, body).statusCode()).as("sent again").isEqualTo(401);
-    assertThat(server.refused(Refusal.REPLAY)).isEqualTo(1);
+    assertThat(server.refused(NodeAuthFailure.REPLAY)).isEqualTo(1);
     assertThat(send(server, "POST", VOTE, session.sign("POST", VOTE, bytes).text(), "{\"name\":\"y\"}").statusCode())
         .as("another body").isEqualTo(401);
     assertThat(send(server, "POST", HEARTBEAT, session.sign("POST", VOTE, bytes).text(), body).statusCode())
         .as("another path").isEqualTo(401);
-    assertThat(server.refused(Refusal.BAD_MAC)).isEqualTo(3);
+    assertThat(server.refused(NodeAuthFailure.BAD_MAC)).isEqualTo(3);
     assertThat(served.get()).isEqualTo(1);
   }
 

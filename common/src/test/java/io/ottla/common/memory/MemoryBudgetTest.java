@@ -21,7 +21,7 @@ final class MemoryBudgetTest {
   @Test
   void readsThatTakeAllTheyCanLeaveRoomForEveryOtherUse() {
     HeldMemory reads = budget.open(MemoryUse.READ);
-    reads.hold(reads.room());
+    reads.hold(reads.available());
 
     for (MemoryUse other : MemoryUse.values()) {
       if (other != MemoryUse.READ) {
@@ -35,7 +35,7 @@ final class MemoryBudgetTest {
   @Test
   void largeHoldingsLeaveRoomForSmallOnesOfTheSameUse() {
     HeldMemory large = budget.open(MemoryUse.PRODUCE);
-    large.hold(large.room());
+    large.hold(large.available());
 
     assertThat(budget.open(MemoryUse.PRODUCE).tryHold(MIB)).isFalse();
     assertThat(budget.open(MemoryUse.PRODUCE).tryHold(64 * 1024)).isTrue();
@@ -47,7 +47,7 @@ final class MemoryBudgetTest {
     long[] now = {0};
     MemoryBudget crowded = new MemoryBudget(LIMIT, () -> now[0]);
     HeldMemory reads = crowded.open(MemoryUse.READ);
-    reads.hold(reads.room());
+    reads.hold(reads.available());
     HeldMemory write = crowded.open(MemoryUse.PRODUCE);
     assertThatThrownBy(() -> write.expect(60 * MIB)).isInstanceOf(OttlaException.class);
     reads.hold(0);
@@ -86,7 +86,7 @@ final class MemoryBudgetTest {
     assertThat(write.tryHold(LIMIT)).isFalse();
     assertThat(crowded.open(MemoryUse.READ).tryHold(60 * MIB)).isFalse();
 
-    now[0] = MemoryBudget.OWED_NANOS;
+    now[0] = MemoryBudget.RETRY_RESERVE_NANOS;
 
     assertThat(crowded.open(MemoryUse.READ).tryHold(60 * MIB)).isTrue();
   }
@@ -97,7 +97,7 @@ final class MemoryBudgetTest {
     write.hold(MIB);
     write.reserve(40 * MIB);
     HeldMemory reads = budget.open(MemoryUse.READ);
-    reads.hold(reads.room());
+    reads.hold(reads.available());
 
     write.hold(40 * MIB);
     write.hold(MIB);
@@ -132,7 +132,7 @@ final class MemoryBudgetTest {
     held.close();
 
     assertThat(held.tryHold(1)).isFalse();
-    assertThat(held.room()).isZero();
+    assertThat(held.available()).isZero();
     held.holdAnyway(MIB);
     assertThat(budget.used(MemoryUse.READ)).isZero();
   }
@@ -140,7 +140,7 @@ final class MemoryBudgetTest {
   @Test
   void replicationGoesOnWithoutRoomAndOthersWaitForItThen() {
     HeldMemory reads = budget.open(MemoryUse.READ);
-    reads.hold(reads.room());
+    reads.hold(reads.available());
     HeldMemory fetch = budget.open(MemoryUse.REPLICATION);
     fetch.holdAnyway(LIMIT);
 
@@ -155,11 +155,11 @@ final class MemoryBudgetTest {
     MemoryBudget beside = new MemoryBudget(LIMIT);
     beside.reserveForConnections(() -> connections[0]);
     HeldMemory held = beside.open(MemoryUse.READ);
-    long before = held.room();
+    long before = held.available();
 
     connections[0] = 50 * MIB;
 
-    assertThat(held.room()).isEqualTo(before - 50 * MIB);
+    assertThat(held.available()).isEqualTo(before - 50 * MIB);
   }
 
   @Test

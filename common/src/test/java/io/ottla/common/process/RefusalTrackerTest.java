@@ -15,7 +15,7 @@ class RefusalTrackerTest {
   void aProcessThatWasConnectedIsGoneWithTheSecondRefusal() {
     judge.connected();
     assertThat(judge.lost(60_000)).isZero();
-    assertThat(judge.refused(1_000)).isEqualTo(new Verdict.Ask(5));
+    assertThat(judge.refused(1_000)).isEqualTo(new Verdict.Retry(5));
     assertThat(judge.refused(1_005)).isEqualTo(new Verdict.Gone(1_000, 100));
   }
 
@@ -23,8 +23,8 @@ class RefusalTrackerTest {
   void twoRefusalsInTheSameMomentAreOne() {
     judge.connected();
     judge.refused(1_000);
-    assertThat(judge.refused(1_000)).isEqualTo(new Verdict.Ask(5));
-    assertThat(judge.refused(1_004)).isEqualTo(new Verdict.Ask(1));
+    assertThat(judge.refused(1_000)).isEqualTo(new Verdict.Retry(5));
+    assertThat(judge.refused(1_004)).isEqualTo(new Verdict.Retry(1));
   }
 
   @Test
@@ -32,9 +32,9 @@ class RefusalTrackerTest {
     judge.connected();
     judge.refused(1_000);
     judge.unclear();
-    assertThat(judge.refused(1_500)).isInstanceOf(Verdict.Ask.class);
+    assertThat(judge.refused(1_500)).isInstanceOf(Verdict.Retry.class);
     judge.connected();
-    assertThat(judge.refused(2_000)).isInstanceOf(Verdict.Ask.class);
+    assertThat(judge.refused(2_000)).isInstanceOf(Verdict.Retry.class);
   }
 
   /** It was connected once, so its refusal means something, also when there was silence in between. */
@@ -50,7 +50,7 @@ class RefusalTrackerTest {
   void aProcessThatWasNeverConnectedHasToRefuseForLong() {
     long now = 0;
     Verdict verdict = judge.refused(now);
-    while (verdict instanceof Verdict.Ask) {
+    while (verdict instanceof Verdict.Retry) {
       now += verdict.pauseMs();
       assertThat(now).isLessThanOrEqualTo(600);
       verdict = judge.refused(now);

@@ -15,20 +15,20 @@ class TemporaryFilesTest {
   @Test
   void aStartRemovesWhatTheProcessBeforeHadNoTimeToRemove() throws IOException {
     Path own = place.resolve(TemporaryFiles.NAME);
-    TemporaryFiles.begin(own);
+    TemporaryFiles.prepare(own);
     assertThat(own).isEmptyDirectory();
     Files.createDirectories(own.resolve("tomcat.8082.1/work/Tomcat"));
     Files.writeString(own.resolve("libzstd-jni.so"), "");
-    TemporaryFiles.begin(own);
+    TemporaryFiles.prepare(own);
     assertThat(own).isEmptyDirectory();
   }
 
   @Test
   void anyOtherDirectoryIsLeftAsItIs() throws IOException {
     Path others = Files.writeString(place.resolve("others"), "");
-    TemporaryFiles.begin(place);
+    TemporaryFiles.prepare(place);
     assertThat(others).exists();
-    TemporaryFiles.begin(place.resolve("missing"));
+    TemporaryFiles.prepare(place.resolve("missing"));
     assertThat(place.resolve("missing")).doesNotExist();
   }
 }

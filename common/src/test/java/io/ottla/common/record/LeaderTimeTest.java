@@ -98,9 +98,9 @@ class LeaderTimeTest {
     }
     ByteBuffer batch = builder.build();
     assertThatThrownBy(() -> BatchValidator.checkForAppend(batch, 0, batch.limit(), limits, NOW))
-        .isInstanceOfSatisfying(RecordsRefusedException.class, e -> {
+        .isInstanceOfSatisfying(RecordsRejectedException.class, e -> {
           assertThat(e.code()).isEqualTo(ErrorCode.INVALID_TIMESTAMP);
-          assertThat(e.records()).extracting(RefusedRecord::index).containsExactly(0, 4, 5);
+          assertThat(e.records()).extracting(RecordError::index).containsExactly(0, 4, 5);
           assertThat(e.records().getFirst().message()).isEqualTo("The record's timestamp 1699999998999 "
               + "(2023-11-14T22:13:18.999Z) is 1001 ms before the clock of the partition's leader "
               + "(2023-11-14T22:13:20Z); message.timestamp.before.max.ms allows 1000.");

@@ -109,10 +109,10 @@ class PendingCallsTest {
     calls.expire(110);
     assertThat(maySent(silent)).isTrue();
     assertThat(calls.call(1, 110, 100, HeldMemory.unlimited())).isNull();
-    assertThat(calls.isOver()).isFalse();
+    assertThat(calls.isDrained()).isFalse();
     answer(calls, 2, 22);
     assertThat(patient.join().body()).containsExactly(22);
-    assertThat(calls.isOver()).isTrue();
+    assertThat(calls.isDrained()).isTrue();
   }
 
   @Test
@@ -137,9 +137,9 @@ class PendingCallsTest {
     CompletableFuture<PeerResponse> last = call(calls, 0, 100, 1);
     calls.retire();
     assertThat(calls.call(1, 0, 100, HeldMemory.unlimited(), ByteBuffer.allocate(1))).isNull();
-    assertThat(calls.isOver()).isFalse();
+    assertThat(calls.isDrained()).isFalse();
     answer(calls, 1, 11);
     assertThat(last.join().body()).containsExactly(11);
-    assertThat(calls.isOver()).isTrue();
+    assertThat(calls.isDrained()).isTrue();
   }
 }

@@ -61,10 +61,10 @@ class StreamTest {
 
   private void serve(InternalServer on, MemoryBudget within) {
     new StreamServer(within, loop)
-        .route(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> call.answer(ByteBuffer.wrap(body)))
+        .route(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> call.respond(ByteBuffer.wrap(body)))
         .route(WAIT, MemoryUse.FORWARDED_READ, MAX_BYTES, (call, body, held) -> {
           released.await();
-          call.answer(ByteBuffer.wrap(body));
+          call.respond(ByteBuffer.wrap(body));
         }).addTo(on);
   }
 
@@ -229,7 +229,7 @@ class StreamTest {
     try (InternalServer again = InternalServer.start("127.0.0.1", port)) {
       assertThat(call(ECHO, 1).join().error().code()).as("still starting").isEqualTo(ErrorCode.LEADER_NOT_AVAILABLE);
       new StreamServer(memory, loop)
-          .route(ECHO, MemoryUse.REPLICATION, MAX_BYTES, (call, body, held) -> call.answer(ByteBuffer.wrap(body)))
+          .route(ECHO, MemoryUse.REPLICATION, MAX_BYTES, (call, body, held) -> call.respond(ByteBuffer.wrap(body)))
           .addTo(again);
       assertThat(call(ECHO, 1).join().ok()).isTrue();
     }
@@ -277,7 +277,7 @@ class StreamTest {
     try (InternalServer other = InternalServer.start("127.0.0.1", 0)) {
       new StreamServer(memory, loop).routeInLoop(ECHO, MemoryUse.FORWARDED_PRODUCE, MAX_BYTES, (call, body, held) -> {
         if (body.length > 0) {
-          call.answer(ByteBuffer.wrap(body));
+          call.respond(ByteBuffer.wrap(body));
         }
       }).addTo(other);
       StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", other.port()));
@@ -308,7 +308,7 @@ class StreamTest {
           begun.release();
           disk.acquire();
         }
-        call.answer(ByteBuffer.wrap(body));
+        call.respond(ByteBuffer.wrap(body));
       }).addTo(other);
       StreamClient to = loop.to(new Endpoint("INTERNAL", "127.0.0.1", other.port()));
       CompletableFuture<PeerResponse> hangs = to.call(ECHO, PATIENCE, HeldMemory.unlimited(), ByteBuffer.allocate(0));

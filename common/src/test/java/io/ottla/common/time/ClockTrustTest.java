@@ -178,7 +178,7 @@ class ClockTrustTest {
         assertThat(trust.at(wallMs(), monotonicMs).earliestMs()).as("nothing is old").isZero();
         assertThat(trust.at(wallMs(), monotonicMs).latestMs() - trueMs()).as("no record gets too early a time")
             .isBetween(two.latestMs() - 50, two.latestMs() + 50);
-        assertThat(trust.believedAt(monotonicMs)).as("to go on from").isZero();
+        assertThat(trust.trustedAt(monotonicMs)).as("to go on from").isZero();
         others = TimeInterval.exactly(0); // a third one decides
         pass(10_000);
         assertIsBetween(0, 0);

@@ -175,14 +175,14 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         ControllerSettings.control(config, identity.clusterId(),
             opened.lastIndex() > 0 || !identity.voters().contains(identity.self())),
         ControllerSettings.snapshots(config.metadataLog()));
-    Controller made = new Controller(identity, settings, storage, transport, observer, new SecureRandomSource(), clock,
+    Controller created = new Controller(identity, settings, storage, transport, observer, new SecureRandomSource(), clock,
         this::fail);
     LeaderWatch leaders = new LeaderWatch(watchers, voter -> internal(transport.address(voter)), leader -> {
       transport.peerGone(leader);
-      made.peerGone(leader);
+      created.peerGone(leader);
     });
-    BrokerWatch brokers = new BrokerWatch(config.nodeId(), config.broker().sessionMs(), watchers, made::brokerGone);
-    made.onStatus(status -> {
+    BrokerWatch brokers = new BrokerWatch(config.nodeId(), config.broker().sessionMs(), watchers, created::brokerGone);
+    created.onStatus(status -> {
       leaders.follow(status);
       brokers.follow(status);
     });
@@ -193,8 +193,8 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         transport.close();
         return;
       }
-      made.start();
-      controller = made;
+      created.start();
+      controller = created;
       state = new NodeState(NodeState.Stage.RUNNING, "");
     }
   }
@@ -219,13 +219,13 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
   }
 
   private void fail(String thread, Throwable cause) {
-    boolean tooOld = cause instanceof UnsupportedLevelException;
-    if (!tooOld && (cause instanceof StorageCorruptionException || cause instanceof MetadataReplayException)) {
+    boolean unsupportedLevel = cause instanceof UnsupportedLevelException;
+    if (!unsupportedLevel && (cause instanceof StorageCorruptionException || cause instanceof MetadataReplayException)) {
       quarantine(cause);
       return;
     }
     state = new NodeState(NodeState.Stage.FAILED, String.valueOf(cause.getMessage()));
-    if (tooOld) {
+    if (unsupportedLevel) {
       LOG.error("event=controller_failed remedy=\"{}\"", cause.getMessage());
     } else {
       LOG.error("event=controller_failed thread={} remedy=\"see the cause; the process exits\"", thread, cause);
@@ -309,13 +309,13 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
     }
     join(starter);
     Controller running;
-    Thread leaving;
+    Thread quarantineThread;
     synchronized (this) {
       running = controller;
-      leaving = quarantine;
+      quarantineThread = quarantine;
     }
-    if (leaving != null) {
-      join(leaving); // the quarantine thread may still use the files that are closed below
+    if (quarantineThread != null) {
+      join(quarantineThread); // the quarantine thread may still use the files that are closed below
     }
     if (running != null) {
       running.close();

@@ -50,11 +50,11 @@ public final class QuorumHealthIndicator implements HealthIndicator {
     if (!node.detail().isEmpty()) {
       health.withDetail("detail", node.detail());
     }
-    boolean damaged = switch (node.stage()) {
+    boolean failed = switch (node.stage()) {
       case FAILED, LEFT_OUT, QUARANTINED -> true;
       case STARTING, FORMING, RECOVERING, RUNNING, STOPPING -> false;
     };
-    if (damaged) {
+    if (failed) {
       return health.down().build();
     }
     if (node.stage() != NodeState.Stage.RUNNING || now == null) {

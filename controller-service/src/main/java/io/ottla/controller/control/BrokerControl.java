@@ -40,9 +40,9 @@ final class BrokerControl {
 
   Decision<Registered> register(MetadataImage image, BrokerSessions sessions, RegisterBrokerCommand command,
       long nowMs) {
-    Optional<Decision<Registered>> refused = refuse(image, command);
-    if (refused.isPresent()) {
-      return refused.get();
+    Optional<Decision<Registered>> rejected = validateRegistration(image, command);
+    if (rejected.isPresent()) {
+      return rejected.get();
     }
     BrokerRegistration old = image.brokers().get(command.brokerId());
     if (old != null && old.incarnationId().equals(command.incarnationId())) {
@@ -52,11 +52,11 @@ final class BrokerControl {
       return Decision.reject(ErrorCode.DUPLICATE_BROKER, "Another live process is registered as broker " + command.brokerId() + "; if that process has exited, the id becomes available after " + settings.sessionTimeoutMs() + " ms.", image.index());
     }
     Shutdown departure = isUnclean(old, command) ? Shutdown.UNCLEAN : Shutdown.CLEAN;
-    BoundedEntry moves = new BoundedEntry(maxEntryRecords);
-    LeaderAndIsrUpdates.brokerRegistered(image, command.brokerId(), departure, command.directoryIds(), moves);
-    return moves.isFull()
-        ? tooManyAtOnce(image, moves)
-        : Decision.accept(moves.endingWith(registration(command)), new Registered(image.index() + 1), image.index());
+    BoundedEntry changes = new BoundedEntry(maxEntryRecords);
+    LeaderAndIsrUpdates.brokerRegistered(image, command.brokerId(), departure, command.directoryIds(), changes);
+    return changes.isFull()
+        ? partialRegistration(image, changes)
+        : Decision.accept(changes.endingWith(registration(command)), new Registered(image.index() + 1), image.index());
   }
 
   private static MetadataRecord registration(RegisterBrokerCommand command) {
@@ -68,42 +68,42 @@ final class BrokerControl {
    * Handles a registration whose partition changes do not fit into one entry. The changes that fit are appended, and
    * the broker gets BUSY, so that its retry continues with the rest.
    */
-  private static Decision<Registered> tooManyAtOnce(MetadataImage image, BoundedEntry moves) {
-    return new Decision<>(moves.records(),
+  private static Decision<Registered> partialRegistration(MetadataImage image, BoundedEntry changes) {
+    return new Decision<>(changes.records(),
         new Decision.Rejected<>(ErrorCode.BUSY,
             "The controller is still updating the broker's partitions, which takes several metadata entries. Retry the registration."),
         image.index());
   }
 
-  private Optional<Decision<Registered>> refuse(MetadataImage image, RegisterBrokerCommand command) {
+  private Optional<Decision<Registered>> validateRegistration(MetadataImage image, RegisterBrokerCommand command) {
     String cluster = command.clusterId();
     if (cluster != null && !cluster.equals(settings.clusterId())) {
-      return refusal(image, ErrorCode.INVALID_CLUSTER_ID,
+      return rejection(image, ErrorCode.INVALID_CLUSTER_ID,
           "Broker " + command.brokerId() + " belongs to cluster " + cluster + ", not " + settings.clusterId()
               + ". Connect it to the controllers of its own cluster or, if its data is no longer needed, start it with"
               + " empty log.dirs (on Kubernetes, delete its PersistentVolumeClaim and then its pod).");
     }
     if (command.brokerId() < 0 || command.directoryIds().isEmpty() || command.endpoints().isEmpty()
         || new HashSet<>(command.directoryIds()).size() != command.directoryIds().size()) {
-      return refusal(image, ErrorCode.INVALID_REQUEST,
+      return rejection(image, ErrorCode.INVALID_REQUEST,
           "A broker needs an id of at least 0, an endpoint, and distinct directory ids.");
     }
     String durability = image.clusterConfig(ClusterConfigs.DURABILITY)
         .orElseGet(() -> settings.clusterConfigs().getOrDefault(ClusterConfigs.DURABILITY, image.durability()));
     if (!durability.equals(command.durability())) {
-      return refusal(image, ErrorCode.INVALID_CONFIG, "Broker " + command.brokerId() + " has durability="
+      return rejection(image, ErrorCode.INVALID_CONFIG, "Broker " + command.brokerId() + " has durability="
           + command.durability() + ", but the cluster has durability=" + durability + ".");
     }
     FeatureRange levels = FeatureControl.levels(command.features());
     if (!levels.includes(image.level())) {
-      return refusal(image, ErrorCode.INVALID_CONFIG, "Broker " + command.brokerId() + " supports "
+      return rejection(image, ErrorCode.INVALID_CONFIG, "Broker " + command.brokerId() + " supports "
           + MetadataLevel.FEATURE + " " + levels + ", and the cluster has " + image.level()
           + ": start another version.");
     }
     for (BrokerRegistration other : image.brokers().values()) {
       for (UUID directory : command.directoryIds()) {
         if (other.brokerId() != command.brokerId() && other.directoryIds().contains(directory)) {
-          return refusal(image, ErrorCode.INVALID_REQUEST,
+          return rejection(image, ErrorCode.INVALID_REQUEST,
               "Directory " + directory + " belongs to broker " + other.brokerId() + "; was it copied?");
         }
       }
@@ -111,7 +111,7 @@ final class BrokerControl {
     return Optional.empty();
   }
 
-  private static Optional<Decision<Registered>> refusal(MetadataImage image, ErrorCode code, String message) {
+  private static Optional<Decision<Registered>> rejection(MetadataImage image, ErrorCode code, String message) {
     return Optional.of(Decision.reject(code, message, image.index()));
   }
 
@@ -192,11 +192,11 @@ final class BrokerControl {
    * come first, and the last entry fences the broker.
    */
   List<MetadataRecord> fence(MetadataImage image, BrokerRegistration broker) {
-    BoundedEntry moves = new BoundedEntry(maxEntryRecords);
-    LeaderAndIsrUpdates.brokerFenced(image, broker.brokerId(), moves);
-    return moves.isFull()
-        ? moves.records()
-        : moves.endingWith(BrokerChange.fence(broker.brokerId(), broker.brokerEpoch()));
+    BoundedEntry changes = new BoundedEntry(maxEntryRecords);
+    LeaderAndIsrUpdates.brokerFenced(image, broker.brokerId(), changes);
+    return changes.isFull()
+        ? changes.records()
+        : changes.endingWith(BrokerChange.fence(broker.brokerId(), broker.brokerEpoch()));
   }
 
   private static boolean fences(List<MetadataRecord> records) {
@@ -208,7 +208,7 @@ final class BrokerControl {
     if (broker.fenced()) {
       return Decision.accept(List.of(), new Acknowledged(true, true, caughtUp), image.index());
     }
-    List<MetadataRecord> records = handOver(image, sessions, broker);
+    List<MetadataRecord> records = transferLeaderships(image, sessions, broker);
     if (!records.isEmpty()) {
       return Decision.accept(records, new Acknowledged(false, false, caughtUp), image.index());
     }
@@ -223,18 +223,18 @@ final class BrokerControl {
    * Returns the next batch of records that transfer leaderships and ISR memberships away from a broker in controlled
    * shutdown. Skips the partition scan if nothing relevant has changed since a scan found nothing.
    */
-  private List<MetadataRecord> handOver(MetadataImage image, BrokerSessions sessions, BrokerRegistration broker) {
+  private List<MetadataRecord> transferLeaderships(MetadataImage image, BrokerSessions sessions, BrokerRegistration broker) {
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.inControlledShutdown()) {
       records.add(BrokerChange.shuttingDown(broker.brokerId(), broker.brokerEpoch()));
-    } else if (!sessions.mayHandOver(broker.brokerId())) {
+    } else if (!sessions.mayHavePartitionsToTransfer(broker.brokerId())) {
       return records;
     }
-    BoundedEntry moves = new BoundedEntry(maxEntryRecords);
-    LeaderAndIsrUpdates.controlledShutdown(image, broker.brokerId(), moves);
-    records.addAll(moves.records());
+    BoundedEntry changes = new BoundedEntry(maxEntryRecords);
+    LeaderAndIsrUpdates.controlledShutdown(image, broker.brokerId(), changes);
+    records.addAll(changes.records());
     if (records.isEmpty()) {
-      sessions.nothingToHandOver(broker.brokerId());
+      sessions.nothingToTransfer(broker.brokerId());
     }
     return records;
   }
@@ -244,29 +244,29 @@ final class BrokerControl {
    */
   private List<MetadataRecord> losses(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
     List<UUID> offline = broker.directoryIds().stream().filter(command.offlineDirectoryIds()::contains).toList();
-    BoundedEntry moves = new BoundedEntry(maxEntryRecords);
-    LeaderAndIsrUpdates.logsLost(image, broker.brokerId(), command.lostReplicas(), moves);
-    if (!moves.records().isEmpty() || offline.isEmpty()) {
-      return moves.records();
+    BoundedEntry changes = new BoundedEntry(maxEntryRecords);
+    LeaderAndIsrUpdates.logsLost(image, broker.brokerId(), command.lostReplicas(), changes);
+    if (!changes.records().isEmpty() || offline.isEmpty()) {
+      return changes.records();
     }
     List<UUID> left = broker.directoryIds().stream().filter(id -> !offline.contains(id)).toList();
-    LeaderAndIsrUpdates.directoriesLost(image, broker.brokerId(), offline, left, moves);
-    return moves.isFull()
-        ? moves.records()
-        : moves.endingWith(new BrokerChange(broker.brokerId(), broker.brokerEpoch(), null, null, left));
+    LeaderAndIsrUpdates.directoriesLost(image, broker.brokerId(), offline, left, changes);
+    return changes.isFull()
+        ? changes.records()
+        : changes.endingWith(new BrokerChange(broker.brokerId(), broker.brokerEpoch(), null, null, left));
   }
 
   /**
    * Returns the records that store which log directory a broker with several directories has chosen for each replica.
    */
   private List<MetadataRecord> locations(MetadataImage image, BrokerRegistration broker, HeartbeatCommand command) {
-    BoundedEntry moves = new BoundedEntry(maxEntryRecords);
+    BoundedEntry changes = new BoundedEntry(maxEntryRecords);
     for (HeartbeatCommand.Location location : command.locations()) {
       if (broker.directoryIds().contains(location.directoryId())) {
-        LeaderAndIsrUpdates.directoryAssigned(image, broker.brokerId(), location, moves);
+        LeaderAndIsrUpdates.directoryAssigned(image, broker.brokerId(), location, changes);
       }
     }
-    return moves.records();
+    return changes.records();
   }
 
   private static boolean isFenced(MetadataImage committed, BrokerRegistration broker) {

@@ -22,13 +22,13 @@ final class BrokerSessions {
   private final long quietMs;
   private final long stallThresholdMs;
   private final Map<Integer, Session> sessions = new TreeMap<>();
-  private long lastLookMs;
+  private long lastStallCheckMs;
 
   BrokerSessions(ControlSettings settings, long nowMs) {
     this.timeoutMs = settings.sessionTimeoutMs();
     this.quietMs = settings.sessionTimeoutMs() / 5;
     this.stallThresholdMs = settings.stallThresholdMs();
-    this.lastLookMs = nowMs;
+    this.lastStallCheckMs = nowMs;
   }
 
   /**
@@ -52,14 +52,14 @@ final class BrokerSessions {
    * Extends all sessions if this controller has stalled since the previous call, so that the controller's own pause
    * does not cause brokers to be fenced.
    */
-  void look(long nowMs) {
-    long gap = nowMs - lastLookMs;
+  void compensateForStall(long nowMs) {
+    long gap = nowMs - lastStallCheckMs;
     if (gap > stallThresholdMs) {
       for (Session session : sessions.values()) {
         session.lastContactMs = Math.min(nowMs, session.lastContactMs + gap);
       }
     }
-    lastLookMs = nowMs;
+    lastStallCheckMs = nowMs;
   }
 
   /** Starts a live session for a newly registered broker. */
@@ -153,18 +153,18 @@ final class BrokerSessions {
   }
 
   /** Records that a partition of a broker in controlled shutdown may have become transferable to another broker. */
-  void handOverMayBeDue(int brokerId) {
+  void markTransferPossible(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
-      session.nothingToHandOver = false;
+      session.nothingToTransfer = false;
     }
   }
 
   /** Records that the broker has no partition left that can be transferred to another broker. */
-  void nothingToHandOver(int brokerId) {
+  void nothingToTransfer(int brokerId) {
     Session session = sessions.get(brokerId);
     if (session != null) {
-      session.nothingToHandOver = true;
+      session.nothingToTransfer = true;
     }
   }
 
@@ -172,9 +172,9 @@ final class BrokerSessions {
    * Returns whether the broker may have partitions that can be transferred. This check avoids scanning all partitions
    * on every heartbeat.
    */
-  boolean mayHandOver(int brokerId) {
+  boolean mayHavePartitionsToTransfer(int brokerId) {
     Session session = sessions.get(brokerId);
-    return session == null || !session.nothingToHandOver;
+    return session == null || !session.nothingToTransfer;
   }
 
   boolean isLive(int brokerId, long nowMs) {
@@ -188,8 +188,8 @@ final class BrokerSessions {
    */
   boolean mayBeReplaced(int brokerId, long nowMs) {
     Session session = sessions.get(brokerId);
-    boolean hintIsFresh = session != null && session.goneMs != NEVER && nowMs - session.lastContactMs < quietMs;
-    return !hintIsFresh && !isLive(brokerId, nowMs);
+    boolean recentlySuspected = session != null && session.goneMs != NEVER && nowMs - session.lastContactMs < quietMs;
+    return !recentlySuspected && !isLive(brokerId, nowMs);
   }
 
   /** Returns how long the broker has been unfenced, counted at most from this controller's activation. */
@@ -234,7 +234,7 @@ final class BrokerSessions {
     private long unfencedSinceMs;
     private long appliedIndex = NOT_APPLIED;
     private long shutdownIndex;
-    private boolean nothingToHandOver;
+    private boolean nothingToTransfer;
 
     private Session(long brokerEpoch) {
       this.brokerEpoch = brokerEpoch;

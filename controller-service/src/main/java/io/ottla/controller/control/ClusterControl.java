@@ -33,7 +33,7 @@ import io.ottla.common.wire.admin.UnregisterBrokerRequest;
 import io.ottla.common.wire.admin.UpdateFeaturesRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsRequest;
 import io.ottla.common.wire.broker.AllocateProducerIdsResponse;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
 import io.ottla.controller.control.RegisterBrokerCommand.Registered;
 import java.util.ArrayDeque;
@@ -60,19 +60,19 @@ public class ClusterControl {
   private final PartitionControl partitions;
   private final int maxEntryRecords;
   private MetadataImage committed = MetadataImage.EMPTY;
-  private @Nullable Activity activity;
+  private @Nullable ActiveState activeState;
   private long lastRemovalIndex;
-  private long lookedThroughIndex;
+  private long scannedThroughIndex;
 
   /** The state that exists only while this controller is active. */
-  private static final class Activity {
+  private static final class ActiveState {
     private final BrokerSessions sessions;
     private final PeriodicTasks periodicTasks;
     private final Deque<MetadataDelta> uncommitted = new ArrayDeque<>();
     private MetadataImage speculative;
     private long lastRemovalIndex;
 
-    private Activity(BrokerSessions sessions, PeriodicTasks periodicTasks, MetadataImage image, long lastRemovalIndex) {
+    private ActiveState(BrokerSessions sessions, PeriodicTasks periodicTasks, MetadataImage image, long lastRemovalIndex) {
       this.sessions = sessions;
       this.periodicTasks = periodicTasks;
       this.speculative = image;
@@ -101,7 +101,7 @@ public class ClusterControl {
 
   /** Returns the image on which decisions are based. On an inactive controller, this is the committed image. */
   public MetadataImage speculative() {
-    Activity active = activity;
+    ActiveState active = activeState;
     return active == null ? committed : active.speculative;
   }
 
@@ -110,7 +110,7 @@ public class ClusterControl {
    * called on the active controller, because a leader already has every committed entry.
    */
   public void load(MetadataImage image) {
-    if (activity != null || image.index() <= committed.index()) {
+    if (activeState != null || image.index() <= committed.index()) {
       throw new IllegalStateException(image + " cannot replace " + committed + ", active=" + active());
     }
     committed = image;
@@ -118,7 +118,7 @@ public class ClusterControl {
 
   /** Returns whether this is the active controller. */
   public boolean active() {
-    return activity != null;
+    return activeState != null;
   }
 
   /**
@@ -128,7 +128,7 @@ public class ClusterControl {
    */
   public void activate(long nowMs) {
     BrokerSessions sessions = BrokerSessions.takeOver(settings, committed, nowMs);
-    activity = new Activity(sessions, new PeriodicTasks(settings, sessions, brokers, maxEntryRecords, nowMs), committed,
+    activeState = new ActiveState(sessions, new PeriodicTasks(settings, sessions, brokers, maxEntryRecords, nowMs), committed,
         lastRemovalIndex());
   }
 
@@ -137,17 +137,17 @@ public class ClusterControl {
    * snapshot's index, because the skipped entries may have deleted topics.
    */
   private long lastRemovalIndex() {
-    return lookedThroughIndex == committed.index() ? lastRemovalIndex : committed.index();
+    return scannedThroughIndex == committed.index() ? lastRemovalIndex : committed.index();
   }
 
   /** Makes this controller inactive and discards all uncommitted state. Does nothing if it is already inactive. */
   public void resign() {
-    activity = null;
+    activeState = null;
   }
 
   /** Handles a broker's registration request. */
   public Decision<Registered> register(RegisterBrokerCommand command, long nowMs) {
-    Activity active = requireActive();
+    ActiveState active = requireActive();
     return brokers.register(active.speculative, active.sessions, command, nowMs);
   }
 
@@ -157,7 +157,7 @@ public class ClusterControl {
    * @param arrivedMs the monotonic time at which the request arrived
    */
   public void contact(int brokerId, long brokerEpoch, long arrivedMs) {
-    Activity active = activity;
+    ActiveState active = activeState;
     if (active != null) {
       active.sessions.contact(brokerId, brokerEpoch, arrivedMs);
     }
@@ -169,10 +169,10 @@ public class ClusterControl {
    * @param arrivedMs the monotonic time at which the request arrived
    */
   public Decision<Acknowledged> heartbeat(HeartbeatCommand command, long arrivedMs) {
-    Activity active = requireActive();
-    boolean saidGoodbye = command.wantShutdown()
+    ActiveState active = requireActive();
+    boolean shutdownComplete = command.wantShutdown()
         && active.speculative.broker(command.brokerId()).map(BrokerRegistration::fenced).orElse(true);
-    if (!saidGoodbye) {
+    if (!shutdownComplete) {
       active.sessions.contact(command.brokerId(), command.brokerEpoch(), arrivedMs);
     }
     active.sessions.applied(command.brokerId(), command.brokerEpoch(), command.appliedMetadataIndex());
@@ -197,13 +197,13 @@ public class ClusterControl {
    * @return whether this call ended the session
    */
   public boolean brokerGone(int brokerId, long brokerEpoch, long observedMs) {
-    Activity active = activity;
+    ActiveState active = activeState;
     return active != null && active.speculative.broker(brokerId).map(broker -> !broker.fenced()).orElse(false)
         && active.sessions.processGone(brokerId, brokerEpoch, observedMs);
   }
 
   /** Handles the ISR changes that a partition leader proposes. */
-  public Decision<List<Answer>> alterPartitions(AlterPartitionCommand command) {
+  public Decision<List<ProposalResult>> alterPartitions(AlterPartitionCommand command) {
     return partitions.alter(requireActive().speculative, command);
   }
 
@@ -215,7 +215,7 @@ public class ClusterControl {
   /** Handles an admin request, based only on the metadata. */
   @SuppressWarnings("unchecked") // each case returns the response type that its request declares
   public <R extends AdminResponse> Decision<R> administer(AdminRequest<R> request) {
-    Activity active = requireActive();
+    ActiveState active = requireActive();
     MetadataImage image = active.speculative;
     try {
       return (Decision<R>) switch (request) {
@@ -233,8 +233,8 @@ public class ClusterControl {
         case AlterSecurityRequest alter -> SecurityControl.alter(image, alter);
         case UpdateFeaturesRequest update -> FeatureControl.update(image, update);
       };
-    } catch (OttlaException refusal) {
-      return Decision.reject(refusal.code(), refusal.getMessage(), image.index());
+    } catch (OttlaException rejection) {
+      return Decision.reject(rejection.code(), rejection.getMessage(), image.index());
     }
   }
 
@@ -250,7 +250,7 @@ public class ClusterControl {
    *     remains due
    */
   public Optional<List<MetadataRecord>> nextPeriodicTask(long nowMs) {
-    Activity active = activity;
+    ActiveState active = activeState;
     return active == null ? Optional.empty() : active.periodicTasks.next(active.speculative, nowMs);
   }
 
@@ -263,15 +263,15 @@ public class ClusterControl {
    * @param nowMs the monotonic time
    */
   public void appended(long index, long term, List<MetadataRecord> records, long nowMs) {
-    Activity active = requireActive();
+    ActiveState active = requireActive();
     if (index != active.speculative.index() + 1) {
       throw new IllegalStateException("entry " + index + " was appended after " + active.speculative);
     }
     MetadataDelta delta = MetadataDelta.of(active.speculative, index, term, records);
     active.uncommitted.addLast(delta);
     active.speculative = delta.image();
-    records.forEach(change -> follow(active, change, index, nowMs));
-    followShutdowns(active, delta);
+    records.forEach(change -> updateSoftState(active, change, index, nowMs));
+    trackShutdowns(active, delta);
     active.periodicTasks.appended(delta, records, nowMs);
   }
 
@@ -284,12 +284,12 @@ public class ClusterControl {
     if (index != committed.index() + 1) {
       throw new IllegalStateException("entry " + index + " cannot follow " + committed);
     }
-    Activity active = activity;
+    ActiveState active = activeState;
     MetadataDelta delta = active == null || active.uncommitted.isEmpty()
         ? MetadataDelta.of(committed, index, term, records)
         : ownEntry(active.uncommitted.removeFirst(), index, term);
     lastRemovalIndex = records.stream().anyMatch(RemoveTopic.class::isInstance) ? index : lastRemovalIndex();
-    lookedThroughIndex = index;
+    scannedThroughIndex = index;
     committed = delta.image();
     if (active != null && active.uncommitted.isEmpty()) {
       active.speculative = committed;
@@ -315,7 +315,7 @@ public class ClusterControl {
    * Updates the soft state for an appended record. Doing so only after the append means that a failed append has no
    * effect on the soft state.
    */
-  private static void follow(Activity active, MetadataRecord change, long index, long nowMs) {
+  private static void updateSoftState(ActiveState active, MetadataRecord change, long index, long nowMs) {
     if (change instanceof RegisterBroker register) {
       active.sessions.start(register.brokerId(), index, nowMs);
     } else if (change instanceof UnregisterBroker unregister) {
@@ -325,11 +325,11 @@ public class ClusterControl {
     } else if (change instanceof ConfigRecord) {
       active.periodicTasks.electionsMayBeDue(); // the new setting may allow an unclean election
     } else if (change instanceof BrokerChange broker && broker.fenced() != null) {
-      followFencing(active, broker, broker.fenced(), nowMs);
+      trackFencing(active, broker, broker.fenced(), nowMs);
     }
   }
 
-  private static void followFencing(Activity active, BrokerChange change, boolean fenced, long nowMs) {
+  private static void trackFencing(ActiveState active, BrokerChange change, boolean fenced, long nowMs) {
     if (!fenced) {
       active.sessions.unfenced(change.brokerId(), nowMs);
       active.periodicTasks.electionsMayBeDue();
@@ -343,27 +343,27 @@ public class ClusterControl {
    * For each broker in controlled shutdown, records whether this entry removed it from an ISR, and whether more of its
    * partitions may now be transferable.
    */
-  private static void followShutdowns(Activity active, MetadataDelta delta) {
+  private static void trackShutdowns(ActiveState active, MetadataDelta delta) {
     for (BrokerRegistration broker : delta.image().brokers().values()) {
       if (broker.inControlledShutdown() && !broker.fenced()) {
-        followShutdown(active.sessions, delta, broker.brokerId());
+        trackShutdown(active.sessions, delta, broker.brokerId());
       }
     }
   }
 
-  private static void followShutdown(BrokerSessions sessions, MetadataDelta delta, int brokerId) {
+  private static void trackShutdown(BrokerSessions sessions, MetadataDelta delta, int brokerId) {
     boolean mustBeSeen = delta.changedBrokers().contains(brokerId);
-    boolean mayHandOver = !delta.changedBrokers().isEmpty();
+    boolean transferPossible = !delta.changedBrokers().isEmpty();
     for (Map.Entry<TopicIdPartition, PartitionState> changed : delta.changedPartitions().entrySet()) {
       boolean member = changed.getValue().isr().contains(brokerId);
-      mayHandOver |= member;
+      transferPossible |= member;
       mustBeSeen = mustBeSeen || (!member && wasMember(delta.before(), changed.getKey(), brokerId));
     }
     if (mustBeSeen) {
       sessions.shutdownMustBeSeen(brokerId, delta.image().index());
     }
-    if (mayHandOver) {
-      sessions.handOverMayBeDue(brokerId);
+    if (transferPossible) {
+      sessions.markTransferPossible(brokerId);
     }
   }
 
@@ -371,8 +371,8 @@ public class ClusterControl {
     return before.partition(id.topicId(), id.partition()).map(state -> state.isr().contains(brokerId)).orElse(false);
   }
 
-  private Activity requireActive() {
-    Activity active = activity;
+  private ActiveState requireActive() {
+    ActiveState active = activeState;
     if (active == null) {
       throw new OttlaException(ErrorCode.NOT_CONTROLLER, "This controller is not the active controller.");
     }

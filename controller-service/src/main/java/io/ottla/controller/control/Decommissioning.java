@@ -32,7 +32,7 @@ final class Decommissioning {
    * The limit on concurrent reassignments: high enough to keep disks and network busy, low enough that some finish
    * soon.
    */
-  static final int MAX_MOVING = 100;
+  static final int MAX_CONCURRENT_REASSIGNMENTS = 100;
 
   private Decommissioning() {
   }
@@ -128,26 +128,26 @@ final class Decommissioning {
     if (empty.isPresent()) {
       return unregister(image, empty.get());
     }
-    begin(image, new TreeSet<>(decommissioning.stream().map(BrokerRegistration::brokerId).toList()), entry);
+    startReassignment(image, new TreeSet<>(decommissioning.stream().map(BrokerRegistration::brokerId).toList()), entry);
     return entry.records();
   }
 
-  private static void begin(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
-    int room = MAX_MOVING - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
+  private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
+    int availableSlots = MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
     Replacements replacements = new Replacements(image);
     for (TopicImage topic : image.topics()) {
       boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0);
       for (int number = 0; concerned && number < topic.partitions().size(); number++) {
-        if (entry.records().size() >= room || entry.isFull()) {
+        if (entry.records().size() >= availableSlots || entry.isFull()) {
           return;
         }
-        begin(image, topic, number, leaving, replacements).ifPresent(entry::offer);
+        startReassignment(image, topic, number, leaving, replacements).ifPresent(entry::offer);
       }
     }
   }
 
   /** Returns the change that starts a partition's reassignment, or empty if none is needed or currently possible. */
-  private static Optional<PartitionChange> begin(MetadataImage image, TopicImage topic, int number,
+  private static Optional<PartitionChange> startReassignment(MetadataImage image, TopicImage topic, int number,
       Set<Integer> leaving, Replacements replacements) {
     PartitionState state = topic.partitions().get(number);
     return state.target().stream().noneMatch(leaving::contains)

@@ -44,7 +44,7 @@ final class ElectLeaders {
 
   Decision<ElectLeadersResponse> decide() {
     if (topic == null) {
-      electEverywhere();
+      electInAllTopics();
     } else {
       TopicImage found = TopicControl.require(image, topic);
       if (partition == null) {
@@ -61,7 +61,7 @@ final class ElectLeaders {
         entry.isFull(), image.index() + (changes ? 1 : 0)), image.index());
   }
 
-  private void electEverywhere() {
+  private void electInAllTopics() {
     if (type == ElectLeadersRequest.Type.UNCLEAN || partition != null) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, type == ElectLeadersRequest.Type.UNCLEAN
           ? "An unclean election may lose committed records: specify the topic."
@@ -89,7 +89,7 @@ final class ElectLeaders {
     if (type == ElectLeadersRequest.Type.PREFERRED) {
       electPreferred(each, number, state);
     } else if (!state.hasLeader()) {
-      electAnybody(each, number, state);
+      electUnclean(each, number, state);
     }
   }
 
@@ -98,16 +98,16 @@ final class ElectLeaders {
     if (state.leader() == preferred) {
       return;
     }
-    Optional<String> obstacle = obstacle(image, state, preferred);
-    if (obstacle.isPresent()) {
-      fail(each, number, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, obstacle.get());
+    Optional<String> ineligibilityReason = ineligibilityReason(image, state, preferred);
+    if (ineligibilityReason.isPresent()) {
+      fail(each, number, ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE, ineligibilityReason.get());
     } else {
       offer(each, number, preferred, false, new PartitionChange(each.id(), number, null, null, null, null, null, null,
           preferred, null, null));
     }
   }
 
-  private void electAnybody(TopicImage each, int number, PartitionState state) {
+  private void electUnclean(TopicImage each, int number, PartitionState state) {
     ElectionRules rules = ElectionRules.of(image, each).allowingUnclean();
     ElectionResult result = LeaderElection.elect(state, rules);
     if (result.state().hasLeader()) {
@@ -133,7 +133,7 @@ final class ElectLeaders {
   }
 
   /** Returns an error message with a remedy if the preferred replica cannot be elected, or empty if it can. */
-  private static Optional<String> obstacle(MetadataImage image, PartitionState state, int preferred) {
+  private static Optional<String> ineligibilityReason(MetadataImage image, PartitionState state, int preferred) {
     Optional<BrokerRegistration> broker = image.broker(preferred);
     if (!broker.map(BrokerRegistration::active).orElse(false)) {
       return Optional.of("Broker " + preferred + ", the preferred leader, is not in service; start it, or reassign the "

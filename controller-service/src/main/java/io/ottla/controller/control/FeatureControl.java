@@ -36,7 +36,7 @@ final class FeatureControl {
   /**
    * Returns the bootstrap records of a new cluster: the highest supported level and the initial administrator, if any.
    */
-  static List<MetadataRecord> beginning(MetadataImage image, @Nullable User administrator) {
+  static List<MetadataRecord> bootstrapRecords(MetadataImage image, @Nullable User administrator) {
     int newest = newest(image);
     List<MetadataRecord> records = new ArrayList<>();
     if (newest > MetadataLevel.FIRST) {
@@ -69,23 +69,23 @@ final class FeatureControl {
 
   private static void check(int level, int wanted, List<Node> nodes) {
     if (wanted < level) {
-      throw refusal(MetadataLevel.FEATURE + " is " + level + " and cannot be lowered.");
+      throw unsupportedLevel(MetadataLevel.FEATURE + " is " + level + " and cannot be lowered.");
     }
     for (Node node : nodes) {
       FeatureRange levels = node.levels();
       if (levels == null) {
-        throw refusal("It is not known whether " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE
+        throw unsupportedLevel("It is not known whether " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE
             + " " + wanted + ", because it does not respond. Start it, or remove it from the cluster.");
       }
       if (!levels.includes(wanted)) {
-        throw refusal("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " " + levels
+        throw unsupportedLevel("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " " + levels
             + ", not " + wanted
             + ". Restart it with the newer version (again, if it was upgraded before the controllers), or remove it from the cluster.");
       }
     }
   }
 
-  private static OttlaException refusal(String message) {
+  private static OttlaException unsupportedLevel(String message) {
     return new OttlaException(ErrorCode.UNSUPPORTED_LEVEL, message);
   }
 }

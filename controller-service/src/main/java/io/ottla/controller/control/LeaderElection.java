@@ -69,7 +69,7 @@ final class LeaderElection {
     int unclean = uncleanLeader(changed, rules);
     return unclean == PartitionState.NO_LEADER
         ? result(old, changed, false)
-        : result(old, uncleanlyLed(changed, unclean), true);
+        : result(old, withUncleanLeader(changed, unclean), true);
   }
 
   /**
@@ -132,7 +132,7 @@ final class LeaderElection {
     return withLeader(alone, leader, alone.leaderRecoveryState());
   }
 
-  private static PartitionState uncleanlyLed(PartitionState partition, int leader) {
+  private static PartitionState withUncleanLeader(PartitionState partition, int leader) {
     return state(partition, List.of(leader), List.of(), PartitionState.NO_LEADER, leader,
         LeaderRecoveryState.RECOVERING);
   }

@@ -8,7 +8,7 @@ import io.ottla.common.metadata.MetadataImage;
 import io.ottla.common.metadata.MetadataRecord.PartitionChange;
 import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.TopicImage;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import io.ottla.controller.control.LeaderElection.ElectionResult;
@@ -34,7 +34,7 @@ final class PartitionControl {
     this.maxEntryRecords = maxEntryRecords;
   }
 
-  Decision<List<Answer>> alter(MetadataImage image, AlterPartitionCommand command) {
+  Decision<List<ProposalResult>> alter(MetadataImage image, AlterPartitionCommand command) {
     BrokerRegistration sender = image.brokers().get(command.brokerId());
     if (sender == null || sender.brokerEpoch() != command.brokerEpoch()) {
       return Decision.reject(ErrorCode.STALE_BROKER_EPOCH,
@@ -42,17 +42,17 @@ final class PartitionControl {
           image.index());
     }
     BoundedEntry changes = new BoundedEntry(maxEntryRecords);
-    List<Answer> answers = new ArrayList<>();
+    List<ProposalResult> results = new ArrayList<>();
     Set<TopicIdPartition> seen = new HashSet<>();
     for (Proposal proposal : command.proposals()) {
-      answers.add(seen.add(proposal.id())
-          ? answer(image, command.brokerId(), proposal, changes)
-          : refused(image, proposal, ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request."));
+      results.add(seen.add(proposal.id())
+          ? evaluate(image, command.brokerId(), proposal, changes)
+          : rejection(image, proposal, ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request."));
     }
-    return Decision.accept(changes.records(), List.copyOf(answers), image.index());
+    return Decision.accept(changes.records(), List.copyOf(results), image.index());
   }
 
-  private static Answer answer(MetadataImage image, int senderId, Proposal proposal, BoundedEntry changes) {
+  private static ProposalResult evaluate(MetadataImage image, int senderId, Proposal proposal, BoundedEntry changes) {
     Optional<TopicImage> topic = image.topic(proposal.id().topicId());
     if (topic.isEmpty()) {
       return unknown(image, proposal, ErrorCode.UNKNOWN_TOPIC_ID);
@@ -62,31 +62,31 @@ final class PartitionControl {
       return unknown(image, proposal, ErrorCode.UNKNOWN_PARTITION);
     }
     PartitionState current = known.get();
-    Optional<Answer> refusal = refuse(image, senderId, proposal, current);
-    if (refusal.isPresent()) {
-      return refusal.get();
+    Optional<ProposalResult> rejected = validate(image, senderId, proposal, current);
+    if (rejected.isPresent()) {
+      return rejected.get();
     }
     if (changes.isFull()) {
-      return leftOut(image, proposal);
+      return entryFull(image, proposal);
     }
     ElectionResult result = elect(image, topic.get(), proposal, current);
     changes.offer(
         PartitionChange.between(proposal.id().topicId(), proposal.id().partition(), current, result.state()));
-    return changes.isFull() ? leftOut(image, proposal) : accepted(image, proposal, current, result);
+    return changes.isFull() ? entryFull(image, proposal) : accepted(image, proposal, current, result);
   }
 
-  private static Answer leftOut(MetadataImage image, Proposal proposal) {
-    return refused(image, proposal, ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
+  private static ProposalResult entryFull(MetadataImage image, Proposal proposal) {
+    return rejection(image, proposal, ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
   }
 
   /**
    * Returns the result of an accepted proposal. If a leader that is shutting down adds another ISR member, leadership
    * moves to that member, and the result is NEW_LEADER_ELECTED.
    */
-  private static Answer accepted(MetadataImage image, Proposal proposal, PartitionState current,
+  private static ProposalResult accepted(MetadataImage image, Proposal proposal, PartitionState current,
       ElectionResult result) {
     boolean moved = result.newLeadership();
-    return new Answer(proposal.id(), moved ? ErrorCode.NEW_LEADER_ELECTED : null,
+    return new ProposalResult(proposal.id(), moved ? ErrorCode.NEW_LEADER_ELECTED : null,
         moved ? "Accepted; broker " + result.state().leader() + " is the new leader." : null,
         current.leaderEpoch() + (moved ? 1 : 0), current.partitionEpoch() + 1, image.index() + 1);
   }
@@ -103,43 +103,43 @@ final class PartitionControl {
   /**
    * Returns a rejection if the proposal is invalid. Checks the epochs and the sender first, then the proposed members.
    */
-  private static Optional<Answer> refuse(MetadataImage image, int senderId, Proposal proposal,
+  private static Optional<ProposalResult> validate(MetadataImage image, int senderId, Proposal proposal,
       PartitionState current) {
     if (proposal.leaderEpoch() > current.leaderEpoch() || proposal.partitionEpoch() > current.partitionEpoch()) {
-      return refusal(image, proposal, ErrorCode.NOT_CONTROLLER, "The ISR change for " + proposal.id() + " has leader epoch " + proposal.leaderEpoch() + " and partition epoch " + proposal.partitionEpoch() + ", but this controller has " + current.leaderEpoch() + " and " + current.partitionEpoch() + ". It may no longer be the active controller.");
+      return rejectedWith(image, proposal, ErrorCode.NOT_CONTROLLER, "The ISR change for " + proposal.id() + " has leader epoch " + proposal.leaderEpoch() + " and partition epoch " + proposal.partitionEpoch() + ", but this controller has " + current.leaderEpoch() + " and " + current.partitionEpoch() + ". It may no longer be the active controller.");
     }
     if (proposal.leaderEpoch() < current.leaderEpoch()) {
-      return refusal(image, proposal, ErrorCode.FENCED_LEADER_EPOCH,
+      return rejectedWith(image, proposal, ErrorCode.FENCED_LEADER_EPOCH,
           "Leader epoch " + proposal.leaderEpoch() + " is stale; the current leader epoch is " + current.leaderEpoch() + ".");
     }
     if (senderId != current.leader()) {
-      return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
+      return rejectedWith(image, proposal, ErrorCode.INVALID_REQUEST,
           "Broker " + senderId + " is not the partition's leader; the leader is broker " + current.leader() + ".");
     }
     if (proposal.partitionEpoch() < current.partitionEpoch()) {
-      return refusal(image, proposal, ErrorCode.INVALID_UPDATE_VERSION, "Partition epoch " + proposal.partitionEpoch()
+      return rejectedWith(image, proposal, ErrorCode.INVALID_UPDATE_VERSION, "Partition epoch " + proposal.partitionEpoch()
           + " is stale; the current partition epoch is " + current.partitionEpoch() + ".");
     }
-    return refuseMembers(image, senderId, proposal, current);
+    return validateMembers(image, senderId, proposal, current);
   }
 
-  private static Optional<Answer> refuseMembers(MetadataImage image, int senderId, Proposal proposal,
+  private static Optional<ProposalResult> validateMembers(MetadataImage image, int senderId, Proposal proposal,
       PartitionState current) {
     List<Integer> newIsr = proposal.newIsr().stream().map(Member::brokerId).toList();
     boolean wellFormed = current.replicas().containsAll(newIsr) && newIsr.contains(senderId)
         && new HashSet<>(newIsr).size() == newIsr.size();
     if (!wellFormed) {
-      return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
+      return rejectedWith(image, proposal, ErrorCode.INVALID_REQUEST,
           "ISR " + newIsr + " must be a duplicate-free subset of replicas " + current.replicas() + " that includes leader " + senderId + ".");
     }
     boolean recovering = proposal.leaderRecoveryState() == LeaderRecoveryState.RECOVERING;
     if (recovering && (newIsr.size() > 1 || current.leaderRecoveryState() == LeaderRecoveryState.RECOVERED)) {
-      return refusal(image, proposal, ErrorCode.INVALID_REQUEST,
+      return rejectedWith(image, proposal, ErrorCode.INVALID_REQUEST,
           "A recovering leader must be the only ISR member, and only an unclean election can start a recovery.");
     }
     for (Member member : proposal.newIsr()) {
       if (!eligible(image, member, senderId)) {
-        return refusal(image, proposal, ErrorCode.INELIGIBLE_REPLICA, "Broker " + member.brokerId() + " with epoch "
+        return rejectedWith(image, proposal, ErrorCode.INELIGIBLE_REPLICA, "Broker " + member.brokerId() + " with epoch "
             + member.brokerEpoch() + " is fenced, shutting down, or has re-registered.");
       }
     }
@@ -156,18 +156,18 @@ final class PartitionControl {
         && (!broker.inControlledShutdown() || member.brokerId() == senderId);
   }
 
-  private static Optional<Answer> refusal(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
-    return Optional.of(refused(image, proposal, code, message));
+  private static Optional<ProposalResult> rejectedWith(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
+    return Optional.of(rejection(image, proposal, code, message));
   }
 
-  private static Answer refused(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
+  private static ProposalResult rejection(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
     return image.partition(proposal.id().topicId(), proposal.id().partition())
-        .map(current -> new Answer(proposal.id(), code, message, current.leaderEpoch(), current.partitionEpoch(),
+        .map(current -> new ProposalResult(proposal.id(), code, message, current.leaderEpoch(), current.partitionEpoch(),
             image.index()))
-        .orElseGet(() -> new Answer(proposal.id(), code, message, -1, -1, image.index()));
+        .orElseGet(() -> new ProposalResult(proposal.id(), code, message, -1, -1, image.index()));
   }
 
-  private static Answer unknown(MetadataImage image, Proposal proposal, ErrorCode code) {
-    return new Answer(proposal.id(), code, "Partition " + proposal.id() + " does not exist.", -1, -1, image.index());
+  private static ProposalResult unknown(MetadataImage image, Proposal proposal, ErrorCode code) {
+    return new ProposalResult(proposal.id(), code, "Partition " + proposal.id() + " does not exist.", -1, -1, image.index());
   }
 }

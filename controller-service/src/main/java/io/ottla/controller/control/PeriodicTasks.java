@@ -21,7 +21,7 @@ final class PeriodicTasks {
   /** An entry with at least this many records is followed by a pause. */
   private static final int LARGE_ENTRY_RECORDS = 500;
   /** Long enough for the caller to do other work, but shorter than a tick. */
-  private static final long REST_MS = 5;
+  private static final long PAUSE_MS = 5;
 
   private final ControlSettings settings;
   private final BrokerSessions sessions;
@@ -33,7 +33,7 @@ final class PeriodicTasks {
   private boolean electionsDue = true;
   private long lastBalanceMs;
   private List<MetadataRecord> offeredBalance = List.of();
-  private long restUntilMs;
+  private long pausedUntilMs;
 
   PeriodicTasks(ControlSettings settings, BrokerSessions sessions, BrokerControl brokers, int maxEntryRecords,
       long nowMs) {
@@ -43,13 +43,13 @@ final class PeriodicTasks {
     this.maxEntryRecords = maxEntryRecords;
     this.replicas = new ReassignmentTasks(maxEntryRecords);
     this.lastBalanceMs = nowMs;
-    this.restUntilMs = nowMs;
+    this.pausedUntilMs = nowMs;
   }
 
   /** Returns the records of the next task that is due, or empty if no task is due or a pause is in progress. */
   Optional<List<MetadataRecord>> next(MetadataImage image, long nowMs) {
-    sessions.look(nowMs);
-    if (nowMs < restUntilMs) {
+    sessions.compensateForStall(nowMs);
+    if (nowMs < pausedUntilMs) {
       return Optional.empty();
     }
     return missingConfigs(image).or(() -> fencing(image, nowMs)).or(() -> elections(image))
@@ -69,7 +69,7 @@ final class PeriodicTasks {
   void appended(MetadataDelta delta, List<MetadataRecord> records, long nowMs) {
     replicas.appended(delta);
     if (records.size() >= LARGE_ENTRY_RECORDS) {
-      restUntilMs = nowMs + REST_MS;
+      pausedUntilMs = nowMs + PAUSE_MS;
     }
     if (!offeredBalance.isEmpty() && records.equals(offeredBalance)) {
       offeredBalance = List.of();
@@ -92,7 +92,7 @@ final class PeriodicTasks {
       }
     });
     if (!records.isEmpty() && image.configs(ConfigResource.CLUSTER).isEmpty() && image.level() == MetadataLevel.FIRST) {
-      records.addAll(0, FeatureControl.beginning(image, settings.administrator()));
+      records.addAll(0, FeatureControl.bootstrapRecords(image, settings.administrator()));
     }
     if (records.isEmpty()) {
       configsCompleteAt = image.index();

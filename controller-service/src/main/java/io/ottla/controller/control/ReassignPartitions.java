@@ -10,7 +10,7 @@ import io.ottla.common.metadata.TopicImage;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
-import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import io.ottla.controller.control.LeaderElection.ElectionResult;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -28,11 +28,11 @@ final class ReassignPartitions {
 
   static Decision<ReassignPartitionsResponse> decide(MetadataImage image, BoundedEntry entry,
       ReassignPartitionsRequest request) {
-    List<Answer> answers = new ArrayList<>();
+    List<PartitionResult> results = new ArrayList<>();
     ReplicaCounts counts = new ReplicaCounts(image);
     Set<String> seen = new HashSet<>();
     for (Target target : request.targets()) {
-      answers.add(answer(target, () -> {
+      results.add(evaluate(target, () -> {
         if (!seen.add(target.partition() + "/" + target.topic())) {
           throw new OttlaException(ErrorCode.INVALID_REQUEST, "The partition occurs twice in the request.");
         }
@@ -40,20 +40,20 @@ final class ReassignPartitions {
       }, entry));
     }
     long index = image.index() + (entry.records().isEmpty() ? 0 : 1);
-    return Decision.accept(entry.records(), new ReassignPartitionsResponse(List.copyOf(answers), index), image.index());
+    return Decision.accept(entry.records(), new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
   }
 
-  private static Answer answer(Target target, Supplier<Optional<PartitionChange>> judgement, BoundedEntry entry) {
+  private static PartitionResult evaluate(Target target, Supplier<Optional<PartitionChange>> validatedChange, BoundedEntry entry) {
     try {
-      judgement.get().ifPresent(change -> {
+      validatedChange.get().ifPresent(change -> {
         entry.offer(change);
         if (entry.isFull()) {
           throw new OttlaException(ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
         }
       });
-      return new Answer(target.topic(), target.partition(), null, null);
-    } catch (OttlaException refusal) {
-      return new Answer(target.topic(), target.partition(), refusal.code(), refusal.getMessage());
+      return new PartitionResult(target.topic(), target.partition(), null, null);
+    } catch (OttlaException rejection) {
+      return new PartitionResult(target.topic(), target.partition(), rejection.code(), rejection.getMessage());
     }
   }
 
@@ -83,10 +83,10 @@ final class ReassignPartitions {
    */
   static Optional<PartitionChange> start(MetadataImage image, TopicImage topic, int number, PartitionState state,
       List<Integer> replicas) {
-    return new Reassignment(state, ElectionRules.of(image, topic)).begun(replicas,
+    return new Reassignment(state, ElectionRules.of(image, topic)).started(replicas,
         id -> image.broker(id).map(BrokerRegistration::directoryForNewReplica)
             .orElse(PartitionState.UNASSIGNED_DIRECTORY))
-        .map(begun -> recorded(topic, number, state, begun));
+        .map(started -> recorded(topic, number, state, started));
   }
 
   private static ElectionResult cancelled(Reassignment reassignment, Target target, PartitionState state) {

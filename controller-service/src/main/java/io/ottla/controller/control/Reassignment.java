@@ -52,20 +52,20 @@ final class Reassignment {
    * @param directories returns the log directory for a new replica on the given broker
    * @return empty if the change would remove the only replicas that hold all committed records
    */
-  Optional<ElectionResult> begun(List<Integer> target, IntFunction<UUID> directories) {
+  Optional<ElectionResult> started(List<Integer> target, IntFunction<UUID> directories) {
     List<Integer> original = state.original();
     List<Integer> adding = without(target, original);
     List<Integer> removing = without(original, target);
     List<Integer> replicas = new ArrayList<>(target);
     replicas.addAll(removing);
-    List<UUID> places = new ArrayList<>();
+    List<UUID> replicaDirectories = new ArrayList<>();
     for (int replica : replicas) {
       int known = state.replicas().indexOf(replica);
-      places.add(known < 0 ? directories.apply(replica) : state.directories().get(known));
+      replicaDirectories.add(known < 0 ? directories.apply(replica) : state.directories().get(known));
     }
-    Optional<ElectionResult> reduced = dropped(replicas, adding, removing, places);
-    return reduced.map(begun -> new Reassignment(begun.state(), rules).completed()
-        .map(complete -> new ElectionResult(complete.state(), true, false)).orElse(begun));
+    Optional<ElectionResult> reduced = dropped(replicas, adding, removing, replicaDirectories);
+    return reduced.map(started -> new Reassignment(started.state(), rules).completed()
+        .map(complete -> new ElectionResult(complete.state(), true, false)).orElse(started));
   }
 
   /**
@@ -81,11 +81,11 @@ final class Reassignment {
       List<UUID> directories) {
     ElectionResult reduced = reduced(replicas, adding, removing, directories);
     PartitionState after = reduced.state();
-    boolean holdsAll = !after.isr().isEmpty() || !after.elr().isEmpty();
-    boolean someoneHeldAll = !state.isr().isEmpty() || !state.elr().isEmpty();
-    boolean lastHopeStays = someoneHeldAll || state.lastKnownLeader() == PartitionState.NO_LEADER
+    boolean hasCompleteReplica = !after.isr().isEmpty() || !after.elr().isEmpty();
+    boolean hadCompleteReplica = !state.isr().isEmpty() || !state.elr().isEmpty();
+    boolean keepsLastKnownLeader = hadCompleteReplica || state.lastKnownLeader() == PartitionState.NO_LEADER
         || replicas.contains(state.lastKnownLeader());
-    boolean safe = (holdsAll || !someoneHeldAll) && lastHopeStays && (after.hasLeader() || !state.hasLeader());
+    boolean safe = (hasCompleteReplica || !hadCompleteReplica) && keepsLastKnownLeader && (after.hasLeader() || !state.hasLeader());
     return safe ? Optional.of(reduced) : Optional.empty();
   }
 

@@ -102,14 +102,14 @@ final class ReplicaPlacer {
    * @param replicationFactor the number of replicas per partition, at most the number of candidate brokers
    */
   List<List<Integer>> place(int partitions, int replicationFactor) {
-    long active = brokers.stream().filter(broker -> !broker.away).count();
+    long active = brokers.stream().filter(broker -> !broker.inactive).count();
     if (active == 0 || replicationFactor > brokers.size()) {
       throw new IllegalArgumentException(
           "cannot place " + replicationFactor + " replicas on " + brokers.size() + " brokers, " + active
               + " active");
     }
-    boolean awayNeeded = active < replicationFactor;
-    List<Candidate> usable = brokers.stream().filter(broker -> awayNeeded || !broker.away).toList();
+    boolean inactiveNeeded = active < replicationFactor;
+    List<Candidate> usable = brokers.stream().filter(broker -> inactiveNeeded || !broker.inactive).toList();
     rotate(usable);
     List<List<Integer>> assignments = new ArrayList<>(partitions);
     for (int number = 0; number < partitions; number++) {
@@ -120,7 +120,7 @@ final class ReplicaPlacer {
 
   private List<Candidate> placeOne(List<Candidate> usable, int replicationFactor) {
     List<Candidate> chosen = new ArrayList<>(replicationFactor);
-    Candidate leader = pick(usable, broker -> !broker.away, List.of(b -> b.leaders, b -> b.allLeaders, b -> b.order));
+    Candidate leader = pick(usable, broker -> !broker.inactive, List.of(b -> b.leaders, b -> b.allLeaders, b -> b.order));
     leader.leaders++;
     leader.allLeaders++;
     take(chosen, leader);
@@ -139,8 +139,8 @@ final class ReplicaPlacer {
     boolean otherRack = usable.stream().anyMatch(broker -> !broker.rack.equals(leader.rack));
     List<Candidate> eligible = usable.stream()
         .filter(broker -> broker != leader && (!otherRack || !broker.rack.equals(leader.rack))).toList();
-    boolean present = eligible.stream().anyMatch(broker -> !broker.away);
-    List<Candidate> preferred = eligible.stream().filter(broker -> !present || !broker.away).toList();
+    boolean present = eligible.stream().anyMatch(broker -> !broker.inactive);
+    List<Candidate> preferred = eligible.stream().filter(broker -> !present || !broker.inactive).toList();
     int least = preferred.stream().mapToInt(broker -> broker.replicas).min().orElse(0);
     return pick(preferred, broker -> broker.replicas <= least + FOLLOWER_SLACK,
         List.of(b -> leader.followedBy.getOrDefault(b.id, 0), b -> b.replicas, b -> b.allReplicas,
@@ -149,7 +149,7 @@ final class ReplicaPlacer {
 
   private Candidate furtherFollower(List<Candidate> usable, List<Candidate> chosen) {
     return pick(usable, broker -> !chosen.contains(broker),
-        List.of(b -> chosen.stream().filter(c -> c.rack.equals(b.rack)).count(), b -> b.away ? 1 : 0, b -> b.replicas,
+        List.of(b -> chosen.stream().filter(c -> c.rack.equals(b.rack)).count(), b -> b.inactive ? 1 : 0, b -> b.replicas,
             b -> b.allReplicas, b -> rackReplicas.getOrDefault(b.rack, 0)));
   }
 
@@ -197,10 +197,10 @@ final class ReplicaPlacer {
       byRack.computeIfAbsent(candidate.rack, rack -> new ArrayList<>()).add(candidate);
     }
     List<Candidate> order = new ArrayList<>(candidates.size());
-    for (int turn = 0; order.size() < candidates.size(); turn++) {
+    for (int round = 0; order.size() < candidates.size(); round++) {
       for (List<Candidate> rack : byRack.values()) {
-        if (turn < rack.size()) {
-          order.add(rack.get(turn));
+        if (round < rack.size()) {
+          order.add(rack.get(round));
         }
       }
     }
@@ -211,7 +211,7 @@ final class ReplicaPlacer {
   private static final class Candidate {
     private final int id;
     private final String rack;
-    private final boolean away;
+    private final boolean inactive;
     private final Map<Integer, Integer> followedBy = new HashMap<>();
     private int order;
     private int leaders;
@@ -219,10 +219,10 @@ final class ReplicaPlacer {
     private int allLeaders;
     private int allReplicas;
 
-    private Candidate(int id, @Nullable String rack, boolean away) {
+    private Candidate(int id, @Nullable String rack, boolean inactive) {
       this.id = id;
       this.rack = rack == null ? "" : rack;
-      this.away = away;
+      this.inactive = inactive;
     }
   }
 }

@@ -66,7 +66,7 @@ final class SecurityControl {
   private Decision<AlterTopicConfigsResponse> alter(AlterSecurityRequest request) {
     request.users().forEach(this::alter);
     for (ApiKey key : request.newKeys()) {
-      if (security.user(key.user()).isEmpty() && !isMade(key.user(), request)) {
+      if (security.user(key.user()).isEmpty() && !isCreatedByRequest(key.user(), request)) {
         throw unknown(key.user());
       }
       addUnlessEqual(security.keys().get(key.id()), key, new ApiKeyRecord(key));
@@ -96,7 +96,7 @@ final class SecurityControl {
     return Decision.accept(records, new AlterTopicConfigsResponse(image.index() + 1), image.index());
   }
 
-  private static boolean isMade(String user, AlterSecurityRequest request) {
+  private static boolean isCreatedByRequest(String user, AlterSecurityRequest request) {
     return request.users().stream().anyMatch(one -> one.action() == UserAction.CREATE && one.name().equals(user));
   }
 

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 /** Validates changes to a topic's settings and generates their records. A request is applied atomically. */
 final class TopicConfigControl {
   /** Settings that are fixed for the offsets topic. Changing them could delete group state or reject group records. */
-  private static final List<String> KEEPS_GROUPS = List.of(TopicConfigs.CLEANUP_POLICY,
+  private static final List<String> FIXED_OFFSETS_TOPIC_CONFIGS = List.of(TopicConfigs.CLEANUP_POLICY,
       TopicConfigs.MAX_MESSAGE_BYTES);
 
   private TopicConfigControl() {
@@ -40,9 +40,9 @@ final class TopicConfigControl {
       }
     }
     TopicImage found = TopicControl.require(image, request.topic());
-    if (image.isInternal(found) && names.stream().anyMatch(KEEPS_GROUPS::contains)) {
+    if (image.isInternal(found) && names.stream().anyMatch(FIXED_OFFSETS_TOPIC_CONFIGS::contains)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + request.topic()
-          + "' stores consumer groups, which could be lost if " + String.join(" or ", KEEPS_GROUPS) + " were changed.");
+          + "' stores consumer groups, which could be lost if " + String.join(" or ", FIXED_OFFSETS_TOPIC_CONFIGS) + " were changed.");
     }
     ConfigResource resource = ConfigResource.topic(request.topic());
     SortedMap<String, String> stored = image.configs(resource);

@@ -60,9 +60,9 @@ final class TopicControl {
   Decision<CreateTopicResponse> create(MetadataImage image, long removedUpTo, CreateTopicRequest request) {
     UUID chosen = request.topicId();
     if (chosen != null && !request.validateOnly()) {
-      Optional<TopicImage> there = image.topic(chosen);
-      if (there.isPresent()) {
-        return again(image, there.get(), request);
+      Optional<TopicImage> existingTopic = image.topic(chosen);
+      if (existingTopic.isPresent()) {
+        return retriedCreation(image, existingTopic.get(), request);
       }
       if (request.chosenAtIndex() < removedUpTo) {
         throw new OttlaException(ErrorCode.STALE_TOPIC_ID, "Topic id " + chosen + " was chosen at index "
@@ -73,7 +73,7 @@ final class TopicControl {
   }
 
   /** Handles a retry of a creation that succeeded but whose response was lost. */
-  private static Decision<CreateTopicResponse> again(MetadataImage image, TopicImage topic,
+  private static Decision<CreateTopicResponse> retriedCreation(MetadataImage image, TopicImage topic,
       CreateTopicRequest request) {
     if (!topic.name().equals(request.name())) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "Topic id " + topic.id() + " belongs to another topic.");
@@ -91,23 +91,23 @@ final class TopicControl {
    * has the default name, a numeric suffix is added.
    */
   Decision<CreateTopicResponse> createOffsetsTopic(MetadataImage image) {
-    Optional<TopicImage> there = image.offsetsTopic();
-    if (there.isPresent()) {
-      return existing(image, there.get());
+    Optional<TopicImage> existingTopic = image.offsetsTopic();
+    if (existingTopic.isPresent()) {
+      return existing(image, existingTopic.get());
     }
     String name = OFFSETS_TOPIC;
     for (int number = 2; image.topic(name).isPresent() || collision(image, name).isPresent(); number++) {
       name = OFFSETS_TOPIC + "-" + number;
     }
-    Decision<CreateTopicResponse> made = create(image,
+    Decision<CreateTopicResponse> decision = create(image,
         new CreateTopicRequest(name,
             clusterNumber(image, ClusterConfigs.OFFSETS_TOPIC_NUM_PARTITIONS, DEFAULT_OFFSETS_PARTITIONS),
             replicationFactor(image, ClusterConfigs.OFFSETS_TOPIC_REPLICATION_FACTOR), null, OFFSETS_CONFIGS, false),
         false);
-    List<MetadataRecord> records = new ArrayList<>(made.records());
+    List<MetadataRecord> records = new ArrayList<>(decision.records());
     String id = ((TopicRecord) records.getFirst()).topicId().toString();
     records.add(new ConfigRecord(ConfigResource.CLUSTER, ClusterConfigs.OFFSETS_TOPIC_ID, id));
-    return new Decision<>(records, made.result(), made.waitForIndex());
+    return new Decision<>(records, decision.result(), decision.waitForIndex());
   }
 
   /**
@@ -137,7 +137,7 @@ final class TopicControl {
    */
   Decision<CreatePartitionsResponse> createPartitions(MetadataImage image, CreatePartitionsRequest request) {
     int partitions = request.partitions();
-    TopicImage found = requireOwn(image, request.topic());
+    TopicImage found = requireNonInternal(image, request.topic());
     int present = found.partitions().size();
     if (partitions <= present) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS, "Topic '" + request.topic() + "' has " + present
@@ -165,7 +165,7 @@ final class TopicControl {
   }
 
   Decision<DeleteTopicResponse> delete(MetadataImage image, DeleteTopicRequest request) {
-    UUID topicId = requireOwn(image, request.name()).id();
+    UUID topicId = requireNonInternal(image, request.name()).id();
     return Decision.accept(List.of(new RemoveTopic(topicId)), new DeleteTopicResponse(topicId, image.index() + 1),
         image.index());
   }
@@ -231,15 +231,15 @@ final class TopicControl {
   }
 
   private List<List<Integer>> placed(MetadataImage image, CreateTopicRequest request) {
-    Integer askedPartitions = request.partitions();
-    int partitions = askedPartitions == null
+    Integer requestedPartitions = request.partitions();
+    int partitions = requestedPartitions == null
         ? clusterNumber(image, ClusterConfigs.NUM_PARTITIONS, DEFAULT_PARTITIONS)
-        : askedPartitions;
+        : requestedPartitions;
     checkPartitionCount(partitions);
-    Integer asked = request.replicationFactor();
-    int replicationFactor = asked == null
+    Integer requestedFactor = request.replicationFactor();
+    int replicationFactor = requestedFactor == null
         ? replicationFactor(image, ClusterConfigs.DEFAULT_REPLICATION_FACTOR)
-        : asked;
+        : requestedFactor;
     checkBrokers(image, replicationFactor);
     return ReplicaPlacer.of(image, random).place(partitions, replicationFactor);
   }
@@ -274,7 +274,7 @@ final class TopicControl {
   }
 
   /** Returns the named topic unless it is internal. Deleting or expanding the offsets topic would lose group state. */
-  private static TopicImage requireOwn(MetadataImage image, String name) {
+  private static TopicImage requireNonInternal(MetadataImage image, String name) {
     TopicImage topic = require(image, name);
     if (image.isInternal(topic)) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,

@@ -61,7 +61,7 @@ public final class Formation {
    * The reason why a contact may already belong to a cluster or may form another one, as of the latest round. Null if
    * there is no such contact.
    */
-  private @Nullable String doubt;
+  private @Nullable String contactObstacle;
 
   /**
    * @param configuredClusterId the {@code cluster.id} setting, or null to generate an id
@@ -81,7 +81,7 @@ public final class Formation {
         .filter(one -> initialVoters.stream()
             .noneMatch(voter -> voter.host().equals(one.host()) && voter.port() == one.port()))
         .toList();
-    this.doubt = doubt(Map.of());
+    this.contactObstacle = contactObstacle(Map.of());
     this.store = store;
     this.random = random;
     this.formed = store.formed().orElse(null);
@@ -115,31 +115,31 @@ public final class Formation {
    *
    * @throws RuntimeException if the acceptance cannot be persisted, or an earlier write failed; the node must stop
    */
-  public synchronized PrepareAnswer onPrepare(Proposal proposal) {
+  public synchronized PrepareResponse onPrepare(Proposal proposal) {
     requireNoFailure();
     Proposal agreed = prepared;
     if (formed != null) {
-      return PrepareAnswer.refuse("controller " + nodeId + " already belongs to a cluster");
+      return PrepareResponse.reject("controller " + nodeId + " already belongs to a cluster");
     }
     if (agreed != null && proposal.ballot() <= agreed.ballot()) {
       return agreed.equals(proposal)
-          ? PrepareAnswer.agree()
-          : PrepareAnswer.refuse("ballot " + proposal.ballot() + " is superseded by ballot " + agreed.ballot());
+          ? PrepareResponse.agree()
+          : PrepareResponse.reject("ballot " + proposal.ballot() + " is superseded by ballot " + agreed.ballot());
     }
     if (!proposal.voters().contains(self())) {
-      return PrepareAnswer.refuse("controller " + nodeId + " has directory " + directoryId + ", not the one proposed");
+      return PrepareResponse.reject("controller " + nodeId + " has directory " + directoryId + ", not the one proposed");
     }
     if (!addresses(proposal.voters()).equals(initialVoters)) {
-      return PrepareAnswer.refuse("controller " + nodeId + " is configured with different initial voters");
+      return PrepareResponse.reject("controller " + nodeId + " is configured with different initial voters");
     }
     if (configuredClusterId != null && !configuredClusterId.equals(proposal.clusterId())) {
-      return PrepareAnswer.refuse("controller " + nodeId + " is configured with cluster.id=" + configuredClusterId);
+      return PrepareResponse.reject("controller " + nodeId + " is configured with cluster.id=" + configuredClusterId);
     }
-    if (doubt != null) {
-      return PrepareAnswer.refuse("controller " + nodeId + " cannot accept the proposal yet: " + doubt);
+    if (contactObstacle != null) {
+      return PrepareResponse.reject("controller " + nodeId + " cannot accept the proposal yet: " + contactObstacle);
     }
     prepare(proposal);
-    return PrepareAnswer.agree();
+    return PrepareResponse.agree();
   }
 
   /**
@@ -181,31 +181,31 @@ public final class Formation {
         peers.identity(member).ifPresent(identity -> seen.put(member.nodeId(), identity));
       }
     }
-    Map<QuorumMember, PeerIdentity> heard = new LinkedHashMap<>();
+    Map<QuorumMember, PeerIdentity> contactResponses = new LinkedHashMap<>();
     for (QuorumMember contact : contacts) {
-      peers.identity(contact).ifPresent(identity -> heard.put(contact, identity));
+      peers.identity(contact).ifPresent(identity -> contactResponses.put(contact, identity));
     }
-    List<PeerIdentity> answers = new ArrayList<>(seen.values());
-    answers.addAll(heard.values());
-    for (PeerIdentity peer : answers) {
+    List<PeerIdentity> responses = new ArrayList<>(seen.values());
+    responses.addAll(contactResponses.values());
+    for (PeerIdentity peer : responses) {
       if (peer.clusterId() != null && peer.voters() != null) {
-        return besideFormed(peer, peer.clusterId(), peer.voters(), seenVersion);
+        return joinFormedCluster(peer, peer.clusterId(), peer.voters(), seenVersion);
       }
     }
     if (initialVoters.isEmpty()) {
       return new FormationStatus.Waiting("waiting to join an existing cluster through a controller at " + contacts
           + "; to bootstrap a new cluster, set controller.quorum.initial.voters");
     }
-    String doubtful = doubt(heard);
+    String contactProblem = contactObstacle(contactResponses);
     synchronized (this) {
-      doubt = doubtful;
+      contactObstacle = contactProblem;
     }
     String obstacle = obstacle(seen);
     if (obstacle != null) {
       return new FormationStatus.Waiting(obstacle);
     }
-    if (doubtful != null) {
-      return new FormationStatus.Waiting(doubtful);
+    if (contactProblem != null) {
+      return new FormationStatus.Waiting(contactProblem);
     }
     if (initialVoters.getFirst().nodeId() != nodeId) {
       return new FormationStatus.Waiting("waiting for controller " + initialVoters.getFirst().nodeId()
@@ -218,12 +218,12 @@ public final class Formation {
     Proposal proposal = propose(seen);
     for (QuorumMember member : initialVoters) {
       if (member.nodeId() != nodeId) {
-        Optional<PrepareAnswer> answer = peers.prepare(member, proposal);
-        if (answer.isEmpty()) {
+        Optional<PrepareResponse> response = peers.prepare(member, proposal);
+        if (response.isEmpty()) {
           return new FormationStatus.Waiting("waiting for controller " + member.nodeId() + " to accept the proposal");
         }
-        if (!answer.get().agreed()) {
-          return new FormationStatus.Waiting("the proposal was rejected: " + answer.get().reason());
+        if (!response.get().agreed()) {
+          return new FormationStatus.Waiting("the proposal was rejected: " + response.get().reason());
         }
       }
     }
@@ -262,7 +262,7 @@ public final class Formation {
     return proposal;
   }
 
-  private synchronized FormationStatus besideFormed(PeerIdentity peer, String clusterId, VoterSet voters,
+  private synchronized FormationStatus joinFormedCluster(PeerIdentity peer, String clusterId, VoterSet voters,
       long seenVersion) {
     RaftIdentity identity = formed;
     if (identity != null) {
@@ -328,10 +328,10 @@ public final class Formation {
    * Returns the reason why a cluster unknown to the initial voters may exist or be forming, or null if the responses of
    * all contacts rule that out.
    */
-  private @Nullable String doubt(Map<QuorumMember, PeerIdentity> heard) {
+  private @Nullable String contactObstacle(Map<QuorumMember, PeerIdentity> contactResponses) {
     List<String> silent = new ArrayList<>();
     for (QuorumMember contact : contacts) {
-      PeerIdentity peer = heard.get(contact);
+      PeerIdentity peer = contactResponses.get(contact);
       String address = contact.host() + ":" + contact.port();
       if (peer == null) {
         silent.add(address);

@@ -12,7 +12,7 @@ public interface FormationPeers {
   Optional<PeerIdentity> identity(QuorumMember member);
 
   /** Requests that the member durably accept the proposal. */
-  Optional<PrepareAnswer> prepare(QuorumMember member, Proposal proposal);
+  Optional<PrepareResponse> prepare(QuorumMember member, Proposal proposal);
 
   /** Notifies the member that the proposal is committed. Returns true if the member is now a voter. */
   Optional<Boolean> commit(QuorumMember member, Proposal proposal);

@@ -177,13 +177,13 @@ public final class RaftJson {
   /** Decodes the reply to the given request. Throws if the reply's envelope does not match the request. */
   public static RaftMessage.Reply readReply(RaftMessage.Request to, byte[] body) throws IOException {
     RaftMessage.Reply reply = read(body, Reply.class, in -> reply(to, in));
-    Envelope asked = to.envelope();
+    Envelope sent = to.envelope();
     Envelope got = reply.envelope();
-    boolean fits = got.requestId() == asked.requestId() && got.to().equals(asked.from())
+    boolean fits = got.requestId() == sent.requestId() && got.to().equals(sent.from())
         && (reply instanceof RaftMessage.MisaddressedReply
-            || (got.from().equals(asked.to()) && got.clusterId().equals(asked.clusterId())));
+            || (got.from().equals(sent.to()) && got.clusterId().equals(sent.clusterId())));
     if (!fits) {
-      throw new IOException("the reply " + got + " does not belong to the request " + asked);
+      throw new IOException("the reply " + got + " does not belong to the request " + sent);
     }
     return reply;
   }

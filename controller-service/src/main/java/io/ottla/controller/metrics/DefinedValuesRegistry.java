@@ -18,29 +18,29 @@ import org.jspecify.annotations.Nullable;
 public final class DefinedValuesRegistry extends PrometheusRegistry {
   @Override
   public MetricSnapshots scrape() {
-    return known(super.scrape());
+    return withoutNaN(super.scrape());
   }
 
   @Override
   public MetricSnapshots scrape(@Nullable PrometheusScrapeRequest request) {
-    return known(super.scrape(request));
+    return withoutNaN(super.scrape(request));
   }
 
   @Override
   public MetricSnapshots scrape(@Nullable Predicate<String> names) {
-    return known(super.scrape(names));
+    return withoutNaN(super.scrape(names));
   }
 
   @Override
   public MetricSnapshots scrape(@Nullable Predicate<String> names, @Nullable PrometheusScrapeRequest request) {
-    return known(super.scrape(names, request));
+    return withoutNaN(super.scrape(names, request));
   }
 
-  private static MetricSnapshots known(MetricSnapshots all) {
-    return new MetricSnapshots(all.stream().flatMap(DefinedValuesRegistry::known).toList());
+  private static MetricSnapshots withoutNaN(MetricSnapshots all) {
+    return new MetricSnapshots(all.stream().flatMap(DefinedValuesRegistry::withoutNaN).toList());
   }
 
-  private static Stream<MetricSnapshot> known(MetricSnapshot metric) {
+  private static Stream<MetricSnapshot> withoutNaN(MetricSnapshot metric) {
     if (!(metric instanceof GaugeSnapshot gauge)) {
       return Stream.of(metric);
     }

@@ -43,7 +43,7 @@ public final class QuorumMetrics implements RuntimeObserver {
   }
 
   private final MeterRegistry registry;
-  private final Timer force;
+  private final Timer flush;
   private final Timer commit;
   private final Timer snapshotTimer;
   private final Timer queue;
@@ -59,7 +59,7 @@ public final class QuorumMetrics implements RuntimeObserver {
   /** Registers the timers and counters, so that they are exported with a value of zero from the start. */
   public QuorumMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.force = timer("ottla.raft.force", "Time to flush (fsync) the metadata log");
+    this.flush = timer("ottla.raft.force", "Time to flush (fsync) the metadata log");
     this.commit = timer("ottla.raft.commit", "Time from proposing an entry until the leader has applied it");
     this.snapshotTimer = timer("ottla.raft.snapshot", "Time to write a metadata snapshot");
     this.queue = timer("ottla.controller.queue", "Time that a request waits in the controller's queue");
@@ -186,8 +186,8 @@ public final class QuorumMetrics implements RuntimeObserver {
   }
 
   @Override
-  public void forced(long nanos) {
-    force.record(Duration.ofNanos(nanos));
+  public void flushed(long nanos) {
+    flush.record(Duration.ofNanos(nanos));
   }
 
   @Override

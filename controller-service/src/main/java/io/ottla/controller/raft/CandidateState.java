@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of a Raft candidate: the votes, one per voter, received in the term that the candidate started. */
 public final class CandidateState implements RoleState {
   private final Set<ReplicaKey> granted = new TreeSet<>();
-  private final Set<ReplicaKey> refused = new TreeSet<>();
+  private final Set<ReplicaKey> rejected = new TreeSet<>();
   private final Set<ReplicaKey> unreachable = new TreeSet<>();
   private final boolean transfer;
   private long roundEndsMs;
@@ -31,13 +31,13 @@ public final class CandidateState implements RoleState {
 
   /** Records a voter's response. A duplicate response is not counted again. */
   public void count(ReplicaKey voter, boolean grants) {
-    (grants ? granted : refused).add(voter);
+    (grants ? granted : rejected).add(voter);
     unreachable.remove(voter);
   }
 
   /** Records that a vote request of the current round did not reach the voter. */
   void unreachable(ReplicaKey voter) {
-    if (!hasAnswered(voter)) {
+    if (!hasResponded(voter)) {
       unreachable.add(voter);
     }
   }
@@ -53,8 +53,8 @@ public final class CandidateState implements RoleState {
   }
 
   /** Returns the number of voters that rejected this candidate in this term. */
-  public int refusals() {
-    return refused.size();
+  public int rejections() {
+    return rejected.size();
   }
 
   /** Returns whether the leader requested this election to transfer leadership. */
@@ -62,8 +62,8 @@ public final class CandidateState implements RoleState {
     return transfer;
   }
 
-  boolean hasAnswered(ReplicaKey voter) {
-    return granted.contains(voter) || refused.contains(voter);
+  boolean hasResponded(ReplicaKey voter) {
+    return granted.contains(voter) || rejected.contains(voter);
   }
 
   boolean roundIsOver(long nowMs) {

@@ -57,20 +57,20 @@ public final class DurabilityOrder {
   public static List<StorageStep> storageSteps(List<StorageTask> tasks) {
     var steps = new ArrayList<StorageStep>();
     var appending = new ArrayList<LogEntry>();
-    boolean forceDue = false;
+    boolean flushDue = false;
     long newestWrite = 0;
     for (StorageTask task : tasks) {
       switch (task) {
         case StorageTask.ChangeLog(LogWrite write) -> {
           newestWrite = write.writeId();
           if (write.resetTo() != null || write.truncates()) {
-            forceDue |= addAppend(steps, appending);
+            flushDue |= addAppend(steps, appending);
             addRemoval(steps, write);
-            forceDue &= write.resetTo() == null && !write.truncates();
+            flushDue &= write.resetTo() == null && !write.truncates();
           }
           appending.addAll(write.entries());
           if (write.dropTo() != 0) {
-            forceDue |= addAppend(steps, appending);
+            flushDue |= addAppend(steps, appending);
             steps.add(new StorageStep.DropPrefix(write.dropTo()));
           }
         }
@@ -82,9 +82,9 @@ public final class DurabilityOrder {
         });
       }
     }
-    forceDue |= addAppend(steps, appending);
-    if (forceDue) {
-      steps.add(new StorageStep.Force());
+    flushDue |= addAppend(steps, appending);
+    if (flushDue) {
+      steps.add(new StorageStep.Flush());
     }
     if (newestWrite != 0) {
       steps.add(new StorageStep.ReportPersisted(newestWrite));
@@ -99,7 +99,7 @@ public final class DurabilityOrder {
     }
     if (write.truncates()) {
       steps.add(new StorageStep.Truncate(write.truncateFrom()));
-      steps.add(new StorageStep.Force());
+      steps.add(new StorageStep.Flush());
     }
   }
 

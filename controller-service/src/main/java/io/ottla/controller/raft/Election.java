@@ -12,7 +12,7 @@ public final class Election {
 
   /** Handles a follower's election timeout, which elapses when the follower has not heard from a leader. */
   void electionTimeoutElapsed(FollowerState follower) {
-    if (quorum.rules().asksBeforeCampaigning(follower.knowsLeaderIsGone())) {
+    if (quorum.rules().requiresPreVote(follower.knowsLeaderIsGone())) {
       startPreVote();
     } else {
       startElection(false);
@@ -44,7 +44,7 @@ public final class Election {
   public void preVoteCounted(PreCandidateState preCandidate) {
     if (preCandidate.grants() >= quorum.voters().majority()) {
       startElection(false);
-    } else if (cannotWin(preCandidate.refusals())) {
+    } else if (cannotWin(preCandidate.rejections())) {
       pause(preCandidate);
     }
   }
@@ -76,7 +76,7 @@ public final class Election {
     if (quorum.isVoter()) {
       candidate.count(quorum.self(), true);
     }
-    askForVotes(candidate);
+    requestVotes(candidate);
     voteCounted(candidate);
   }
 
@@ -84,10 +84,10 @@ public final class Election {
    * Sends a vote request to each voter that has not responded, so that a lost packet costs one round and not the whole
    * election.
    */
-  private void askForVotes(CandidateState candidate) {
+  private void requestVotes(CandidateState candidate) {
     LogView log = quorum.log();
     for (ReplicaKey peer : quorum.voters().peersOf(quorum.self())) {
-      if (!candidate.hasAnswered(peer)) {
+      if (!candidate.hasResponded(peer)) {
         quorum.send(new RaftMessage.VoteRequest(quorum.request(peer), log.lastIndex(), log.lastTerm(),
             candidate.isTransfer()));
       }
@@ -101,13 +101,13 @@ public final class Election {
   public void voteCounted(CandidateState candidate) {
     if (candidate.granted().size() >= quorum.voters().majority()) {
       replication.startTerm(candidate.granted());
-    } else if (cannotWin(candidate.refusals() + (candidate.refusals() > 0 ? candidate.unreachable() : 0))) {
+    } else if (cannotWin(candidate.rejections() + (candidate.rejections() > 0 ? candidate.unreachable() : 0))) {
       loseElection();
     }
   }
 
-  private boolean cannotWin(int refusals) {
-    return quorum.voters().size() - refusals < quorum.voters().majority();
+  private boolean cannotWin(int rejections) {
+    return quorum.voters().size() - rejections < quorum.voters().majority();
   }
 
   /**
@@ -125,18 +125,18 @@ public final class Election {
       }
       rank++;
     }
-    boolean othersLost = follower.hasRefusedCandidateSince(quorum.nowMs() - quorum.config().voteRoundMs());
-    int turn = othersLost ? 0 : rank * quorum.config().campaignStaggerMs();
-    follower.leaderGone(quorum.nowMs() + turn);
-    if (turn == 0 && quorum.mayCampaign()) {
+    boolean othersLost = follower.hasRejectedCandidateSince(quorum.nowMs() - quorum.config().voteRoundMs());
+    int delayMs = othersLost ? 0 : rank * quorum.config().campaignStaggerMs();
+    follower.leaderGone(quorum.nowMs() + delayMs);
+    if (delayMs == 0 && quorum.mayCampaign()) {
       electionTimeoutElapsed(follower);
     }
   }
 
   /** Records that this voter rejected a pre-vote, so the candidate cannot count on it in the current round. */
-  public void refusedCandidate() {
+  public void rejectedCandidate() {
     if (quorum.role() instanceof FollowerState follower) {
-      follower.refusedCandidate(quorum.nowMs());
+      follower.rejectedCandidate(quorum.nowMs());
     }
   }
 
@@ -152,9 +152,9 @@ public final class Election {
    */
   public void campaignInsteadOf(ReplicaKey candidate) {
     if (quorum.role() instanceof FollowerState follower) {
-      boolean hasTheTurn = quorum.isVoter() && quorum.voters().contains(candidate) && follower.knowsLeaderIsGone();
+      boolean isNextInOrder = quorum.isVoter() && quorum.voters().contains(candidate) && follower.knowsLeaderIsGone();
       boolean isNeeded = !quorum.mayCampaign() && follower.hasElectionTimeoutElapsed(quorum.nowMs());
-      if (hasTheTurn || isNeeded) {
+      if (isNextInOrder || isNeeded) {
         electionTimeoutElapsed(follower);
       }
     }
@@ -179,7 +179,7 @@ public final class Election {
    */
   void unreachable(CandidateState candidate, ReplicaKey peer) {
     candidate.unreachable(peer);
-    if (candidate.refusals() > 0 && cannotWin(candidate.refusals() + candidate.unreachable())) {
+    if (candidate.rejections() > 0 && cannotWin(candidate.rejections() + candidate.unreachable())) {
       loseElection();
     }
   }
@@ -207,7 +207,7 @@ public final class Election {
       }
     } else if (candidate.roundIsOver(now)) {
       candidate.startRound(now + quorum.config().voteRoundMs());
-      askForVotes(candidate);
+      requestVotes(candidate);
     }
   }
 

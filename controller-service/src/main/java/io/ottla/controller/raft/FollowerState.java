@@ -13,7 +13,7 @@ public final class FollowerState implements RoleState {
   private long lastContactMs = NEVER;
   private long electionDeadlineMs;
   private boolean leaderIsGone;
-  private long lastRefusalMs = NEVER;
+  private long lastRejectionMs = NEVER;
 
   FollowerState(long electionDeadlineMs) {
     this.electionDeadlineMs = electionDeadlineMs;
@@ -84,12 +84,12 @@ public final class FollowerState implements RoleState {
   }
 
   /** Records the time at which this follower rejected a candidate's pre-vote request. */
-  void refusedCandidate(long nowMs) {
-    lastRefusalMs = nowMs;
+  void rejectedCandidate(long nowMs) {
+    lastRejectionMs = nowMs;
   }
 
-  boolean hasRefusedCandidateSince(long ms) {
-    return lastRefusalMs != NEVER && lastRefusalMs >= ms;
+  boolean hasRejectedCandidateSince(long ms) {
+    return lastRejectionMs != NEVER && lastRejectionMs >= ms;
   }
 
   void restartDeadline(long newDeadlineMs) {

@@ -171,21 +171,21 @@ public final class LeaderState implements RoleState {
    * counts if it is one of the voters. Unlike in {@link #contactsSince}, the start of a term or a stall does not count
    * as contact.
    */
-  int answersSince(long sentMs, VoterSet voters) {
-    int answers = voters.contains(self) ? 1 : 0;
+  int responsesSince(long sentMs, VoterSet voters) {
+    int responses = voters.contains(self) ? 1 : 0;
     for (PeerProgress peer : peers) {
-      if (hasAnsweredSince(peer, sentMs) && voters.contains(peer.key())) {
-        answers++;
+      if (hasRespondedSince(peer, sentMs) && voters.contains(peer.key())) {
+        responses++;
       }
     }
-    return answers;
+    return responses;
   }
 
   /**
    * Returns whether the peer has responded, in this term and since the last stall, to a request sent at or after the
    * given time.
    */
-  boolean hasAnsweredSince(PeerProgress peer, long sentMs) {
+  boolean hasRespondedSince(PeerProgress peer, long sentMs) {
     return peer.lastAckedSendTimeMs() >= sentMs && peer.lastAckedRequestId() >= Math.max(1, stallFloorRequestId);
   }
 

@@ -22,7 +22,7 @@ final class LeadershipTransfer {
     if (!leader.isActive() || leader.pendingTransfer() != null) {
       return;
     }
-    ReplicaKey target = wanted != null ? wanted : furthest(leader);
+    ReplicaKey target = wanted != null ? wanted : mostUpToDateVoter(leader);
     if (target == null || target.equals(quorum.self()) || !quorum.voters().contains(target)) {
       return;
     }
@@ -34,7 +34,7 @@ final class LeadershipTransfer {
   /**
    * Returns the responsive voter with the highest match index. A tie goes to the voter that has been connected longest.
    */
-  private @Nullable ReplicaKey furthest(LeaderState leader) {
+  private @Nullable ReplicaKey mostUpToDateVoter(LeaderState leader) {
     long heardSinceMs = quorum.nowMs() - quorum.config().checkQuorumMs();
     PeerProgress best = null;
     for (PeerProgress peer : leader.peers()) {
@@ -93,7 +93,7 @@ final class LeadershipTransfer {
    * election immediately.
    */
   void leaveAfterRemoval(LeaderState leader) {
-    ReplicaKey successor = furthest(leader);
+    ReplicaKey successor = mostUpToDateVoter(leader);
     if (successor != null) {
       request(successor);
     }

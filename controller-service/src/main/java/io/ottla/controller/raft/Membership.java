@@ -1,6 +1,6 @@
 package io.ottla.controller.raft;
 
-import io.ottla.controller.raft.RaftNotice.Refusal;
+import io.ottla.controller.raft.RaftNotice.RejectionReason;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,11 @@ public final class Membership {
 
   /** Appends the new voter set, or rejects the change without appending anything. */
   void change(RaftInput.ChangeVoters request) {
-    Refusal refusal = quorum.role() instanceof LeaderState leader
-        ? refusal(leader, request.change())
-        : Refusal.NOT_LEADER;
-    if (refusal != null) {
-      quorum.notices().add(new RaftNotice.ProposalRefused(request.changeId(), refusal, quorum.leader()));
+    RejectionReason rejection = quorum.role() instanceof LeaderState leader
+        ? rejection(leader, request.change())
+        : RejectionReason.NOT_LEADER;
+    if (rejection != null) {
+      quorum.notices().add(new RaftNotice.ProposalRejected(request.changeId(), rejection, quorum.leader()));
     } else if (quorum.role() instanceof LeaderState leader) {
       VoterSet changed = switch (request.change()) {
         case VoterChange.Add(Voter voter) -> quorum.voters().with(voter);
@@ -38,31 +38,31 @@ public final class Membership {
   }
 
   /** Returns the reason to reject the change, or null if the change is allowed. */
-  private @Nullable Refusal refusal(LeaderState leader, VoterChange change) {
+  private @Nullable RejectionReason rejection(LeaderState leader, VoterChange change) {
     boolean pending = quorum.votersIndex() > quorum.commitIndex();
     if (!quorum.rules().mayChangeVoters(leader.isActive(), pending)) {
-      return leader.isActive() ? Refusal.CHANGE_PENDING : Refusal.NOT_LEADER;
+      return leader.isActive() ? RejectionReason.CHANGE_PENDING : RejectionReason.NOT_LEADER;
     }
     if (leader.pendingTransfer() != null) {
-      return Refusal.TRANSFERRING;
+      return RejectionReason.TRANSFERRING;
     }
     VoterSet voters = quorum.voters();
     return switch (change) {
       case VoterChange.Add(Voter voter) -> {
         if (voters.contains(voter.key())) {
-          yield Refusal.ALREADY_VOTER;
+          yield RejectionReason.ALREADY_VOTER;
         }
         PeerProgress peer = leader.peer(voter.key());
         long lag = peer == null ? Long.MAX_VALUE : quorum.log().lastIndex() - peer.matchIndex();
         boolean caughtUp = peer != null
-            && leader.hasAnsweredSince(peer, quorum.nowMs() - quorum.config().electionMinMs())
+            && leader.hasRespondedSince(peer, quorum.nowMs() - quorum.config().electionMinMs())
             && quorum.rules().isCaughtUp(peer.isReplicating(), lag, quorum.config().maxAppendEntries());
-        yield !caughtUp ? Refusal.NOT_CAUGHT_UP : losing(leader, voters.with(voter));
+        yield !caughtUp ? RejectionReason.NOT_CAUGHT_UP : checkMajorityResponsive(leader, voters.with(voter));
       }
       case VoterChange.Remove(ReplicaKey key) ->
           !voters.contains(key) || voters.size() == 1
-              ? Refusal.NOT_REMOVABLE
-              : losing(leader, voters.without(key));
+              ? RejectionReason.NOT_REMOVABLE
+              : checkMajorityResponsive(leader, voters.without(key));
     };
   }
 
@@ -70,9 +70,9 @@ public final class Membership {
    * Rejects a new voter set in which no majority is responsive, because the change itself would make the cluster
    * unavailable.
    */
-  private @Nullable Refusal losing(LeaderState leader, VoterSet changed) {
-    int answering = leader.answersSince(quorum.nowMs() - quorum.config().checkQuorumMs(), changed);
-    return answering < changed.majority() ? Refusal.WOULD_LOSE_QUORUM : null;
+  private @Nullable RejectionReason checkMajorityResponsive(LeaderState leader, VoterSet changed) {
+    int responsive = leader.responsesSince(quorum.nowMs() - quorum.config().checkQuorumMs(), changed);
+    return responsive < changed.majority() ? RejectionReason.WOULD_LOSE_QUORUM : null;
   }
 
   /**
@@ -98,17 +98,17 @@ public final class Membership {
       lastLedMs = quorum.nowMs();
     }
     boolean forgotten = quorum.nowMs() - lastLedMs >= quorum.config().observerTimeoutMs();
-    boolean shows = (!quorum.isVoter() && !(quorum.role() instanceof LeaderState)) || forgotten;
-    if (!shows || quorum.nowMs() < nextObserveMs) {
+    boolean announces = (!quorum.isVoter() && !(quorum.role() instanceof LeaderState)) || forgotten;
+    if (!announces || quorum.nowMs() < nextObserveMs) {
       return;
     }
     nextObserveMs = quorum.nowMs() + quorum.config().observeIntervalMs();
     quorum.leaderUnknown(quorum.role() instanceof FollowerState follower
         && !follower.hearsLeader(quorum.nowMs(), quorum.config().observerTimeoutMs()));
     quorum.observerAddress().ifPresent(own -> {
-      List<ReplicaKey> asked = new ArrayList<>(quorum.voters().peersOf(quorum.self()));
-      quorum.formerVoters().forEach(voter -> asked.add(voter.key()));
-      for (ReplicaKey voter : asked) {
+      List<ReplicaKey> targets = new ArrayList<>(quorum.voters().peersOf(quorum.self()));
+      quorum.formerVoters().forEach(voter -> targets.add(voter.key()));
+      for (ReplicaKey voter : targets) {
         quorum.send(new RaftMessage.ObserveRequest(quorum.request(voter), own.host(), own.port()));
       }
     });
@@ -130,12 +130,12 @@ public final class Membership {
    * term has one leader.
    */
   private void relay(RaftMessage.ObserveRequest request) {
-    Envelope asked = request.envelope();
+    Envelope original = request.envelope();
     ReplicaKey leader = quorum.leader();
-    if (leader != null && !leader.equals(asked.from()) && asked.term() <= quorum.term()
-        && !quorum.voters().contains(asked.from())) {
-      Envelope passedOn = quorum.requestFor(asked.from(), leader);
-      quorum.send(new RaftMessage.ObserveRequest(passedOn, request.host(), request.port()));
+    if (leader != null && !leader.equals(original.from()) && original.term() <= quorum.term()
+        && !quorum.voters().contains(original.from())) {
+      Envelope forwarded = quorum.requestFor(original.from(), leader);
+      quorum.send(new RaftMessage.ObserveRequest(forwarded, request.host(), request.port()));
     }
   }
 

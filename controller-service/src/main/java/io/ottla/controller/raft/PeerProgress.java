@@ -28,9 +28,9 @@ final class PeerProgress {
   private long matchIndex;
   private long matchedBeforeRequestId;
   private long nextIndex;
-  private long toldCommitIndex;
+  private long sentCommitIndex;
   private boolean replicating;
-  private boolean pausedUntilAnswered;
+  private boolean pausedUntilReply;
   private int bulkInFlight;
   private long bytesInFlight;
   private long lastAckedSendTimeMs;
@@ -71,8 +71,8 @@ final class PeerProgress {
   }
 
   /** Returns the latest commit index that was sent to the peer. */
-  long toldCommitIndex() {
-    return toldCommitIndex;
+  long sentCommitIndex() {
+    return sentCommitIndex;
   }
 
   boolean isReplicating() {
@@ -113,14 +113,14 @@ final class PeerProgress {
    * Ends a transfer whose complete snapshot the follower rejected. The next transfer waits until {@code retryMs} to
    * avoid a tight retry loop.
    */
-  void transferRefused(long retryMs) {
+  void transferRejected(long retryMs) {
     transfer = null;
     nextTransferMs = retryMs;
   }
 
   /** Returns whether another append with entries may be sent now. */
-  boolean hasRoom(RaftConfig config) {
-    if (pausedUntilAnswered || transfer != null) {
+  boolean hasCapacity(RaftConfig config) {
+    if (pausedUntilReply || transfer != null) {
       return false;
     }
     int window = replicating ? config.maxInFlight() : 1;
@@ -131,17 +131,17 @@ final class PeerProgress {
    * Returns whether a snapshot chunk may be sent now. A lost chunk is not resent immediately, to avoid a tight loop.
    */
   boolean mayTransfer(long nowMs, int timeoutMs) {
-    return !pausedUntilAnswered
+    return !pausedUntilReply
         && (transfer == null ? nowMs >= nextTransferMs : transfer.maySend(nowMs, timeoutMs));
   }
 
   /** Returns the byte limit for the next append. The limit is always positive, so that at least one entry is sent. */
-  int roomInBytes(RaftConfig config) {
+  int availableBytes(RaftConfig config) {
     return (int) Math.max(1, Math.min(config.maxAppendBytes(), config.maxInFlightBytes() - bytesInFlight));
   }
 
   void sent(RaftMessage.AppendRequest request, long bytes, long nowMs) {
-    toldCommitIndex = request.leaderCommit();
+    sentCommitIndex = request.leaderCommit();
     boolean bulk = !request.isHeartbeat();
     inFlight.put(request.envelope().requestId(), new InFlight(nowMs, request.prevIndex(), bulk, bytes));
     if (bulk) {
@@ -154,7 +154,7 @@ final class PeerProgress {
   }
 
   /** Records the reply to a snapshot chunk, which also counts as contact with the peer. */
-  void chunkAnswered(long requestId, long sentAtMs) {
+  void onChunkReply(long requestId, long sentAtMs) {
     lastAckedSendTimeMs = Math.max(lastAckedSendTimeMs, sentAtMs);
     lastAckedRequestId = Math.max(lastAckedRequestId, requestId);
   }
@@ -164,8 +164,8 @@ final class PeerProgress {
    * tracked. Any reply, however late, shows that the follower is reachable and resumes the sending of entries.
    */
   @Nullable
-  InFlight answered(long requestId) {
-    pausedUntilAnswered = false;
+  InFlight onReply(long requestId) {
+    pausedUntilReply = false;
     InFlight request = inFlight.remove(requestId);
     if (request != null) {
       forget(request);
@@ -182,14 +182,14 @@ final class PeerProgress {
    */
   void lost(long requestId) {
     if (transfer != null && transfer.lost(requestId)) {
-      pausedUntilAnswered = true;
+      pausedUntilReply = true;
     }
     InFlight request = inFlight.remove(requestId);
     if (request != null) {
       forget(request);
       if (request.bulk()) {
         probeFrom(lostFrom());
-        pausedUntilAnswered = true;
+        pausedUntilReply = true;
       }
     }
   }
@@ -291,7 +291,7 @@ final class PeerProgress {
     private boolean waiting;
     private boolean sentAll;
     private boolean sentAllAgain;
-    private boolean begunAnew;
+    private boolean restarted;
 
     Transfer(Snapshot snapshot) {
       this.snapshot = snapshot;
@@ -318,10 +318,10 @@ final class PeerProgress {
      * corrupt. If the last chunk was sent twice, the follower may instead have restarted in between and lost the
      * earlier chunks. A restart is assumed only once per transfer.
      */
-    boolean isRefusedBy(long nextPosition) {
-      boolean refused = nextPosition == 0 && sentAll && (!sentAllAgain || begunAnew);
-      begunAnew |= nextPosition == 0 && sentAll;
-      return refused;
+    boolean isRejectedBy(long nextPosition) {
+      boolean rejected = nextPosition == 0 && sentAll && (!sentAllAgain || restarted);
+      restarted |= nextPosition == 0 && sentAll;
+      return rejected;
     }
 
     boolean awaits(long id) {

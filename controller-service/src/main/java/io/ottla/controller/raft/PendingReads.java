@@ -37,7 +37,7 @@ final class PendingReads {
   }
 
   void abandon(@Nullable ReplicaKey leader, List<RaftNotice> notices) {
-    queue.forEach(pending -> notices.add(new RaftNotice.ReadRefused(pending.readId, leader)));
+    queue.forEach(pending -> notices.add(new RaftNotice.ReadRejected(pending.readId, leader)));
     queue.clear();
   }
 

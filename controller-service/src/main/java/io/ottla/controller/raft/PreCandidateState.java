@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreCandidateState implements RoleState {
   private final Set<ReplicaKey> granted = new TreeSet<>();
-  private final Set<ReplicaKey> refused = new TreeSet<>();
+  private final Set<ReplicaKey> rejected = new TreeSet<>();
   private long roundFirstRequestId;
   private boolean pausing;
   private long deadlineMs;
@@ -28,7 +28,7 @@ public final class PreCandidateState implements RoleState {
   /** Starts a round; replies to requests before {@code firstRequestId} no longer count. */
   void startRound(long firstRequestId, long endsMs) {
     granted.clear();
-    refused.clear();
+    rejected.clear();
     roundFirstRequestId = firstRequestId;
     pausing = false;
     deadlineMs = endsMs;
@@ -55,7 +55,7 @@ public final class PreCandidateState implements RoleState {
 
   /** Records a voter's response. A duplicate response is not counted again. */
   public void count(ReplicaKey voter, boolean grants) {
-    (grants ? granted : refused).add(voter);
+    (grants ? granted : rejected).add(voter);
   }
 
   /** Returns the number of voters that granted the pre-vote, including this voter. */
@@ -64,7 +64,7 @@ public final class PreCandidateState implements RoleState {
   }
 
   /** Returns the number of voters that rejected the pre-vote. */
-  public int refusals() {
-    return refused.size();
+  public int rejections() {
+    return rejected.size();
   }
 }

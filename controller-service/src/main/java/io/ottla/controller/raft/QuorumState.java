@@ -106,7 +106,7 @@ public final class QuorumState {
 
   /** Returns the effective voter set, which comes from the latest voter set entry, whether or not it is committed. */
   public VoterSet voters() {
-    return rules.votersInForce(voterHistory.newest(), voterHistory.at(commitIndex));
+    return rules.effectiveVoters(voterHistory.newest(), voterHistory.at(commitIndex));
   }
 
   /** Returns the index of the entry that contains the effective voter set. */

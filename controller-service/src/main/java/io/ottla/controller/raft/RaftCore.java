@@ -125,7 +125,7 @@ public final class RaftCore {
   private void receive(RaftMessage message) {
     Envelope envelope = message.envelope();
     if (!envelope.clusterId().equals(quorum.clusterId()) || !envelope.to().equals(quorum.self())) {
-      refuseMisaddressed(message);
+      rejectMisaddressed(message);
       return;
     }
     switch (message) {
@@ -147,7 +147,7 @@ public final class RaftCore {
   }
 
   /** Replies to a request meant for another cluster, node or directory with the mismatch. Changes no state. */
-  private void refuseMisaddressed(RaftMessage message) {
+  private void rejectMisaddressed(RaftMessage message) {
     if (message instanceof RaftMessage.Request) {
       Envelope envelope = message.envelope();
       String reason = "this is " + quorum.self() + " of cluster " + quorum.clusterId() + ", not " + envelope.to()

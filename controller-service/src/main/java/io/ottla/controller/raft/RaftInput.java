@@ -22,7 +22,7 @@ public sealed interface RaftInput {
 
   /**
    * Proposes to append the payloads as consecutive DATA entries, either all or none. The core responds with
-   * {@link RaftNotice.ProposalRefused}, or with {@link RaftNotice.ProposalAppended} followed by exactly one of
+   * {@link RaftNotice.ProposalRejected}, or with {@link RaftNotice.ProposalAppended} followed by exactly one of
    * {@link RaftNotice.ProposalCommitted} and {@link RaftNotice.ProposalIndeterminate}.
    *
    * @param proposalId an id chosen by the caller, unique within this process
@@ -49,7 +49,7 @@ public sealed interface RaftInput {
 
   /**
    * Requests the index for a linearizable read. The core responds with {@link RaftNotice.ReadReady} or
-   * {@link RaftNotice.ReadRefused}.
+   * {@link RaftNotice.ReadRejected}.
    *
    * @param readId an id chosen by the caller, unique within this process
    */

@@ -50,7 +50,7 @@ public sealed interface RaftNotice {
    * @param peer the follower
    * @param id the snapshot
    */
-  record SnapshotRefused(ReplicaKey peer, SnapshotId id) implements RaftNotice {}
+  record SnapshotRejected(ReplicaKey peer, SnapshotId id) implements RaftNotice {}
 
   /**
    * The proposal is in the log, not yet committed.
@@ -77,7 +77,7 @@ public sealed interface RaftNotice {
    * @param reason the reason for the rejection
    * @param leader the node to retry at, if known
    */
-  record ProposalRefused(long proposalId, Refusal reason, @Nullable ReplicaKey leader) implements RaftNotice {}
+  record ProposalRejected(long proposalId, RejectionReason reason, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
    * The proposal was appended, then leadership was lost: it may or may not take effect.
@@ -100,7 +100,7 @@ public sealed interface RaftNotice {
    * @param readId the caller's id
    * @param leader the node to retry at, if known
    */
-  record ReadRefused(long readId, @Nullable ReplicaKey leader) implements RaftNotice {}
+  record ReadRejected(long readId, @Nullable ReplicaKey leader) implements RaftNotice {}
 
   /**
    * The set of peers that this node may send messages to, or one of their addresses, has changed.
@@ -124,7 +124,7 @@ public sealed interface RaftNotice {
   record SnapshotInstalled(Snapshot snapshot) implements RaftNotice {}
 
   /** The reason why a proposal was rejected. */
-  enum Refusal {
+  enum RejectionReason {
     /** This node is not the active leader, or the proposal belongs to another term. */
     NOT_LEADER,
     /** Too many bytes are waiting to be committed. */

@@ -24,7 +24,7 @@ public class RaftRules {
    * Returns whether this voter has not voted in this term, or has voted for this candidate. A voter has one vote per
    * term (Raft paper §5.2).
    */
-  public boolean voteIsFree(HardState state, ReplicaKey candidate) {
+  public boolean canVoteFor(HardState state, ReplicaKey candidate) {
     return state.votedFor() == null || candidate.equals(state.votedFor());
   }
 
@@ -44,7 +44,7 @@ public class RaftRules {
    * Returns whether a voter runs a pre-vote before it increments its term. It always does, even if its leader's process
    * has exited.
    */
-  public boolean asksBeforeCampaigning(boolean leaderIsGone) {
+  public boolean requiresPreVote(boolean leaderIsGone) {
     return true;
   }
 
@@ -106,7 +106,7 @@ public class RaftRules {
    * Returns the effective voter set, which is the latest one in the log, whether or not it is committed (Raft
    * dissertation §4.1).
    */
-  public VoterSet votersInForce(VoterSet newest, VoterSet committed) {
+  public VoterSet effectiveVoters(VoterSet newest, VoterSet committed) {
     return newest;
   }
 

@@ -66,11 +66,11 @@ public final class Replication {
     List<RaftNotice> notices = quorum.notices();
     long id = proposal.proposalId();
     if (!(quorum.role() instanceof LeaderState leader) || !leader.isActive() || proposal.term() != quorum.term()) {
-      notices.add(new RaftNotice.ProposalRefused(id, RaftNotice.Refusal.NOT_LEADER, quorum.leader()));
+      notices.add(new RaftNotice.ProposalRejected(id, RaftNotice.RejectionReason.NOT_LEADER, quorum.leader()));
       return;
     }
     if (leader.pendingTransfer() != null) {
-      notices.add(new RaftNotice.ProposalRefused(id, RaftNotice.Refusal.TRANSFERRING, quorum.leader()));
+      notices.add(new RaftNotice.ProposalRejected(id, RaftNotice.RejectionReason.TRANSFERRING, quorum.leader()));
       return;
     }
     long bytes = 0;
@@ -80,8 +80,8 @@ public final class Replication {
       tooLarge |= payload.length + LogEntry.OVERHEAD_BYTES > quorum.config().maxEntryBytes();
     }
     if (tooLarge || leader.proposals().bytes() + bytes > quorum.config().maxUncommittedBytes()) {
-      var reason = tooLarge ? RaftNotice.Refusal.TOO_LARGE : RaftNotice.Refusal.BUSY;
-      notices.add(new RaftNotice.ProposalRefused(id, reason, quorum.leader()));
+      var reason = tooLarge ? RaftNotice.RejectionReason.TOO_LARGE : RaftNotice.RejectionReason.BUSY;
+      notices.add(new RaftNotice.ProposalRejected(id, reason, quorum.leader()));
       return;
     }
     long firstIndex = quorum.log().lastIndex() + 1;
@@ -107,7 +107,7 @@ public final class Replication {
   /** Registers a read, which completes once a majority has replied to requests sent after this call. */
   void read(long readId) {
     if (!(quorum.role() instanceof LeaderState leader) || !leader.isActive()) {
-      quorum.notices().add(new RaftNotice.ReadRefused(readId, quorum.leader()));
+      quorum.notices().add(new RaftNotice.ReadRejected(readId, quorum.leader()));
       return;
     }
     boolean roundIsRunning = !leader.reads().isEmpty();
@@ -115,16 +115,16 @@ public final class Replication {
     if (!roundIsRunning) {
       broadcast(leader);
     }
-    answerReads(leader);
+    completeReads(leader);
   }
 
   /** Handles a follower's reply to an append in the current term. */
-  public void answered(LeaderState leader, RaftMessage.AppendReply reply) {
+  public void onReply(LeaderState leader, RaftMessage.AppendReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
       return;
     }
-    PeerProgress.InFlight request = peer.answered(reply.envelope().requestId());
+    PeerProgress.InFlight request = peer.onReply(reply.envelope().requestId());
     if (reply.success()) {
       if (reply.matchIndex() > quorum.log().lastIndex()) {
         throw new RaftInvariantException(peer.key() + " acknowledged " + reply.matchIndex() + " beyond the last index "
@@ -149,18 +149,18 @@ public final class Replication {
     sendEntries(leader, peer);
     informIfIdle(peer); // the entries may have been committed without this follower
     transfer.advance(leader);
-    answerReads(leader);
+    completeReads(leader);
   }
 
   /** Handles a follower's reply to a snapshot chunk. */
-  public void answered(LeaderState leader, RaftMessage.SnapshotReply reply) {
+  public void onReply(LeaderState leader, RaftMessage.SnapshotReply reply) {
     PeerProgress peer = leader.peer(reply.envelope().from());
     if (peer == null) {
       return;
     }
-    snapshots.answered(peer, reply);
+    snapshots.onReply(peer, reply);
     sendEntries(leader, peer);
-    answerReads(leader);
+    completeReads(leader);
   }
 
   /**
@@ -223,7 +223,7 @@ public final class Replication {
   /** Sends the new commit index to a follower with no entries in flight, instead of waiting for the next heartbeat. */
   private void informIfIdle(PeerProgress peer) {
     if (peer.isReplicating() && peer.bulkInFlight() == 0 && peer.nextIndex() > quorum.log().lastIndex()
-        && peer.toldCommitIndex() < quorum.commitIndex()) {
+        && peer.sentCommitIndex() < quorum.commitIndex()) {
       heartbeat(peer);
     }
   }
@@ -263,9 +263,9 @@ public final class Replication {
       snapshots.send(peer);
       return;
     }
-    while (peer.nextIndex() <= quorum.log().lastIndex() && peer.hasRoom(quorum.config())) {
-      int room = peer.roomInBytes(quorum.config());
-      send(peer, peer.nextIndex() - 1, quorum.log().read(peer.nextIndex(), quorum.config().maxAppendEntries(), room));
+    while (peer.nextIndex() <= quorum.log().lastIndex() && peer.hasCapacity(quorum.config())) {
+      int maxBytes = peer.availableBytes(quorum.config());
+      send(peer, peer.nextIndex() - 1, quorum.log().read(peer.nextIndex(), quorum.config().maxAppendEntries(), maxBytes));
     }
   }
 
@@ -283,7 +283,7 @@ public final class Replication {
   /**
    * Completes the reads that a heartbeat round has confirmed, and starts another round for reads that arrived later.
    */
-  private void answerReads(LeaderState leader) {
+  private void completeReads(LeaderState leader) {
     PendingReads reads = leader.reads();
     while (!reads.isEmpty()) {
       long first = Math.max(reads.oldestFirstRequestId(), leader.stallFloorRequestId());

@@ -37,20 +37,20 @@ final class SnapshotSender {
    * Handles the reply to a chunk: continues at the position that the follower requests, or resumes log replication if
    * the follower has installed the snapshot.
    */
-  void answered(PeerProgress peer, RaftMessage.SnapshotReply reply) {
+  void onReply(PeerProgress peer, RaftMessage.SnapshotReply reply) {
     PeerProgress.Transfer transfer = peer.transfer();
     if (transfer == null || !transfer.awaits(reply.envelope().requestId())) {
       return;
     }
-    peer.chunkAnswered(reply.envelope().requestId(), transfer.sentAtMs());
+    peer.onChunkReply(reply.envelope().requestId(), transfer.sentAtMs());
     Snapshot snapshot = transfer.snapshot();
     if (reply.installed()) {
       peer.endTransfer();
       peer.matched(snapshot.id().lastIndex(), true, quorum.nextRequestId());
-    } else if (transfer.isRefusedBy(reply.nextPosition())) {
+    } else if (transfer.isRejectedBy(reply.nextPosition())) {
       // The next transfer uses the newest snapshot, which may be a different one by then.
-      peer.transferRefused(quorum.nowMs() + quorum.config().snapshotChunkTimeoutMs());
-      quorum.notices().add(new RaftNotice.SnapshotRefused(peer.key(), snapshot.id()));
+      peer.transferRejected(quorum.nowMs() + quorum.config().snapshotChunkTimeoutMs());
+      quorum.notices().add(new RaftNotice.SnapshotRejected(peer.key(), snapshot.id()));
     } else {
       boolean inside = reply.nextPosition() < snapshot.sizeInBytes();
       transfer.continueAt(inside ? reply.nextPosition() : 0);

@@ -15,7 +15,7 @@ public sealed interface StorageStep {
   record Append(List<LogEntry> entries) implements StorageStep {}
 
   /** Flushes all previous log writes to disk. A failure is fatal. */
-  record Force() implements StorageStep {}
+  record Flush() implements StorageStep {}
 
   /** Deletes the start of the log, which a durable snapshot covers. */
   record DropPrefix(long lastIndex) implements StorageStep {}

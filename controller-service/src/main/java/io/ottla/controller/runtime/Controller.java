@@ -171,14 +171,14 @@ public final class Controller implements AutoCloseable {
    * confirmed this controller's leadership. Fails with NOT_CONTROLLER if this controller is not active.
    */
   public CompletableFuture<MetadataImage> read() {
-    CompletableFuture<MetadataImage> answer = new CompletableFuture<>();
-    return submit(answer, raft -> loop.read(raft, answer));
+    CompletableFuture<MetadataImage> future = new CompletableFuture<>();
+    return submit(future, raft -> loop.read(raft, future));
   }
 
   /** Adds or removes one voter; completes with the index of the committed change. */
   public CompletableFuture<Long> changeVoters(VoterChange change) {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
-    return submit(answer, raft -> loop.changeVoters(raft, change, answer));
+    CompletableFuture<Long> future = new CompletableFuture<>();
+    return submit(future, raft -> loop.changeVoters(raft, change, future));
   }
 
   /**
@@ -191,8 +191,8 @@ public final class Controller implements AutoCloseable {
 
   /** Writes a snapshot now. */
   public CompletableFuture<WrittenSnapshot> snapshot() {
-    CompletableFuture<WrittenSnapshot> answer = new CompletableFuture<>();
-    return submit(answer, raft -> loop.snapshot(raft, answer));
+    CompletableFuture<WrittenSnapshot> future = new CompletableFuture<>();
+    return submit(future, raft -> loop.snapshot(raft, future));
   }
 
   /**
@@ -243,7 +243,7 @@ public final class Controller implements AutoCloseable {
   }
 
   /** Handles the ISR changes that a partition leader proposes. */
-  public CompletableFuture<List<AlterPartitionCommand.Answer>> alterPartitions(AlterPartitionCommand command) {
+  public CompletableFuture<List<AlterPartitionCommand.ProposalResult>> alterPartitions(AlterPartitionCommand command) {
     return submit((control, _) -> control.alterPartitions(command));
   }
 
@@ -272,23 +272,23 @@ public final class Controller implements AutoCloseable {
   }
 
   private <R> CompletableFuture<R> submit(ControllerLoop.Call<R> call) {
-    CompletableFuture<R> answer = new CompletableFuture<>();
-    return submit(answer, raft -> loop.execute(raft, call, answer));
+    CompletableFuture<R> future = new CompletableFuture<>();
+    return submit(future, raft -> loop.execute(raft, call, future));
   }
 
-  private <R> CompletableFuture<R> submit(CompletableFuture<R> answer, Mailbox.Work work) {
+  private <R> CompletableFuture<R> submit(CompletableFuture<R> future, Mailbox.Work work) {
     long submittedNanos = System.nanoTime();
     Mailbox.Work timed = raft -> {
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       work.run(raft);
-      observer.executed(begunNanos - submittedNanos, System.nanoTime() - begunNanos);
+      observer.executed(startNanos - submittedNanos, System.nanoTime() - startNanos);
     };
-    if (!driver.submit(new Mailbox.Command(timed, () -> answer.completeExceptionally(stopping())))) {
-      answer.completeExceptionally(driver.isStopping()
+    if (!driver.submit(new Mailbox.Command(timed, () -> future.completeExceptionally(stopping())))) {
+      future.completeExceptionally(driver.isStopping()
           ? stopping()
           : new OttlaException(ErrorCode.BUSY, "this controller is busy; retry the request"));
     }
-    return answer;
+    return future;
   }
 
   /**

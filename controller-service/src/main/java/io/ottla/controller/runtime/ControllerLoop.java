@@ -126,7 +126,7 @@ final class ControllerLoop implements RaftListener {
     if (activeTerm == 0) {
       return;
     }
-    noteContacts();
+    recordContacts();
     if (control.brokerGone(brokerId, brokerEpoch, observedMs)) {
       LOG.info("event=broker_gone broker={} brokerEpoch={} observedMsAgo={}", brokerId, brokerEpoch,
           raft.nowMs() - observedMs);
@@ -138,8 +138,8 @@ final class ControllerLoop implements RaftListener {
    * Executes a command, appends its records, and completes the future later. During a leader change, the command waits
    * briefly for the new leader. Runs on the Raft thread.
    */
-  <R> void execute(RaftAccess raft, Call<R> call, CompletableFuture<R> answer) {
-    execute(raft, waiting.command(call, answer, raft.nowMs()));
+  <R> void execute(RaftAccess raft, Call<R> call, CompletableFuture<R> future) {
+    execute(raft, waiting.command(call, future, raft.nowMs()));
   }
 
   private <R> void execute(RaftAccess raft, WaitingCommands.Command<R> command) {
@@ -147,30 +147,30 @@ final class ControllerLoop implements RaftListener {
       if (isBetweenLeaders(raft.report())) {
         waiting.add(command, raft.nowMs());
       } else {
-        command.refuse();
+        command.reject();
       }
       return;
     }
     Call<R> call = command.call();
-    CompletableFuture<R> answer = command.answer();
+    CompletableFuture<R> future = command.future();
     Decision<R> decision;
     try {
       decision = call.decide(control, raft.nowMs());
-    } catch (OttlaException refusal) {
-      answer.completeExceptionally(refusal);
+    } catch (OttlaException rejection) {
+      future.completeExceptionally(rejection);
       return;
     }
     if (!decision.hasRecords()) {
-      pending.awaitSpeculative(decision.waitForIndex(), decision.result(), answer);
+      pending.awaitSpeculative(decision.waitForIndex(), decision.result(), future);
       pending.applied(control.committed().index());
       return;
     }
     switch (append(raft, decision.records())) {
       case RaftAccess.Proposed.Appended appended ->
-          pending.awaitCommit(appended.proposalId(), decision.result(), answer);
-      case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) when reason == RaftNotice.Refusal.TRANSFERRING ->
+          pending.awaitCommit(appended.proposalId(), decision.result(), future);
+      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) when reason == RaftNotice.RejectionReason.TRANSFERRING ->
           waiting.add(command, raft.nowMs()); // a new leader will be known shortly, or this leader will resume
-      case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) -> answer.completeExceptionally(switch (reason) {
+      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) -> future.completeExceptionally(switch (reason) {
         case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are in progress; retry the request");
         case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one metadata log entry");
         case NOT_LEADER, TRANSFERRING, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP, WOULD_LOSE_QUORUM ->
@@ -194,32 +194,32 @@ final class ControllerLoop implements RaftListener {
   }
 
   /** Adds or removes one voter. The future completes with the entry's index once the entry is committed and applied. */
-  void changeVoters(RaftAccess raft, VoterChange change, CompletableFuture<Long> answer) {
+  void changeVoters(RaftAccess raft, VoterChange change, CompletableFuture<Long> future) {
     if (activeTerm == 0) {
-      answer.completeExceptionally(notController());
+      future.completeExceptionally(notController());
       return;
     }
     switch (raft.changeVoters(change)) {
       case RaftAccess.Proposed.Appended appended -> {
         control.appended(appended.index(), activeTerm, List.of(), raft.nowMs());
         LOG.info("event=voters_changing index={} change={}", appended.index(), change);
-        pending.awaitCommit(appended.proposalId(), new Decision.Accepted<>(appended.index()), answer);
+        pending.awaitCommit(appended.proposalId(), new Decision.Accepted<>(appended.index()), future);
       }
-      case RaftAccess.Proposed.Refused(RaftNotice.Refusal reason) ->
-          answer.completeExceptionally(VoterChanges.refused(change, reason));
+      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) ->
+          future.completeExceptionally(VoterChanges.rejected(change, reason));
     }
   }
 
   /** Starts a linearizable read, which completes with the committed image as of some point after this call. */
-  void read(RaftAccess raft, CompletableFuture<MetadataImage> answer) {
-    raft.readIndex(reads.begin(answer));
+  void read(RaftAccess raft, CompletableFuture<MetadataImage> future) {
+    raft.readIndex(reads.begin(future));
   }
 
   /**
    * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
    */
-  void snapshot(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
-    snapshots.write(raft, answer);
+  void snapshot(RaftAccess raft, CompletableFuture<WrittenSnapshot> future) {
+    snapshots.write(raft, future);
   }
 
   private void snapshotLoaded(RaftAccess raft) {
@@ -268,7 +268,7 @@ final class ControllerLoop implements RaftListener {
       }
       case RaftNotice.ProposalIndeterminate lost -> pending.indeterminate(lost.proposalId());
       case RaftNotice.ReadReady ready -> reads.ready(ready.readId(), ready.readIndex(), control.committed());
-      case RaftNotice.ReadRefused refused -> reads.refused(refused.readId());
+      case RaftNotice.ReadRejected rejected -> reads.rejected(rejected.readId());
       case RaftNotice.SnapshotInstalled installed -> {
         commitIndex = Math.max(commitIndex, installed.snapshot().id().lastIndex());
         snapshots.load(installed.snapshot(), this::snapshotLoaded);
@@ -278,11 +278,11 @@ final class ControllerLoop implements RaftListener {
         observer.peers(changed.voters(), changed.observers());
         publishStatus(raft.report()); // the caller of a voter change must see the new voters
       }
-      case RaftNotice.SnapshotRefused refused -> snapshots.refused(raft, refused);
+      case RaftNotice.SnapshotRejected rejected -> snapshots.rejected(raft, rejected);
       case RaftNotice.ConfirmedEntriesLost lost -> LOG.error(
           "event=confirmed_entries_lost peer={} confirmed={} missing_from={} the peer's disk lost flushed writes; the entries are being resent; replace the disk (docs/guides/recovery.md)",
           lost.peer(), lost.confirmed(), lost.missing());
-      case RaftNotice.ProposalAppended _,RaftNotice.ProposalRefused _ -> {
+      case RaftNotice.ProposalAppended _,RaftNotice.ProposalRejected _ -> {
         // The code that makes a proposal handles these outcomes synchronously.
       }
     }
@@ -359,23 +359,23 @@ final class ControllerLoop implements RaftListener {
     if (activeTerm == 0 || !raft.report().confirmed()) {
       return;
     }
-    noteContacts();
+    recordContacts();
     for (int done = 0; done < MAX_PERIODIC_ENTRIES; done++) {
-      Optional<List<MetadataRecord>> duty = control.nextPeriodicTask(raft.nowMs());
-      if (duty.isEmpty()) {
+      Optional<List<MetadataRecord>> change = control.nextPeriodicTask(raft.nowMs());
+      if (change.isEmpty()) {
         return;
       }
-      if (append(raft, duty.get()) instanceof RaftAccess.Proposed.Refused(RaftNotice.Refusal reason)) {
-        if (reason == RaftNotice.Refusal.TOO_LARGE) {
-          throw new IllegalStateException("a periodic change of " + duty.get().size() + " records is too large for one entry");
+      if (append(raft, change.get()) instanceof RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason)) {
+        if (reason == RaftNotice.RejectionReason.TOO_LARGE) {
+          throw new IllegalStateException("a periodic change of " + change.get().size() + " records is too large for one entry");
         }
         return;
       }
-      LOG.info("event=periodic_change_appended records={}", duty.get().size());
+      LOG.info("event=periodic_change_appended records={}", change.get().size());
     }
   }
 
-  private void noteContacts() {
+  private void recordContacts() {
     contacts.forEach((brokerId, contact) -> {
       contacts.remove(brokerId, contact);
       control.contact(brokerId, contact.brokerEpoch(), contact.arrivedMs());

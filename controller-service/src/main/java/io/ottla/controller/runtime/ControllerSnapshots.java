@@ -66,13 +66,13 @@ final class ControllerSnapshots {
   /**
    * Writes a snapshot of the applied state. If a snapshot is already being written, the future completes with that one.
    */
-  void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> answer) {
+  void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> future) {
     if (control.committed().index() == 0 || isLoading()) {
-      answer.completeExceptionally(
+      future.completeExceptionally(
           new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "cannot write a snapshot: this controller has not loaded the metadata yet; retry the request"));
       return;
     }
-    callers.add(answer);
+    callers.add(future);
     start(raft);
   }
 
@@ -103,8 +103,8 @@ final class ControllerSnapshots {
     if (lastMs == Long.MIN_VALUE) {
       lastMs = raft.nowMs();
     }
-    boolean news = control.committed().index() > lastIndex;
-    if (!isLoading() && policy.isDue(bytesSince, raft.nowMs() - lastMs, news)) {
+    boolean hasNewEntries = control.committed().index() > lastIndex;
+    if (!isLoading() && policy.isDue(bytesSince, raft.nowMs() - lastMs, hasNewEntries)) {
       start(raft);
     }
   }
@@ -113,11 +113,11 @@ final class ControllerSnapshots {
    * Handles a follower's rejection of a snapshot by writing a new one from memory, because the local file may be
    * corrupt. Rewrites are rate-limited, because the fault may be on the follower.
    */
-  void refused(RaftAccess raft, RaftNotice.SnapshotRefused refused) {
+  void rejected(RaftAccess raft, RaftNotice.SnapshotRejected rejected) {
     LOG.error("event=snapshot_refused peer={} id={} the local file may be corrupt; a new snapshot is written if newer entries have been applied",
-        refused.peer(), refused.id());
+        rejected.peer(), rejected.id());
     boolean pause = raft.nowMs() - lastMs < REWRITE_MS;
-    if (!isLoading() && control.committed().index() > refused.id().lastIndex() && !pause) {
+    if (!isLoading() && control.committed().index() > rejected.id().lastIndex() && !pause) {
       start(raft);
     }
   }

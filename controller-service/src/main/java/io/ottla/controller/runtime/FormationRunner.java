@@ -5,7 +5,7 @@ import io.ottla.controller.formation.Formation;
 import io.ottla.controller.formation.Formation.FormationStatus;
 import io.ottla.controller.formation.FormationPeers;
 import io.ottla.controller.formation.PeerIdentity;
-import io.ottla.controller.formation.PrepareAnswer;
+import io.ottla.controller.formation.PrepareResponse;
 import io.ottla.controller.formation.Proposal;
 import io.ottla.controller.raft.RaftIdentity;
 import java.util.Optional;
@@ -70,7 +70,7 @@ public final class FormationRunner implements AutoCloseable {
   }
 
   private Optional<RaftIdentity> untilFormed(Consumer<NodeState> progress) {
-    String told = "";
+    String lastReason = "";
     while (stopped.getCount() > 0) {
       FormationStatus status = formation.round(peers);
       switch (status) {
@@ -78,19 +78,19 @@ public final class FormationRunner implements AutoCloseable {
           return Optional.of(identity);
         }
         case FormationStatus.Waiting(String reason) -> {
-          if (!reason.equals(told)) {
+          if (!reason.equals(lastReason)) {
             LOG.info("event=formation_waiting reason=\"{}\"", reason);
             progress.accept(new NodeState(NodeState.Stage.FORMING, reason));
           }
-          told = reason;
+          lastReason = reason;
           sleep(RETRY_MS);
         }
         case FormationStatus.LeftOut(String reason) -> {
-          if (!reason.equals(told)) {
+          if (!reason.equals(lastReason)) {
             LOG.error("event=formation_left_out remedy=\"{}\"", reason);
             progress.accept(new NodeState(NodeState.Stage.LEFT_OUT, reason));
           }
-          told = reason;
+          lastReason = reason;
           sleep(LEFT_OUT_RETRY_MS);
         }
       }
@@ -117,7 +117,7 @@ public final class FormationRunner implements AutoCloseable {
    * @throws IllegalStateException if the acceptance cannot be persisted, or after an earlier failure; no further
    *     proposal is accepted
    */
-  public Optional<PrepareAnswer> onPrepare(Proposal proposal) throws InterruptedException {
+  public Optional<PrepareResponse> onPrepare(Proposal proposal) throws InterruptedException {
     return onDisk(() -> formation.onPrepare(proposal));
   }
 
@@ -132,7 +132,7 @@ public final class FormationRunner implements AutoCloseable {
 
   private <T> Optional<T> onDisk(Callable<T> action) throws InterruptedException {
     try {
-      return Optional.of(disk.submit(() -> orEnd(action)).get());
+      return Optional.of(disk.submit(() -> callOrStopNode(action)).get());
     } catch (RejectedExecutionException e) {
       return Optional.empty();
     } catch (ExecutionException e) {
@@ -144,7 +144,7 @@ public final class FormationRunner implements AutoCloseable {
    * Runs an action and stops the node if it fails. This runs on the disk thread, so that the node stops even if the
    * caller is no longer waiting for the result.
    */
-  private <T> T orEnd(Callable<T> action) throws Exception {
+  private <T> T callOrStopNode(Callable<T> action) throws Exception {
     try {
       return action.call();
     } catch (Throwable e) { // after any failure, this directory can no longer be trusted

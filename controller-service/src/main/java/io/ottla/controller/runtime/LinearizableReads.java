@@ -17,25 +17,25 @@ final class LinearizableReads {
   private final Queue<Confirmed> confirmed = new PriorityQueue<>(Comparator.comparingLong(Confirmed::index));
   private long ids;
 
-  private record Confirmed(long index, CompletableFuture<MetadataImage> answer) {}
+  private record Confirmed(long index, CompletableFuture<MetadataImage> future) {}
 
-  long begin(CompletableFuture<MetadataImage> answer) {
-    unconfirmed.put(++ids, answer);
+  long begin(CompletableFuture<MetadataImage> future) {
+    unconfirmed.put(++ids, future);
     return ids;
   }
 
   void ready(long readId, long readIndex, MetadataImage committed) {
-    CompletableFuture<MetadataImage> answer = unconfirmed.remove(readId);
-    if (answer != null) {
-      confirmed.add(new Confirmed(readIndex, answer));
+    CompletableFuture<MetadataImage> future = unconfirmed.remove(readId);
+    if (future != null) {
+      confirmed.add(new Confirmed(readIndex, future));
       applied(committed);
     }
   }
 
-  void refused(long readId) {
-    CompletableFuture<MetadataImage> answer = unconfirmed.remove(readId);
-    if (answer != null) {
-      answer.completeExceptionally(ControllerLoop.notController());
+  void rejected(long readId) {
+    CompletableFuture<MetadataImage> future = unconfirmed.remove(readId);
+    if (future != null) {
+      future.completeExceptionally(ControllerLoop.notController());
     }
   }
 
@@ -44,14 +44,14 @@ final class LinearizableReads {
     for (Confirmed first = confirmed.peek(); first != null && first.index() <= committed.index(); first = confirmed
         .peek()) {
       confirmed.remove();
-      first.answer().complete(committed);
+      first.future().complete(committed);
     }
   }
 
   void abandon() {
-    unconfirmed.values().forEach(answer -> answer.completeExceptionally(ControllerLoop.notController()));
+    unconfirmed.values().forEach(future -> future.completeExceptionally(ControllerLoop.notController()));
     unconfirmed.clear();
-    confirmed.forEach(one -> one.answer().completeExceptionally(ControllerLoop.notController()));
+    confirmed.forEach(one -> one.future().completeExceptionally(ControllerLoop.notController()));
     confirmed.clear();
   }
 }

@@ -34,9 +34,9 @@ final class Mailbox {
    * A task whose caller is waiting for a response.
    *
    * @param work the task to run on the Raft thread
-   * @param refused called instead, on any thread, if the task will never run
+   * @param onRejected called instead, on any thread, if the task will never run
    */
-  record Command(Work work, Runnable refused) {}
+  record Command(Work work, Runnable onRejected) {}
 
   void post(Work input) {
     lock.lock();
@@ -74,7 +74,7 @@ final class Mailbox {
     } finally {
       lock.unlock();
     }
-    left.forEach(command -> command.refused().run());
+    left.forEach(command -> command.onRejected().run());
   }
 
   boolean isEmpty() {

@@ -18,24 +18,24 @@ final class PendingRequests {
 
   private record Key(ReplicaKey from, long requestId) {}
 
-  private record Exchange(CompletableFuture<Optional<RaftMessage.Reply>> answer, long openedMs) {}
+  private record Exchange(CompletableFuture<Optional<RaftMessage.Reply>> reply, long openedMs) {}
 
   PendingRequests(long timeoutMs) {
     this.timeoutMs = timeoutMs;
   }
 
-  void open(RaftMessage.Request request, CompletableFuture<Optional<RaftMessage.Reply>> answer, long nowMs) {
+  void open(RaftMessage.Request request, CompletableFuture<Optional<RaftMessage.Reply>> reply, long nowMs) {
     Exchange repeated = open.put(new Key(request.envelope().from(), request.envelope().requestId()),
-        new Exchange(answer, nowMs));
+        new Exchange(reply, nowMs));
     if (repeated != null) {
-      repeated.answer().complete(Optional.empty());
+      repeated.reply().complete(Optional.empty());
     }
   }
 
-  void answer(RaftMessage.Reply reply) {
+  void reply(RaftMessage.Reply reply) {
     Exchange request = open.remove(new Key(reply.envelope().to(), reply.envelope().requestId()));
     if (request != null) {
-      request.answer().complete(Optional.of(reply));
+      request.reply().complete(Optional.of(reply));
     }
   }
 
@@ -48,12 +48,12 @@ final class PendingRequests {
         return;
       }
       oldestFirst.remove();
-      request.answer().complete(Optional.empty());
+      request.reply().complete(Optional.empty());
     }
   }
 
   void abandonAll() {
-    open.values().forEach(request -> request.answer().complete(Optional.empty()));
+    open.values().forEach(request -> request.reply().complete(Optional.empty()));
     open.clear();
   }
 }

@@ -27,33 +27,33 @@ final class PendingWrites {
     this.observer = observer;
   }
 
-  private record Waiting<R>(Decision.Result<R> result, CompletableFuture<R> answer, long sinceNanos) {
+  private record Waiting<R>(Decision.Result<R> result, CompletableFuture<R> future, long sinceNanos) {
     void succeed() {
       switch (result) {
-        case Decision.Accepted<R>(R value) -> answer.complete(value);
+        case Decision.Accepted<R>(R value) -> future.complete(value);
         case Decision.Rejected<R>(ErrorCode code, String message) ->
-            answer.completeExceptionally(new OttlaException(code, message));
+            future.completeExceptionally(new OttlaException(code, message));
       }
     }
 
     void fail(OttlaException why) {
-      answer.completeExceptionally(why);
+      future.completeExceptionally(why);
     }
   }
 
   private record AtIndex(long index, Waiting<?> waiting) {}
 
   /** Registers a caller whose records have been appended, to be completed when they are committed and applied. */
-  <R> void awaitCommit(long proposalId, Decision.Result<R> result, CompletableFuture<R> answer) {
-    uncommitted.put(proposalId, new Waiting<>(result, answer, System.nanoTime()));
+  <R> void awaitCommit(long proposalId, Decision.Result<R> result, CompletableFuture<R> future) {
+    uncommitted.put(proposalId, new Waiting<>(result, future, System.nanoTime()));
   }
 
   /**
    * Registers a caller whose decision appends nothing but may be based on uncommitted metadata, to be completed when
    * the given index is applied.
    */
-  <R> void awaitSpeculative(long index, Decision.Result<R> result, CompletableFuture<R> answer) {
-    speculative.add(new AtIndex(index, new Waiting<>(result, answer, System.nanoTime())));
+  <R> void awaitSpeculative(long index, Decision.Result<R> result, CompletableFuture<R> future) {
+    speculative.add(new AtIndex(index, new Waiting<>(result, future, System.nanoTime())));
   }
 
   void committed(long proposalId, long index) {

@@ -43,6 +43,6 @@ interface RaftAccess {
     record Appended(long proposalId, long index) implements Proposed {}
 
     /** The proposal was rejected, and nothing was appended. */
-    record Refused(RaftNotice.Refusal reason) implements Proposed {}
+    record Rejected(RaftNotice.RejectionReason reason) implements Proposed {}
   }
 }

@@ -104,22 +104,22 @@ public final class RaftDriver implements AutoCloseable {
    * counts as lost. Thread-safe.
    */
   public CompletableFuture<Optional<RaftMessage.Reply>> receive(RaftMessage.Request request) {
-    CompletableFuture<Optional<RaftMessage.Reply>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<RaftMessage.Reply>> future = new CompletableFuture<>();
     if (stopping || failed.get()) {
-      answer.complete(Optional.empty());
-      return answer;
+      future.complete(Optional.empty());
+      return future;
     }
     long arrivedMs = clock.millis();
     mailbox.post(_ -> {
       if (clock.millis() - arrivedMs > requestTimeoutMs) {
         // The sender has timed out and may have retried. An overloaded controller must not spend time on the request.
-        answer.complete(Optional.empty());
+        future.complete(Optional.empty());
         return;
       }
-      pendingRequests.open(request, answer, clock.millis());
+      pendingRequests.open(request, future, clock.millis());
       step(new RaftInput.MessageReceived(request));
     });
-    return answer;
+    return future;
   }
 
   /** Enqueues an input for the core. Thread-safe. */
@@ -257,8 +257,8 @@ public final class RaftDriver implements AutoCloseable {
 
   private void send(RaftMessage message) {
     switch (message) {
-      case RaftMessage.Request request -> transport.send(request, new Answer(request));
-      case RaftMessage.Reply reply -> pendingRequests.answer(reply);
+      case RaftMessage.Request request -> transport.send(request, new ReplyCallback(request));
+      case RaftMessage.Reply reply -> pendingRequests.reply(reply);
     }
   }
 
@@ -340,11 +340,11 @@ public final class RaftDriver implements AutoCloseable {
     }
   }
 
-  private final class Answer implements RaftTransport.AnswerHandler {
+  private final class ReplyCallback implements RaftTransport.ReplyHandler {
     private final ReplicaKey to;
     private final long requestId;
 
-    Answer(RaftMessage.Request request) {
+    ReplyCallback(RaftMessage.Request request) {
       this.to = request.envelope().to();
       this.requestId = request.envelope().requestId();
     }
@@ -388,9 +388,9 @@ public final class RaftDriver implements AutoCloseable {
           all.remove();
           return new Proposed.Appended(id, appended.firstIndex());
         }
-        if (notice instanceof RaftNotice.ProposalRefused refused && refused.proposalId() == id) {
+        if (notice instanceof RaftNotice.ProposalRejected refused && refused.proposalId() == id) {
           all.remove();
-          return new Proposed.Refused(refused.reason());
+          return new Proposed.Rejected(refused.reason());
         }
       }
       return null;

@@ -13,7 +13,7 @@ public interface RaftTransport extends AutoCloseable {
    * Sends a request without blocking. The handler is called at most once, on another thread, when the reply arrives or
    * when it is certain that none will.
    */
-  void send(RaftMessage.Request request, AnswerHandler answer);
+  void send(RaftMessage.Request request, ReplyHandler handler);
 
   /** Sets the peers that requests may be sent to, and closes the connections to all others. Does not block. */
   void peers(List<Voter> peers);
@@ -22,7 +22,7 @@ public interface RaftTransport extends AutoCloseable {
   void close();
 
   /** The callback for the outcome of a request. */
-  interface AnswerHandler {
+  interface ReplyHandler {
     /** Called when the peer's reply arrives. */
     void onReply(RaftMessage.Reply reply);
 

@@ -13,7 +13,7 @@ public interface RuntimeObserver {
   RuntimeObserver NONE = new RuntimeObserver() {};
 
   /** Called after the log was flushed, with the duration of the flush. */
-  default void forced(long nanos) {
+  default void flushed(long nanos) {
   }
 
   default void roleChanged(Role from, Role to) {

@@ -87,7 +87,7 @@ final class StorageLoop implements Runnable {
       batch.add(first);
       waiting.drainTo(batch);
       for (StorageStep step : DurabilityOrder.storageSteps(batch)) {
-        carryOut(step);
+        execute(step);
       }
     }
     long now = clock.millis();
@@ -98,7 +98,7 @@ final class StorageLoop implements Runnable {
     }
   }
 
-  private void carryOut(StorageStep step) {
+  private void execute(StorageStep step) {
     switch (step) {
       case StorageStep.Reset reset -> log.reset(reset.snapshot().lastIndex(), reset.snapshot().lastTerm());
       case StorageStep.DropPrefix drop -> log.dropPrefix(drop.lastIndex());
@@ -111,10 +111,10 @@ final class StorageLoop implements Runnable {
       case StorageStep.PruneSnapshots prune -> snapshots.prune(prune.upTo(), prune.inUse());
       case StorageStep.Truncate truncate -> log.truncateFrom(truncate.fromIndex());
       case StorageStep.Append append -> log.append(append.entries());
-      case StorageStep.Force _ -> {
+      case StorageStep.Flush _ -> {
         long start = System.nanoTime();
-        log.force();
-        observer.forced(System.nanoTime() - start);
+        log.flush();
+        observer.flushed(System.nanoTime() - start);
       }
       case StorageStep.ReportPersisted written -> report.accept(new RaftInput.Persisted(written.writeId()));
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class WaitingCommands {
   /** The queue's capacity, which is more than brokers send during a leader change. Further commands are rejected. */
-  private static final int MOST = 1_024;
+  private static final int MAX_COMMANDS = 1_024;
 
   private final long maxWaitMs;
   private Queue<Command<?>> waiting = new ArrayDeque<>();
@@ -22,9 +22,9 @@ final class WaitingCommands {
    *
    * @param deadlineMs the time until which the command may wait for a leader
    */
-  record Command<R>(ControllerLoop.Call<R> call, CompletableFuture<R> answer, long deadlineMs) {
-    void refuse() {
-      answer.completeExceptionally(ControllerLoop.notController());
+  record Command<R>(ControllerLoop.Call<R> call, CompletableFuture<R> future, long deadlineMs) {
+    void reject() {
+      future.completeExceptionally(ControllerLoop.notController());
     }
   }
 
@@ -35,14 +35,14 @@ final class WaitingCommands {
     this.maxWaitMs = maxWaitMs;
   }
 
-  <R> Command<R> command(ControllerLoop.Call<R> call, CompletableFuture<R> answer, long nowMs) {
-    return new Command<>(call, answer, nowMs + maxWaitMs);
+  <R> Command<R> command(ControllerLoop.Call<R> call, CompletableFuture<R> future, long nowMs) {
+    return new Command<>(call, future, nowMs + maxWaitMs);
   }
 
   /** Queues a command, or rejects it if its deadline has passed or the queue is full. */
   void add(Command<?> command, long nowMs) {
-    if (nowMs >= command.deadlineMs() || waiting.size() >= MOST) {
-      command.refuse();
+    if (nowMs >= command.deadlineMs() || waiting.size() >= MAX_COMMANDS) {
+      command.reject();
     } else {
       waiting.add(command);
     }
@@ -60,6 +60,6 @@ final class WaitingCommands {
 
   /** Rejects all queued commands, because the node is stopping. */
   void abandon() {
-    takeAll().forEach(Command::refuse);
+    takeAll().forEach(Command::reject);
   }
 }

@@ -91,7 +91,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
       }
       Files.createDirectory(path);
       if (parent != null) {
-        NioDirectory.force(parent);
+        NioDirectory.flush(parent);
       }
     }
   }
@@ -103,9 +103,9 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     // After a process crash, directory entries may be visible that a power failure would still lose. Make them durable,
     // because the node must not rely on a vote that could disappear.
     if (directory.exists(FileQuorumStateStore.NAME)) {
-      directory.renew(FileQuorumStateStore.NAME).close();
+      directory.rewrite(FileQuorumStateStore.NAME).close();
     } else {
-      directory.force();
+      directory.flush();
     }
     Optional<RaftIdentity> identity = formed();
     if (identity.isEmpty()) {
@@ -121,17 +121,17 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
           + " belongs to cluster " + identity.get().clusterId() + "; correct the setting or use another directory");
     }
     hardState();
-    removeAgreement();
+    removePreparedProposal();
   }
 
   /**
    * Deletes the accepted bootstrap proposal, which is obsolete once the identity is stored. If it remained and all
    * other files were deleted, its directory id would let the empty directory pose as the former voter.
    */
-  private void removeAgreement() {
+  private void removePreparedProposal() {
     if (directory.exists(MetaProperties.PREPARED_NAME)) {
       directory.delete(MetaProperties.PREPARED_NAME);
-      directory.force();
+      directory.flush();
     }
   }
 
@@ -161,9 +161,9 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     }
   }
 
-  private StorageCorruptionException identityMissing(String remains) {
+  private StorageCorruptionException identityMissing(String leftover) {
     return new StorageCorruptionException(directory.pathOf(MetaProperties.NAME),
-        "is missing, although the directory holds " + remains);
+        "is missing, although the directory holds " + leftover);
   }
 
   @Override
@@ -192,7 +192,7 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
     FileRaftLog.create(directory);
     quorumState().store(HardState.INITIAL);
     directory.replace(MetaProperties.NAME, MetaProperties.encode(identity));
-    removeAgreement();
+    removePreparedProposal();
   }
 
   /** Returns the store for the term and vote. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The file system abstraction of the controller's storage, for a single directory. The test implementation loses
  * unflushed data in a simulated crash. Failures throw {@link java.io.UncheckedIOException}. Creating, renaming and
- * deleting files is durable only after {@link #force}.
+ * deleting files is durable only after {@link #flush}.
  */
 interface Directory {
   /**
@@ -44,17 +44,17 @@ interface Directory {
   void delete(String name);
 
   /** Makes creations, renames and removals durable. */
-  void force();
+  void flush();
 
   /** Replaces a file's content atomically and durably. A crash leaves either the old content or the new content. */
   default void replace(String name, byte[] content) {
     String temporary = name + TEMPORARY;
     try (DiskFile file = openEmpty(temporary)) {
       file.write(java.nio.ByteBuffer.wrap(content), 0);
-      file.force();
+      file.flush();
     }
     rename(temporary, name);
-    force();
+    flush();
   }
 
   /**
@@ -62,14 +62,14 @@ interface Directory {
    * relies on. After a failed flush, the page cache still returns data that never reached the disk and marks it as
    * clean, so a later flush would not write it.
    */
-  default DiskFile renew(String name) {
+  default DiskFile rewrite(String name) {
     String temporary = name + TEMPORARY;
     DiskFile copy = openEmpty(temporary);
     try (DiskFile old = open(name)) {
       old.copyTo(copy);
-      copy.force();
+      copy.flush();
       rename(temporary, name);
-      force();
+      flush();
       return copy;
     } catch (RuntimeException e) {
       copy.close();

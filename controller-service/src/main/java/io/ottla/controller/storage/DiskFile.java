@@ -21,7 +21,7 @@ interface DiskFile extends AutoCloseable {
   void truncate(long size);
 
   /** Makes the file's content and size durable (fsync). */
-  void force();
+  void flush();
 
   @Override
   void close();

@@ -18,7 +18,7 @@ final class FaultyDirectory implements Directory {
   private final Directory disk;
   private final NodeFaults faults;
   /** The unflushed pages of each file by name, shared by all open handles of the file. */
-  private final Map<String, UnforcedPages> unforced = new ConcurrentHashMap<>();
+  private final Map<String, UnflushedPages> unflushed = new ConcurrentHashMap<>();
 
   private FaultyDirectory(Directory disk, NodeFaults faults) {
     this.disk = disk;
@@ -48,35 +48,35 @@ final class FaultyDirectory implements Directory {
   @Override
   public DiskFile open(String name) {
     DiskFile file = disk.open(name);
-    return new FaultyFile(file, unforced.computeIfAbsent(name, _ -> new UnforcedPages(file.size())));
+    return new FaultyFile(file, unflushed.computeIfAbsent(name, _ -> new UnflushedPages(file.size())));
   }
 
   @Override
   public void rename(String from, String to) {
     disk.rename(from, to);
-    UnforcedPages moved = unforced.remove(from);
+    UnflushedPages moved = unflushed.remove(from);
     if (moved == null) {
-      unforced.remove(to);
+      unflushed.remove(to);
     } else {
-      unforced.put(to, moved);
+      unflushed.put(to, moved);
     }
   }
 
   @Override
   public void delete(String name) {
     disk.delete(name);
-    unforced.remove(name);
+    unflushed.remove(name);
   }
 
   @Override
-  public void force() {
-    beforeForce();
-    disk.force();
+  public void flush() {
+    beforeFlush();
+    disk.flush();
   }
 
-  private void beforeForce() {
+  private void beforeFlush() {
     try {
-      faults.beforeForce();
+      faults.beforeFlush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -84,9 +84,9 @@ final class FaultyDirectory implements Directory {
 
   private final class FaultyFile implements DiskFile {
     private final DiskFile file;
-    private final UnforcedPages pages;
+    private final UnflushedPages pages;
 
-    FaultyFile(DiskFile file, UnforcedPages pages) {
+    FaultyFile(DiskFile file, UnflushedPages pages) {
       this.file = file;
       this.pages = pages;
     }
@@ -123,10 +123,10 @@ final class FaultyDirectory implements Directory {
     }
 
     @Override
-    public void force() {
-      beforeForce();
+    public void flush() {
+      beforeFlush();
       pages.writeBack(file);
-      file.force();
+      file.flush();
     }
 
     @Override

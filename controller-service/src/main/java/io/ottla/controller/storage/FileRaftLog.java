@@ -59,18 +59,18 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   /**
    * Opens and recovers a log created by {@link #create}.
    *
-   * @param isWhole tests whether a complete, valid snapshot with the given id exists
+   * @param hasValidSnapshot tests whether a complete, valid snapshot with the given id exists
    * @throws StorageCorruptionException if flushed entries may be missing
    */
-  static FileRaftLog open(Directory directory, int segmentBytes, Predicate<SnapshotId> isWhole) {
-    return open(directory, segmentBytes, CACHE_BYTES, isWhole);
+  static FileRaftLog open(Directory directory, int segmentBytes, Predicate<SnapshotId> hasValidSnapshot) {
+    return open(directory, segmentBytes, CACHE_BYTES, hasValidSnapshot);
   }
 
-  static FileRaftLog open(Directory directory, int segmentBytes, long cacheBytes, Predicate<SnapshotId> isWhole) {
+  static FileRaftLog open(Directory directory, int segmentBytes, long cacheBytes, Predicate<SnapshotId> hasValidSnapshot) {
     RecoveryPoint recoveryPoint = RecoveryPoint.open(directory);
     LogIndex index = new LogIndex(cacheBytes);
     try {
-      new LogRecovery(directory, recoveryPoint, index, isWhole).recover();
+      new LogRecovery(directory, recoveryPoint, index, hasValidSnapshot).recover();
     } catch (RuntimeException e) {
       index.segments().forEach(segment -> segment.file().close());
       recoveryPoint.close();
@@ -170,7 +170,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
 
   /** Rolls to a new segment. The old segment is flushed first, so that only the last segment can have a torn tail. */
   private void roll() {
-    index.lastSegment().file().force();
+    index.lastSegment().file().flush();
     durableIndex = index.lastIndex();
     SegmentHeader header = index.nextHeader();
     index.addSegment(Segment.create(directory, Segment.name(header.baseIndex()), header));
@@ -188,7 +188,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     durableIndex = Math.min(durableIndex, fromIndex - 1);
     index.truncateFrom(fromIndex).forEach(this::delete);
     index.lastSegment().file().truncate(position);
-    index.lastSegment().file().force();
+    index.lastSegment().file().flush();
     recoveryPoint.endTruncation();
     endPosition = position;
     failed = false;
@@ -210,7 +210,7 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
 
   private void delete(Segment segment) {
     directory.delete(segment.name());
-    directory.force();
+    directory.flush();
     segment.shared().release();
   }
 
@@ -232,9 +232,9 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   }
 
   @Override
-  public void force() {
+  public void flush() {
     begin();
-    index.lastSegment().file().force();
+    index.lastSegment().file().flush();
     durableIndex = index.lastIndex();
     failed = false;
   }

@@ -4,7 +4,7 @@ import io.ottla.controller.raft.Snapshot;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.VoterSet;
 import io.ottla.controller.raft.port.SnapshotStore;
-import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
+import io.ottla.controller.storage.SnapshotFile.CorruptSnapshotException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -42,7 +42,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
   private record Stored(SnapshotFile content, SharedFile file) {}
 
   /** Creates a store that serves the newest valid snapshot. Older snapshot files in the directory are only pruned. */
-  FileSnapshotStore(Directory directory, String clusterId, Optional<SnapshotScan.Whole> newest) {
+  FileSnapshotStore(Directory directory, String clusterId, Optional<SnapshotScan.Valid> newest) {
     this.directory = directory;
     this.clusterId = clusterId;
     newest.ifPresent(whole -> stored.put(whole.id(), new Stored(whole.content(), new SharedFile(whole.file()))));
@@ -159,7 +159,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
       onDisk(() -> discard(current.temporaryName(), current.file()));
       return content == null || existing == null ? Optional.empty() : Optional.of(existing.content().snapshot());
     }
-    onDisk(current.file()::force);
+    onDisk(current.file()::flush);
     return Optional.of(publish(current.temporaryName(), content, current.file()));
   }
 
@@ -167,11 +167,11 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     try {
       SnapshotFile content = SnapshotFile.validate(directory.pathOf(received.temporaryName()), received.file());
       if (!content.snapshot().id().equals(received.id()) || !content.clusterId().equals(clusterId)) {
-        throw new SnapshotDamage(
+        throw new CorruptSnapshotException(
             "holds snapshot " + content.snapshot().id() + " of cluster " + content.clusterId());
       }
       return content;
-    } catch (SnapshotDamage e) {
+    } catch (CorruptSnapshotException e) {
       LOG.warn("event=received_snapshot_refused snapshot={} bytes={} found=\"{}\"", received.id(), received.position(),
           e.found());
       return null;
@@ -186,7 +186,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     SnapshotId id = content.snapshot().id();
     onDisk(() -> {
       directory.rename(temporary, SnapshotName.of(id));
-      directory.force();
+      directory.flush();
     });
     SharedFile shared = new SharedFile(file);
     synchronized (this) {
@@ -279,7 +279,7 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     private final SnapshotId id;
     private final DiskFile file;
     private long position;
-    private long forcedTo;
+    private long flushedTo;
 
     IncomingSnapshot(SnapshotId id, DiskFile file) {
       this.id = id;
@@ -306,9 +306,9 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
     void append(byte[] bytes) {
       file.write(ByteBuffer.wrap(bytes), position);
       position += bytes.length;
-      if (position - forcedTo >= SnapshotOutput.FORCE_EVERY_BYTES) {
-        file.force();
-        forcedTo = position;
+      if (position - flushedTo >= SnapshotOutput.FLUSH_EVERY_BYTES) {
+        file.flush();
+        flushedTo = position;
       }
     }
   }

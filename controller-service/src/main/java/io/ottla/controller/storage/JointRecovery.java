@@ -45,9 +45,9 @@ final class JointRecovery {
     SnapshotScan scan = SnapshotScan.of(directory, clusterId);
     FileRaftLog log = null;
     try {
-      SnapshotId newest = scan.newest().map(SnapshotScan.Whole::id).orElse(null);
+      SnapshotId newest = scan.newest().map(SnapshotScan.Valid::id).orElse(null);
       log = FileRaftLog.open(directory, segmentBytes, id -> id.equals(newest));
-      new JointRecovery(directory, scan, log).fit(newest, hardState);
+      new JointRecovery(directory, scan, log).reconcile(newest, hardState);
       return new Recovered(log, new FileSnapshotStore(directory, clusterId, scan.newest()));
     } catch (RuntimeException e) {
       scan.newest().ifPresent(whole -> whole.file().close());
@@ -58,14 +58,14 @@ final class JointRecovery {
     }
   }
 
-  private void fit(@Nullable SnapshotId newest, HardState hardState) {
-    checkNothingLostWithDamaged();
-    checkLogBeginsInTime(newest);
+  private void reconcile(@Nullable SnapshotId newest, HardState hardState) {
+    checkLogCoversCorruptSnapshots();
+    checkNoGapBeforeLog(newest);
     checkTerm(newest, hardState);
     if (newest == null || holds(newest)) {
-      scan.setDamagedAside();
-    } else if (!scan.damaged().isEmpty()) {
-      throw damaged(scan.damaged().getFirst(), "and the log conflicts with the previous snapshot, " + newest);
+      scan.moveCorruptAside();
+    } else if (!scan.corrupt().isEmpty()) {
+      throw corruptionError(scan.corrupt().getFirst(), "and the log conflicts with the previous snapshot, " + newest);
     } else {
       // The log ends before the snapshot or diverges from it. Only an interrupted installation of a snapshot from
       // another node leaves this state.
@@ -79,23 +79,23 @@ final class JointRecovery {
    * Verifies that the log contains the last entry of every corrupt snapshot. A corrupt snapshot is dispensable if the
    * log also reaches back to an older snapshot or to index 1.
    */
-  private void checkNothingLostWithDamaged() {
-    for (SnapshotScan.Damaged one : scan.damaged()) {
+  private void checkLogCoversCorruptSnapshots() {
+    for (SnapshotScan.Corrupt one : scan.corrupt()) {
       if (!holds(one.id())) {
-        throw damaged(one, "and the log, " + log.firstIndex() + " to " + log.lastIndex()
+        throw corruptionError(one, "and the log, " + log.firstIndex() + " to " + log.lastIndex()
             + ", does not hold its last entry");
       }
     }
   }
 
-  private void checkLogBeginsInTime(@Nullable SnapshotId newest) {
+  private void checkNoGapBeforeLog(@Nullable SnapshotId newest) {
     long first = log.firstIndex();
     long covered = newest == null ? 0 : newest.lastIndex();
     if (first - 1 > covered) {
       String missing = "entries " + (covered + 1) + " to " + (first - 1) + " are neither in the log nor in a snapshot";
-      throw scan.damaged().isEmpty()
+      throw scan.corrupt().isEmpty()
           ? new StorageCorruptionException(directory.pathOf(Segment.name(first)), "begins after a gap: " + missing)
-          : damaged(scan.damaged().getFirst(), "and " + missing);
+          : corruptionError(scan.corrupt().getFirst(), "and " + missing);
     }
     if (newest != null && first - 1 == covered && !holds(newest)) {
       throw new StorageCorruptionException(directory.pathOf(Segment.name(first)), "follows an entry of term "
@@ -120,7 +120,7 @@ final class JointRecovery {
         && log.termAt(id.lastIndex()) == id.lastTerm();
   }
 
-  private StorageCorruptionException damaged(SnapshotScan.Damaged one, String consequence) {
+  private StorageCorruptionException corruptionError(SnapshotScan.Corrupt one, String consequence) {
     return new StorageCorruptionException(directory.pathOf(SnapshotName.of(one.id())),
         one.found() + ", " + consequence);
   }

@@ -19,16 +19,16 @@ final class LogRecovery {
   private final Directory directory;
   private final RecoveryPoint recoveryPoint;
   private final LogIndex index;
-  private final Predicate<SnapshotId> isWhole;
+  private final Predicate<SnapshotId> hasValidSnapshot;
 
   /**
-   * @param isWhole tests whether a complete, valid snapshot with the given id exists
+   * @param hasValidSnapshot tests whether a complete, valid snapshot with the given id exists
    */
-  LogRecovery(Directory directory, RecoveryPoint recoveryPoint, LogIndex index, Predicate<SnapshotId> isWhole) {
+  LogRecovery(Directory directory, RecoveryPoint recoveryPoint, LogIndex index, Predicate<SnapshotId> hasValidSnapshot) {
     this.directory = directory;
     this.recoveryPoint = recoveryPoint;
     this.index = index;
-    this.isWhole = isWhole;
+    this.hasValidSnapshot = hasValidSnapshot;
   }
 
   /**
@@ -37,7 +37,7 @@ final class LogRecovery {
    */
   void recover() {
     directory.names().stream().filter(Segment::isReplacement).forEach(this::finishReset);
-    removeSegmentsBehindCut();
+    removeTruncatedSegments();
     List<String> names = segmentNames();
     if (names.isEmpty()) {
       throw new StorageCorruptionException(directory.path(), "is formatted, but has no segment of the log");
@@ -53,7 +53,7 @@ final class LogRecovery {
       throw new StorageCorruptionException(directory.pathOf(names.getLast()), "ends the log at entry "
           + index.lastIndex() + ", although entries up to " + recoveryPoint.index() + " had been flushed to disk");
     }
-    renewLastSegment();
+    rewriteLastSegment();
     recoveryPoint.endTruncation();
   }
 
@@ -61,9 +61,9 @@ final class LogRecovery {
    * Rewrites the last segment, because its readable content may not be on disk. Earlier segments were flushed before
    * the last one was created.
    */
-  private void renewLastSegment() {
+  private void rewriteLastSegment() {
     Segment last = index.lastSegment();
-    index.replaceLastSegment(Segment.of(last.baseIndex(), directory.renew(last.name())));
+    index.replaceLastSegment(Segment.of(last.baseIndex(), directory.rewrite(last.name())));
     last.shared().release();
   }
 
@@ -71,12 +71,12 @@ final class LogRecovery {
     return directory.names().stream().filter(Segment::isName).toList();
   }
 
-  private void removeSegmentsBehindCut() {
+  private void removeTruncatedSegments() {
     for (String name : segmentNames().reversed()) {
       if (Segment.baseIndex(name) - 1 > recoveryPoint.truncatedTo()) {
         LOG.info("event=interrupted_truncation_finished file={} kept_index={}", name, recoveryPoint.truncatedTo());
         directory.delete(name);
-        directory.force();
+        directory.flush();
       }
     }
   }
@@ -89,7 +89,7 @@ final class LogRecovery {
     SegmentHeader header;
     // After a process crash, this file's content and name may not be on disk yet. Make them durable, because all other
     // segments are about to be deleted.
-    try (DiskFile file = directory.renew(name)) {
+    try (DiskFile file = directory.rewrite(name)) {
       header = SegmentHeader.decode(file.readAll());
     }
     if (header == null || header.baseIndex() != Segment.baseIndex(name)) {
@@ -97,7 +97,7 @@ final class LogRecovery {
       return;
     }
     SnapshotId snapshot = new SnapshotId(header.baseIndex() - 1, header.termBefore());
-    if (!isWhole.test(snapshot)) {
+    if (!hasValidSnapshot.test(snapshot)) {
       throw new StorageCorruptionException(directory.pathOf(name),
           "marks an unfinished reset of the log to snapshot " + snapshot + ", which is missing or corrupt");
     }
@@ -113,10 +113,10 @@ final class LogRecovery {
     // Entries after the snapshot no longer have to survive, and the snapshot covers all earlier entries.
     recoveryPoint.moveBack(header.baseIndex() - 1);
     directory.names().stream().filter(Segment::isName).forEach(directory::delete);
-    directory.force();
+    directory.flush();
     String name = Segment.name(header.baseIndex());
     directory.rename(name + Segment.REPLACEMENT, name);
-    directory.force();
+    directory.flush();
   }
 
   private void recover(String name, boolean first, boolean last) {
@@ -136,19 +136,19 @@ final class LogRecovery {
       return;
     }
     if (header == null) {
-      throw damaged(name, 0, "its header is invalid");
+      throw corruptionError(name, 0, "its header is invalid");
     }
     if (known ? !header.equals(expected) : header.baseIndex() != base || header.termBefore() < 1) {
-      throw damaged(name, 0, "its header does not continue the log");
+      throw corruptionError(name, 0, "its header does not continue the log");
     }
     Segment segment = Segment.of(base, directory.open(name));
     add(segment, header, first);
     int end = readFrames(ByteBuffer.wrap(content));
     if (end < content.length) {
       if (!last) {
-        throw damaged(name, end, "it is not the last segment");
+        throw corruptionError(name, end, "it is not the last segment");
       }
-      cutTornTail(name, segment.file(), ByteBuffer.wrap(content), end);
+      truncateTornTail(name, segment.file(), ByteBuffer.wrap(content), end);
     }
   }
 
@@ -204,26 +204,26 @@ final class LogRecovery {
     return follows ? frame : null;
   }
 
-  private void cutTornTail(String name, DiskFile file, ByteBuffer bytes, int end) {
+  private void truncateTornTail(String name, DiskFile file, ByteBuffer bytes, int end) {
     long torn = index.lastIndex() + 1;
     if (recoveryPoint.index() >= torn) {
-      throw damaged(name, end,
+      throw corruptionError(name, end,
           "index " + torn + " had been flushed to disk (the flush checkpoint is at index " + recoveryPoint.index() + ")");
     }
     if (torn <= recoveryPoint.truncatedTo()) {
-      checkNothingProvesForced(name, bytes, end, torn);
+      checkTailWasNotFlushed(name, bytes, end, torn);
     }
     LOG.warn("event=torn_tail_cut file={} position={} bytes={} last_index={}", name, end, bytes.limit() - end,
         index.lastIndex());
     file.truncate(end);
   }
 
-  private void checkNothingProvesForced(String name, ByteBuffer bytes, int end, long torn) {
+  private void checkTailWasNotFlushed(String name, ByteBuffer bytes, int end, long torn) {
     for (int at = end + 1; at <= bytes.limit() - Frame.HEADER_BYTES; at++) {
       long claimed = bytes.getLong(at + 8);
       Frame later = claimed > torn && claimed < torn + bytes.limit() ? Frame.decode(bytes, at) : null;
-      if (later != null && provesForced(later, torn)) {
-        throw damaged(name, end, "index " + torn + " had been flushed to disk (as recorded in entry " + claimed + ")");
+      if (later != null && provesFlushed(later, torn)) {
+        throw corruptionError(name, end, "index " + torn + " had been flushed to disk (as recorded in entry " + claimed + ")");
       }
     }
   }
@@ -232,12 +232,12 @@ final class LogRecovery {
    * Returns whether a later frame proves that the torn entry had been flushed. Terms never decrease along the log, so a
    * frame with an older term than the last valid entry predates a truncation and proves nothing.
    */
-  private boolean provesForced(Frame later, long torn) {
+  private boolean provesFlushed(Frame later, long torn) {
     return later.durableAtWrite() >= torn && later.entry().term() >= index.termAt(index.lastIndex());
   }
 
-  private StorageCorruptionException damaged(String name, int position, String proof) {
+  private StorageCorruptionException corruptionError(String name, int position, String evidence) {
     return new StorageCorruptionException(directory.pathOf(name),
-        "is corrupt at byte " + position + ", which a crash cannot explain: " + proof);
+        "is corrupt at byte " + position + ", which a crash cannot explain: " + evidence);
   }
 }

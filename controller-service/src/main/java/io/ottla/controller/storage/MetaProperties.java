@@ -36,7 +36,7 @@ final class MetaProperties {
     try {
       return new RaftIdentity(value(values, "cluster.id"), self(values), voters(values));
     } catch (IllegalArgumentException e) {
-      throw damaged(directory, NAME, e.toString());
+      throw corruptionError(directory, NAME, e.toString());
     }
   }
 
@@ -54,7 +54,7 @@ final class MetaProperties {
       return new FormationStore.Prepared(self(values).directoryId(),
           new Proposal(Long.parseLong(value(values, "ballot")), value(values, "cluster.id"), voters(values)));
     } catch (IllegalArgumentException e) {
-      throw damaged(directory, PREPARED_NAME, e.toString());
+      throw corruptionError(directory, PREPARED_NAME, e.toString());
     }
   }
 
@@ -75,10 +75,10 @@ final class MetaProperties {
   private static SequencedMap<String, String> read(Directory directory, String name) {
     SequencedMap<String, String> values = ChecksummedText.decodeValues(directory.read(name));
     if (values == null) {
-      throw damaged(directory, name, "its checksum is wrong");
+      throw corruptionError(directory, name, "its checksum is wrong");
     }
     if (!"1".equals(values.get("version"))) {
-      throw damaged(directory, name, "its version is " + values.get("version"));
+      throw corruptionError(directory, name, "its version is " + values.get("version"));
     }
     return values;
   }
@@ -111,7 +111,7 @@ final class MetaProperties {
     return value;
   }
 
-  private static StorageCorruptionException damaged(Directory directory, String name, String how) {
+  private static StorageCorruptionException corruptionError(Directory directory, String name, String how) {
     return new StorageCorruptionException(directory.pathOf(name), "is corrupt: " + how);
   }
 }

@@ -40,22 +40,22 @@ final class NioDirectory implements Directory {
     T open() throws IOException;
   }
 
-  private static <T> T whenPossible(Path place, Opening<T> opening) {
-    boolean told = false;
+  private static <T> T openWithRetry(Path location, Opening<T> opening) {
+    boolean warned = false;
     while (true) {
       try {
         return opening.open();
       } catch (IOException e) {
-        if (DiskTrouble.of(e, place) != DiskTrouble.NO_RESOURCES) {
+        if (DiskTrouble.of(e, location) != DiskTrouble.NO_RESOURCES) {
           throw new UncheckedIOException(e);
         }
-        if (!told) {
+        if (!warned) {
           LOG.warn(
               "event=alarm kind=NO_RESOURCES path={} reason=\"{}\" remedy=\"raise the limit of open files (ulimit "
                   + "-n)\"",
-              place, e.getMessage());
+              location, e.getMessage());
         }
-        told = true;
+        warned = true;
         LockSupport.parkNanos(RETRY_NANOS);
       }
     }
@@ -63,7 +63,7 @@ final class NioDirectory implements Directory {
 
   @Override
   public List<String> names() {
-    return whenPossible(path, () -> {
+    return openWithRetry(path, () -> {
       try (Stream<Path> files = Files.list(path)) {
         return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
       }
@@ -77,7 +77,7 @@ final class NioDirectory implements Directory {
 
   @Override
   public DiskFile open(String name) {
-    return new NioFile(whenPossible(path, () -> FileChannel.open(path.resolve(name), StandardOpenOption.READ,
+    return new NioFile(openWithRetry(path, () -> FileChannel.open(path.resolve(name), StandardOpenOption.READ,
         StandardOpenOption.WRITE, StandardOpenOption.CREATE)));
   }
 
@@ -93,13 +93,13 @@ final class NioDirectory implements Directory {
   }
 
   @Override
-  public void force() {
-    force(path);
+  public void flush() {
+    flush(path);
   }
 
   /** Makes the entries of a directory durable. */
-  static void force(Path directory) {
-    try (FileChannel channel = whenPossible(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
+  static void flush(Path directory) {
+    try (FileChannel channel = openWithRetry(directory, () -> FileChannel.open(directory, StandardOpenOption.READ))) {
       channel.force(true);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -161,7 +161,7 @@ final class NioDirectory implements Directory {
     }
 
     @Override
-    public void force() {
+    public void flush() {
       unchecked(() -> channel.force(true));
     }
 

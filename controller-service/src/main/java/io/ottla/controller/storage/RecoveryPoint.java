@@ -44,10 +44,10 @@ final class RecoveryPoint implements AutoCloseable {
     DiskFile file;
     if (directory.exists(NAME)) {
       // After a process crash, the disk may hold older content than the page cache, so rewrite the file.
-      file = directory.renew(NAME);
+      file = directory.rewrite(NAME);
     } else {
       file = directory.open(NAME);
-      directory.force();
+      directory.flush();
     }
     ByteBuffer bytes = ByteBuffer.allocate(BYTES);
     boolean whole = file.read(bytes, 0) == BYTES && bytes.getInt(CRC_AT) == crc(bytes);
@@ -97,7 +97,7 @@ final class RecoveryPoint implements AutoCloseable {
   /** Does the same as {@link #advance}, and then flushes the file. */
   void advanceDurably(long durableIndex, long segment) {
     advance(durableIndex, segment);
-    file.force();
+    file.flush();
   }
 
   /**
@@ -106,7 +106,7 @@ final class RecoveryPoint implements AutoCloseable {
    */
   void moveBack(long durableIndex) {
     write(new Content(Math.min(content.index(), durableIndex), Content.NO_TRUNCATION, 0));
-    file.force();
+    file.flush();
   }
 
   /**
@@ -115,7 +115,7 @@ final class RecoveryPoint implements AutoCloseable {
    */
   void beginTruncation(long keep, long segment) {
     write(new Content(Math.min(content.index(), keep), keep, Math.min(content.segment(), segment)));
-    file.force();
+    file.flush();
   }
 
   /**
@@ -125,7 +125,7 @@ final class RecoveryPoint implements AutoCloseable {
   void endTruncation() {
     if (content.kept() != Content.NO_TRUNCATION) {
       write(new Content(content.index(), Content.NO_TRUNCATION, content.segment()));
-      file.force();
+      file.flush();
     }
   }
 

@@ -32,8 +32,8 @@ public record Segment(long baseIndex, SharedFile shared) {
     DiskFile file = directory.open(name);
     file.truncate(0);
     file.write(header.encode(), 0);
-    file.force();
-    directory.force();
+    file.flush();
+    directory.flush();
     return of(header.baseIndex(), file);
   }
 

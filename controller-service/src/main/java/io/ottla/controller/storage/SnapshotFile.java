@@ -23,9 +23,9 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
    * Verifies a snapshot file by reading all of it, one buffer at a time.
    *
    * @param path the file's path, for use in messages
-   * @throws SnapshotDamage if the file is incomplete or corrupt
+   * @throws CorruptSnapshotException if the file is incomplete or corrupt
    */
-  static SnapshotFile validate(String path, DiskFile file) throws SnapshotDamage {
+  static SnapshotFile validate(String path, DiskFile file) throws CorruptSnapshotException {
     long size = file.size();
     long footerStart = footerStart(file, size);
     SnapshotFormat.Footer footer = SnapshotFormat.readFooter(bytes(file, footerStart, (int) (size - footerStart)));
@@ -33,18 +33,18 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     byte[] head = bytes(file, 0, (int) Math.min(footerStart, SnapshotFormat.MAX_HEADER_BYTES));
     int headerEnd = indexOfLineFeed(head) + 1;
     if (headerEnd == 0 || lines - 1 != footer.records()) {
-      throw new SnapshotDamage("does not have the number of lines that its footer specifies");
+      throw new CorruptSnapshotException("does not have the number of lines that its footer specifies");
     }
     SnapshotFormat.Header header = SnapshotFormat.readHeader(path, Arrays.copyOf(head, headerEnd));
     return new SnapshotFile(new Snapshot(header.id(), header.voters(), size), header.clusterId(), headerEnd,
         footerStart);
   }
 
-  private static long footerStart(DiskFile file, long size) throws SnapshotDamage {
+  private static long footerStart(DiskFile file, long size) throws CorruptSnapshotException {
     int length = (int) Math.min(size, SnapshotFormat.MAX_FOOTER_BYTES);
     byte[] tail = bytes(file, size - length, length);
     if (length == 0 || tail[length - 1] != '\n') {
-      throw new SnapshotDamage("does not end with a footer");
+      throw new CorruptSnapshotException("does not end with a footer");
     }
     int start = length - 1;
     while (start > 0 && tail[start - 1] != '\n') {
@@ -53,7 +53,7 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     return size - length + start;
   }
 
-  private static long checkDigest(DiskFile file, long end, SnapshotFormat.Footer footer) throws SnapshotDamage {
+  private static long checkDigest(DiskFile file, long end, SnapshotFormat.Footer footer) throws CorruptSnapshotException {
     MessageDigest digest = sha256();
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     long lines = 0;
@@ -68,21 +68,21 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
       digest.update(buffer);
     }
     if (!HexFormat.of().formatHex(digest.digest()).equals(footer.sha256())) {
-      throw new SnapshotDamage("does not match its digest");
+      throw new CorruptSnapshotException("does not match its digest");
     }
     return lines;
   }
 
-  private static byte[] bytes(DiskFile file, long position, int length) throws SnapshotDamage {
+  private static byte[] bytes(DiskFile file, long position, int length) throws CorruptSnapshotException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     fill(file, bytes, position);
     return bytes.array();
   }
 
   /** Fills the buffer up to its limit and flips it. */
-  private static void fill(DiskFile file, ByteBuffer bytes, long position) throws SnapshotDamage {
+  private static void fill(DiskFile file, ByteBuffer bytes, long position) throws CorruptSnapshotException {
     if (file.read(bytes, position) < bytes.limit()) {
-      throw new SnapshotDamage("was truncated while it was being read");
+      throw new CorruptSnapshotException("was truncated while it was being read");
     }
     bytes.flip();
   }
@@ -108,10 +108,10 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
    * Thrown if a snapshot file is incomplete or corrupt. The message continues a sentence that starts with the file's
    * name.
    */
-  static final class SnapshotDamage extends Exception {
+  static final class CorruptSnapshotException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    SnapshotDamage(String found) {
+    CorruptSnapshotException(String found) {
       super(found);
     }
 

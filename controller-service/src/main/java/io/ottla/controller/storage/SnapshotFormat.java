@@ -7,7 +7,7 @@ import io.ottla.controller.raft.ReplicaKey;
 import io.ottla.controller.raft.SnapshotId;
 import io.ottla.controller.raft.Voter;
 import io.ottla.controller.raft.VoterSet;
-import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
+import io.ottla.controller.storage.SnapshotFile.CorruptSnapshotException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,7 +72,7 @@ final class SnapshotFormat {
    * @throws ConfigException if a newer software version wrote the file; the file is not corrupt, but this version
    *     cannot interpret the rest of it
    */
-  static Header readHeader(String file, byte[] line) throws SnapshotDamage {
+  static Header readHeader(String file, byte[] line) throws CorruptSnapshotException {
     try {
       HeaderLine header = WireJson.read(line, HeaderLine.class);
       if (header.version() != VERSION) {
@@ -87,16 +87,16 @@ final class SnapshotFormat {
       return new Header(present(header.clusterId()), new SnapshotId(header.lastIndex(), header.lastTerm()),
           new VoterSet(voters));
     } catch (IOException | IllegalArgumentException e) {
-      throw new SnapshotDamage("has an invalid header");
+      throw new CorruptSnapshotException("has an invalid header");
     }
   }
 
-  static Footer readFooter(byte[] line) throws SnapshotDamage {
+  static Footer readFooter(byte[] line) throws CorruptSnapshotException {
     try {
       FooterLine footer = WireJson.read(line, FooterLine.class);
       return new Footer(footer.records(), present(footer.sha256()));
     } catch (IOException | IllegalArgumentException e) {
-      throw new SnapshotDamage("has no valid footer");
+      throw new CorruptSnapshotException("has no valid footer");
     }
   }
 

@@ -15,7 +15,7 @@ final class SnapshotName {
   /** The suffix of a snapshot that is being received from another node. */
   static final String RECEIVING = ".incoming";
   /** The suffix of a snapshot that startup has moved aside because it is corrupt and not needed. */
-  static final String DAMAGED = ".damaged";
+  static final String CORRUPT = ".damaged";
 
   private static final Pattern FORM = Pattern.compile("(\\d{20})-(\\d{10,19})\\.snapshot");
 

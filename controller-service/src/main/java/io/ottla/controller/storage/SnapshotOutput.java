@@ -11,14 +11,14 @@ import java.util.HexFormat;
  */
 final class SnapshotOutput extends OutputStream {
   /** The number of unflushed bytes that triggers a flush. */
-  static final int FORCE_EVERY_BYTES = 8 * 1024 * 1024;
+  static final int FLUSH_EVERY_BYTES = 8 * 1024 * 1024;
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final DiskFile file;
   private final MessageDigest digest = SnapshotFile.sha256();
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
   private long position;
-  private long forcedTo;
+  private long flushedTo;
   private long lines;
   private byte lastByte = '\n';
   private boolean failed;
@@ -62,9 +62,9 @@ final class SnapshotOutput extends OutputStream {
     failed = true;
     file.write(buffer.flip(), position);
     position += count;
-    if (position - forcedTo >= FORCE_EVERY_BYTES) {
-      file.force();
-      forcedTo = position;
+    if (position - flushedTo >= FLUSH_EVERY_BYTES) {
+      file.flush();
+      flushedTo = position;
     }
     failed = false;
     buffer.clear();
@@ -92,7 +92,7 @@ final class SnapshotOutput extends OutputStream {
     write(footer, 0, footer.length);
     drain();
     failed = true;
-    file.force();
+    file.flush();
     failed = false;
     return end;
   }

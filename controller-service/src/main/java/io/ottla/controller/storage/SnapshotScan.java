@@ -1,7 +1,7 @@
 package io.ottla.controller.storage;
 
 import io.ottla.controller.raft.SnapshotId;
-import io.ottla.controller.storage.SnapshotFile.SnapshotDamage;
+import io.ottla.controller.storage.SnapshotFile.CorruptSnapshotException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -20,8 +20,8 @@ final class SnapshotScan {
 
   private final Directory directory;
   private final String clusterId;
-  private final List<Damaged> damaged = new ArrayList<>();
-  private @Nullable Whole newest;
+  private final List<Corrupt> corrupt = new ArrayList<>();
+  private @Nullable Valid newest;
 
   private SnapshotScan(Directory directory, String clusterId) {
     this.directory = directory;
@@ -29,7 +29,7 @@ final class SnapshotScan {
   }
 
   /** A valid snapshot and its open file. */
-  record Whole(SnapshotFile content, DiskFile file) {
+  record Valid(SnapshotFile content, DiskFile file) {
     SnapshotId id() {
       return content.snapshot().id();
     }
@@ -41,7 +41,7 @@ final class SnapshotScan {
    * @param id the snapshot id in the file's name
    * @param found a description of the problem, which continues a sentence that starts with the file's name
    */
-  record Damaged(SnapshotId id, String found) {}
+  record Corrupt(SnapshotId id, String found) {}
 
   /**
    * Scans the directory.
@@ -53,7 +53,7 @@ final class SnapshotScan {
     scan.removeUnfinished();
     for (SnapshotId id : ids(directory).descendingSet()) {
       if (scan.newest == null) {
-        scan.look(id);
+        scan.inspect(id);
       }
     }
     return scan;
@@ -75,21 +75,21 @@ final class SnapshotScan {
     }
   }
 
-  private void look(SnapshotId id) {
+  private void inspect(SnapshotId id) {
     String path = directory.pathOf(SnapshotName.of(id));
     DiskFile file = directory.open(SnapshotName.of(id));
     try {
       SnapshotFile content = SnapshotFile.validate(path, file);
       if (!content.snapshot().id().equals(id)) {
-        throw new SnapshotDamage("holds the snapshot " + content.snapshot().id());
+        throw new CorruptSnapshotException("holds the snapshot " + content.snapshot().id());
       }
       if (!content.clusterId().equals(clusterId)) {
         throw new StorageCorruptionException(path, "is a snapshot of cluster " + content.clusterId()
             + ", but this directory belongs to cluster " + clusterId);
       }
-      newest = new Whole(content, file);
-    } catch (SnapshotDamage e) {
-      damaged.add(new Damaged(id, e.found()));
+      newest = new Valid(content, file);
+    } catch (CorruptSnapshotException e) {
+      corrupt.add(new Corrupt(id, e.found()));
     } finally {
       if (newest == null) {
         file.close();
@@ -97,28 +97,28 @@ final class SnapshotScan {
     }
   }
 
-  Optional<Whole> newest() {
+  Optional<Valid> newest() {
     return Optional.ofNullable(newest);
   }
 
   /** Returns the corrupt snapshots, newest first. All of them are newer than {@link #newest}. */
-  List<Damaged> damaged() {
-    return damaged;
+  List<Corrupt> corrupt() {
+    return corrupt;
   }
 
   /**
    * Durably renames the corrupt files, which are kept for manual inspection. Must be called only after recovery has
    * verified that no data is lost without them.
    */
-  void setDamagedAside() {
-    for (Damaged one : damaged) {
+  void moveCorruptAside() {
+    for (Corrupt one : corrupt) {
       String name = SnapshotName.of(one.id());
       LOG.warn("event=damaged_snapshot_set_aside file={} found=\"{}\" kept_as={}", name, one.found(),
-          name + SnapshotName.DAMAGED);
-      directory.rename(name, name + SnapshotName.DAMAGED);
+          name + SnapshotName.CORRUPT);
+      directory.rename(name, name + SnapshotName.CORRUPT);
     }
-    if (!damaged.isEmpty()) {
-      directory.force();
+    if (!corrupt.isEmpty()) {
+      directory.flush();
     }
   }
 }

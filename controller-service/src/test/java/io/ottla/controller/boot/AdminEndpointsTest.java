@@ -148,14 +148,14 @@ final class AdminEndpointsTest {
     assertThat(ok("/cluster/v1/partitions/reassign", new ReassignPartitionsRequest(
         List.of(new ReassignPartitionsRequest.Target("t", 0, List.of(2)),
             new ReassignPartitionsRequest.Target("t", 9, List.of(2)))),
-        ReassignPartitionsResponse.class).answers()).extracting(ReassignPartitionsResponse.Answer::error)
+        ReassignPartitionsResponse.class).answers()).extracting(ReassignPartitionsResponse.PartitionResult::error)
         .containsExactly(null, ErrorCode.UNKNOWN_PARTITION);
     assertThat(ok("/cluster/v1/partitions/elect",
         new ElectLeadersRequest(ElectLeadersRequest.Type.PREFERRED, "t", 0), ElectLeadersResponse.class).failures())
         .extracting(ElectLeadersResponse.Failure::code).containsExactly(ErrorCode.PREFERRED_LEADER_NOT_AVAILABLE);
     assertThat(ok("/cluster/v1/partitions/reassign", new ReassignPartitionsRequest(
         List.of(new ReassignPartitionsRequest.Target("t", 0, null))), ReassignPartitionsResponse.class).answers())
-        .extracting(ReassignPartitionsResponse.Answer::error).containsExactly((ErrorCode) null);
+        .extracting(ReassignPartitionsResponse.PartitionResult::error).containsExactly((ErrorCode) null);
     assertThat(ok("/cluster/v1/brokers/decommission", new DecommissionBrokerRequest(1, false),
         DecommissionBrokerResponse.class).replicas()).isPositive();
     ok("/cluster/v1/brokers/decommission", new DecommissionBrokerRequest(1, true), DecommissionBrokerResponse.class);

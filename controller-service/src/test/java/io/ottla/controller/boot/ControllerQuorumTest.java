@@ -33,7 +33,7 @@ import io.ottla.common.wire.broker.MetadataFetchResponse;
 import io.ottla.common.wire.broker.RegisterBrokerRequest;
 import io.ottla.common.wire.broker.RegisterBrokerResponse;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.formation.PrepareAnswer;
+import io.ottla.controller.formation.PrepareResponse;
 import io.ottla.controller.runtime.RuntimeObserver;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -440,7 +440,7 @@ final class ControllerQuorumTest {
     Map<String, Object> proposal = Map.of("ballot", 1, "clusterId", "c",
         "voters", List.of(Map.of("nodeId", 1, "directoryId", new UUID(1, 1), "host", "127.0.0.1", "port", port(1))));
     PeerResponse answer = PeerClient.await(client(2).postJson("/raft/v1/formation/prepare", proposal, CALL));
-    assertThat(answer.json(PrepareAnswer.class).reason()).contains("a different version");
+    assertThat(answer.json(PrepareResponse.class).reason()).contains("a different version");
   }
 
   private @Nullable ErrorCode refusal(int node, CreateTopicRequest request) throws Exception {

@@ -14,7 +14,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.DeleteTopicRequest;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import java.util.ArrayList;
@@ -466,7 +466,7 @@ final class ControlLife {
 
   /** Hands an attempt to the controller; a definite refusal ends it. */
   private void deliver(Attempt attempt) {
-    Decision<List<Answer>> decision = cluster.run(cluster.control.alterPartitions(attempt.command));
+    Decision<List<ProposalResult>> decision = cluster.run(cluster.control.alterPartitions(attempt.command));
     attempt.refused = isCommitted(decision) && decision.value()
         .map(answers -> answers.getFirst().error() == ErrorCode.INELIGIBLE_REPLICA).orElse(false);
   }

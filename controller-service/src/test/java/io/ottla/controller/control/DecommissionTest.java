@@ -180,12 +180,12 @@ class DecommissionTest {
   @Test
   void onlySoManyPartitionsMoveAtOnce() {
     List<List<Integer>> assignments = new ArrayList<>();
-    for (int number = 0; number < Decommissioning.MAX_MOVING + 20; number++) {
+    for (int number = 0; number < Decommissioning.MAX_CONCURRENT_REASSIGNMENTS + 20; number++) {
       assignments.add(List.of(1, 3));
     }
     UUID topic = cluster.topic("many", assignments);
     decommission(3);
-    assertThat(cluster.image().topic(topic).orElseThrow().shares().reassigning()).isEqualTo(Decommissioning.MAX_MOVING);
+    assertThat(cluster.image().topic(topic).orElseThrow().shares().reassigning()).isEqualTo(Decommissioning.MAX_CONCURRENT_REASSIGNMENTS);
     catchUp(topic);
     catchUp(topic);
     assertThat(cluster.image().topic(topic).orElseThrow().shares().of(3).replicas()).isZero();

@@ -8,7 +8,7 @@ import io.ottla.common.metadata.ConfigResource;
 import io.ottla.common.metadata.LeaderRecoveryState;
 import io.ottla.common.metadata.MetadataRecord.ConfigRecord;
 import io.ottla.common.metadata.PartitionState;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import java.util.List;
@@ -29,9 +29,9 @@ class PartitionControlTest {
   /** M27. */
   @Test
   void anAcceptedShrinkRaisesOnlyThePartitionEpochAndNamesItsEntry() {
-    Answer answer = cluster.alter(topic, 0, 1, 2);
+    ProposalResult answer = cluster.alter(topic, 0, 1, 2);
 
-    assertThat(answer).isEqualTo(new Answer(new TopicIdPartition(topic, 0), null, null, 0, 1, cluster.log.size()));
+    assertThat(answer).isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 1, cluster.log.size()));
     assertThat(cluster.partition(topic, 0).isr()).containsExactly(1, 2);
     assertThat(cluster.partition(topic, 0).leaderEpoch()).isZero();
     assertThat(cluster.partition(topic, 0).elr()).as("two of three still suffice").isEmpty();
@@ -121,8 +121,8 @@ class PartitionControlTest {
     cluster.alter(topic, 0, 1, 2);
     Proposal underWay = proposal(0, 1, 1, 2, 3);
 
-    Answer answer = cluster.alter(topic, 0, 1, 2);
-    assertThat(answer).isEqualTo(new Answer(new TopicIdPartition(topic, 0), null, null, 0, 2, cluster.log.size()));
+    ProposalResult answer = cluster.alter(topic, 0, 1, 2);
+    assertThat(answer).isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 2, cluster.log.size()));
     assertThat(cluster.partition(topic, 0).isr()).containsExactly(1, 2);
     assertThat(refusal(1, underWay)).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
   }
@@ -135,12 +135,12 @@ class PartitionControlTest {
     List<Proposal> proposals = List.of(proposal(0, 0, 1, 2),
         withId(proposal(0, 0, 1, 3), new TopicIdPartition(other, 0)),
         withId(proposal(0, 0, 1, 2), new TopicIdPartition(other, 1)), proposal(0, 0, 1, 3));
-    List<Answer> answers = cluster
+    List<ProposalResult> answers = cluster
         .run(cluster.control
             .alterPartitions(new AlterPartitionCommand(1, cluster.broker(1).brokerEpoch(), proposals)))
         .value().orElseThrow();
 
-    assertThat(answers).extracting(Answer::error).containsExactly(null, null, ErrorCode.INVALID_REQUEST,
+    assertThat(answers).extracting(ProposalResult::error).containsExactly(null, null, ErrorCode.INVALID_REQUEST,
         ErrorCode.INVALID_REQUEST);
     assertThat(cluster.log).hasSize(size + 1);
     assertThat(cluster.log.getLast()).hasSize(2);

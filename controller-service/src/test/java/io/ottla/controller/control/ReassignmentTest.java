@@ -8,7 +8,7 @@ import io.ottla.common.wire.admin.ElectLeadersRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest;
 import io.ottla.common.wire.admin.ReassignPartitionsRequest.Target;
 import io.ottla.common.wire.admin.ReassignPartitionsResponse;
-import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,23 +21,23 @@ class ReassignmentTest {
   private final TestCluster cluster = TestCluster.withBrokers(5);
   private final UUID topic = cluster.topic("t", List.of(List.of(1, 2, 3)));
 
-  private Answer reassign(Integer @Nullable... replicas) {
+  private PartitionResult reassign(Integer @Nullable... replicas) {
     List<Integer> target = replicas == null ? null : List.of(replicas);
     return run(List.of(new Target("t", 0, target))).getFirst();
   }
 
-  private Answer cancel() {
+  private PartitionResult cancel() {
     return run(List.of(new Target("t", 0, null))).getFirst();
   }
 
-  private List<Answer> run(List<Target> targets) {
-    List<Answer> answers = cluster.run(cluster.control.administer(new ReassignPartitionsRequest(targets))).value()
+  private List<PartitionResult> run(List<Target> targets) {
+    List<PartitionResult> answers = cluster.run(cluster.control.administer(new ReassignPartitionsRequest(targets))).value()
         .orElseThrow().answers();
     cluster.periodicTasks();
     return answers;
   }
 
-  private void accepted(Answer answer) {
+  private void accepted(PartitionResult answer) {
     assertThat(answer.error()).as(answer.message()).isNull();
   }
 
@@ -134,7 +134,7 @@ class ReassignmentTest {
     Decision<ReassignPartitionsResponse> decision = cluster.control
         .administer(new ReassignPartitionsRequest(List.of(new Target("t", 0, List.of(1, 2, 3)))));
     assertThat(decision.records()).isEmpty();
-    assertThat(decision.value().orElseThrow().answers()).singleElement().extracting(Answer::error).isNull();
+    assertThat(decision.value().orElseThrow().answers()).singleElement().extracting(PartitionResult::error).isNull();
   }
 
   /** M7 during a move: a second replica on its way must not stop a partition that had one. */
@@ -203,14 +203,14 @@ class ReassignmentTest {
 
   @Test
   void badTargetsAreRefusedOneByOne() {
-    List<Answer> answers = run(List.of(new Target("t", 0, List.of()), new Target("u", 0, List.of(1)),
+    List<PartitionResult> answers = run(List.of(new Target("t", 0, List.of()), new Target("u", 0, List.of(1)),
         new Target("t", 7, List.of(1))));
-    assertThat(answers).extracting(Answer::error).containsExactly(ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+    assertThat(answers).extracting(PartitionResult::error).containsExactly(ErrorCode.INVALID_REPLICA_ASSIGNMENT,
         ErrorCode.UNKNOWN_TOPIC, ErrorCode.UNKNOWN_PARTITION);
     assertThat(reassign(1, 1).error()).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     assertThat(reassign(1, 9).error()).isEqualTo(ErrorCode.INVALID_REPLICA_ASSIGNMENT);
     assertThat(run(List.of(new Target("t", 0, List.of(1)), new Target("t", 0, List.of(2)))))
-        .extracting(Answer::error).containsExactly(null, ErrorCode.INVALID_REQUEST);
+        .extracting(PartitionResult::error).containsExactly(null, ErrorCode.INVALID_REQUEST);
   }
 
   /** I23: nothing about a move lives in one controller's memory. */
@@ -238,9 +238,9 @@ class ReassignmentTest {
       targets.add(new Target("many", number, List.of(2)));
     }
     UUID many = small.topic("many", assignments);
-    List<Answer> answers = small.run(small.control.administer(new ReassignPartitionsRequest(targets))).value()
+    List<PartitionResult> answers = small.run(small.control.administer(new ReassignPartitionsRequest(targets))).value()
         .orElseThrow().answers();
-    assertThat(answers).extracting(Answer::error).containsExactly(null, null, ErrorCode.BUSY, ErrorCode.BUSY,
+    assertThat(answers).extracting(PartitionResult::error).containsExactly(null, null, ErrorCode.BUSY, ErrorCode.BUSY,
         ErrorCode.BUSY);
     assertThat(small.partition(many, 1).replicas()).containsExactly(2);
     assertThat(small.partition(many, 2).replicas()).containsExactly(1, 2);

@@ -13,7 +13,7 @@ import io.ottla.common.metadata.PartitionState;
 import io.ottla.common.metadata.json.MetadataJson;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import io.ottla.controller.control.HeartbeatCommand.Acknowledged;
@@ -297,7 +297,7 @@ class ScaleTest {
     assertThat(left.size()).isGreaterThan(2 * PIECE);
     int requests = 0;
     while (!left.isEmpty()) {
-      List<Answer> answers = cluster.run(cluster.control.alterPartitions(
+      List<ProposalResult> answers = cluster.run(cluster.control.alterPartitions(
           new AlterPartitionCommand(1, cluster.broker(1).brokerEpoch(), left))).value().orElseThrow();
       assertThat(answers.stream().filter(answer -> answer.error() == null)).hasSize(Math.min(PIECE, left.size()));
       assertThat(answers).allMatch(answer -> answer.error() == null || answer.error() == ErrorCode.BUSY);

@@ -155,7 +155,7 @@ class SecurityControlTest {
 
   @Test
   void theFormatOfBackupsHasNoRestoreFlag() {
-    assertThat(WireJson.mapper().valueToTree(AlterSecurityRequest.making(image())).has("restoring")).isFalse();
+    assertThat(WireJson.mapper().valueToTree(AlterSecurityRequest.recreating(image())).has("restoring")).isFalse();
   }
 
   @Test

@@ -17,7 +17,7 @@ import io.ottla.common.wire.admin.AlterTopicConfigsRequest;
 import io.ottla.common.wire.admin.CreateTopicRequest;
 import io.ottla.common.wire.admin.CreateTopicResponse;
 import io.ottla.common.wire.broker.RestartClass;
-import io.ottla.controller.control.AlterPartitionCommand.Answer;
+import io.ottla.controller.control.AlterPartitionCommand.ProposalResult;
 import io.ottla.controller.control.AlterPartitionCommand.Member;
 import io.ottla.controller.control.AlterPartitionCommand.Proposal;
 import java.util.ArrayList;
@@ -213,15 +213,15 @@ final class TestCluster {
   }
 
   /** The leader proposes an ISR under everybody's current epochs. */
-  Answer alter(UUID topicId, int number, Integer... isr) {
+  ProposalResult alter(UUID topicId, int number, Integer... isr) {
     PartitionState state = partition(topicId, number);
     List<Member> members = List.of(isr).stream().map(id -> new Member(id, broker(id).brokerEpoch())).toList();
     return alter(state.leader(), new Proposal(new TopicIdPartition(topicId, number), state.leaderEpoch(),
         state.partitionEpoch(), members, LeaderRecoveryState.RECOVERED));
   }
 
-  Answer alter(int sender, Proposal proposal) {
-    Decision<List<Answer>> decision = run(
+  ProposalResult alter(int sender, Proposal proposal) {
+    Decision<List<ProposalResult>> decision = run(
         control.alterPartitions(new AlterPartitionCommand(sender, broker(sender).brokerEpoch(), List.of(proposal))));
     return decision.value().orElseThrow(() -> new AssertionError(decision.result())).getFirst();
   }

@@ -350,7 +350,7 @@ final class FormationSimulationTest {
     }
 
     @Override
-    public Optional<PrepareAnswer> prepare(QuorumMember member, Proposal proposal) {
+    public Optional<PrepareResponse> prepare(QuorumMember member, Proposal proposal) {
       return world.call(from, member, process -> process.onPrepare(proposal), true);
     }
 

@@ -19,7 +19,7 @@ public final class KnownPeers implements FormationPeers {
   }
 
   @Override
-  public Optional<PrepareAnswer> prepare(QuorumMember member, Proposal proposal) {
+  public Optional<PrepareResponse> prepare(QuorumMember member, Proposal proposal) {
     return Optional.empty();
   }
 

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ottla.controller.raft.RaftMessage.AppendReply;
 import io.ottla.controller.raft.RaftMessage.AppendRequest;
-import io.ottla.controller.raft.RaftNotice.ProposalRefused;
+import io.ottla.controller.raft.RaftNotice.ProposalRejected;
 import io.ottla.controller.raft.RaftNotice.ReadReady;
-import io.ottla.controller.raft.RaftNotice.ReadRefused;
-import io.ottla.controller.raft.RaftNotice.Refusal;
+import io.ottla.controller.raft.RaftNotice.ReadRejected;
+import io.ottla.controller.raft.RaftNotice.RejectionReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -34,8 +34,8 @@ final class ClientRequestTest {
     var voter = new CoreFixture(3, 2);
     voter.receive(new AppendRequest(voter.from(3, 2), 0, 0, List.of(), 0));
     voter.propose(7, 1);
-    assertThat(voter.noticed(ProposalRefused.class))
-        .containsExactly(new ProposalRefused(7, Refusal.NOT_LEADER, key(3)));
+    assertThat(voter.noticed(ProposalRejected.class))
+        .containsExactly(new ProposalRejected(7, RejectionReason.NOT_LEADER, key(3)));
     assertThat(voter.log.lastIndex()).isZero();
   }
 
@@ -43,8 +43,8 @@ final class ClientRequestTest {
   void proposalDecidedInAnotherTermIsRefused() {
     var voter = activeLeader(3);
     voter.step(new RaftInput.Propose(7, 0, List.of(new byte[1])));
-    assertThat(voter.noticed(ProposalRefused.class)).extracting(ProposalRefused::reason)
-        .containsExactly(Refusal.NOT_LEADER);
+    assertThat(voter.noticed(ProposalRejected.class)).extracting(ProposalRejected::reason)
+        .containsExactly(RejectionReason.NOT_LEADER);
   }
 
   @Test
@@ -52,26 +52,26 @@ final class ClientRequestTest {
     var voter = activeLeader(3);
     int half = CoreFixture.CONFIG.maxAppendBytes() / 2;
     int accepted = 0;
-    while (voter.noticed(ProposalRefused.class).isEmpty()) {
+    while (voter.noticed(ProposalRejected.class).isEmpty()) {
       voter.propose(accepted++, half);
     }
     assertThat((long) (accepted - 1) * half).isBetween(CoreFixture.CONFIG.maxUncommittedBytes() - 2L * half,
         (long) CoreFixture.CONFIG.maxUncommittedBytes());
     long last = voter.report().lastIndex();
     voter.propose(99, half);
-    assertThat(voter.noticed(ProposalRefused.class)).extracting(ProposalRefused::reason).containsExactly(Refusal.BUSY);
+    assertThat(voter.noticed(ProposalRejected.class)).extracting(ProposalRejected::reason).containsExactly(RejectionReason.BUSY);
     assertThat(voter.report().lastIndex()).isEqualTo(last);
     voter.acknowledge(voter.appendTo(2));
     voter.propose(100, half);
-    assertThat(voter.noticed(ProposalRefused.class)).isEmpty();
+    assertThat(voter.noticed(ProposalRejected.class)).isEmpty();
   }
 
   @Test
   void payloadLargerThanOneEntryMayBeIsRefused() {
     var voter = activeLeader(3);
     voter.propose(7, CoreFixture.CONFIG.maxEntryBytes());
-    assertThat(voter.noticed(ProposalRefused.class)).extracting(ProposalRefused::reason)
-        .containsExactly(Refusal.TOO_LARGE);
+    assertThat(voter.noticed(ProposalRejected.class)).extracting(ProposalRejected::reason)
+        .containsExactly(RejectionReason.TOO_LARGE);
   }
 
   @Test
@@ -79,7 +79,7 @@ final class ClientRequestTest {
     var voter = activeLeader(3);
     voter.propose(7, 2 * CoreFixture.CONFIG.maxAppendBytes());
     voter.propose(8, 1);
-    assertThat(voter.noticed(ProposalRefused.class)).isEmpty();
+    assertThat(voter.noticed(ProposalRejected.class)).isEmpty();
     List<AppendRequest> appends = voter.taken(AppendRequest.class);
     assertThat(appends).filteredOn(append -> append.entries().size() > 1).isEmpty();
     assertThat(appends).filteredOn(append -> !append.isHeartbeat()).isNotEmpty();
@@ -182,11 +182,11 @@ final class ClientRequestTest {
     var follower = new CoreFixture(3, 2);
     follower.receive(new AppendRequest(follower.from(3, 2), 0, 0, List.of(), 0));
     follower.step(new RaftInput.ReadIndex(1));
-    assertThat(follower.noticed(ReadRefused.class)).containsExactly(new ReadRefused(1, key(3)));
+    assertThat(follower.noticed(ReadRejected.class)).containsExactly(new ReadRejected(1, key(3)));
     var leader = activeLeader(3);
     leader.step(new RaftInput.ReadIndex(2));
     leader.tick(520);
-    assertThat(leader.noticed(ReadRefused.class)).containsExactly(new ReadRefused(2, null));
+    assertThat(leader.noticed(ReadRejected.class)).containsExactly(new ReadRejected(2, null));
   }
 
   @Test
@@ -278,7 +278,7 @@ final class ClientRequestTest {
     leader.becomeLeader();
     leader.notices.clear();
     leader.step(new RaftInput.ReadIndex(1));
-    assertThat(leader.noticed(ReadRefused.class)).hasSize(1);
+    assertThat(leader.noticed(ReadRejected.class)).hasSize(1);
     leader.acknowledge(leader.appendTo(2));
     assertThat(leader.report().commitIndex()).isEqualTo(4);
     leader.step(new RaftInput.ReadIndex(2));

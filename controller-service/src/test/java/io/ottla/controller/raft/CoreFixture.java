@@ -58,7 +58,7 @@ final class CoreFixture {
     for (long entryTerm : logTerms) {
       log.append(List.of(entry(index++, entryTerm)));
     }
-    log.force();
+    log.flush();
     core = newCore();
   }
 
@@ -215,7 +215,7 @@ final class CoreFixture {
         case StorageStep.PruneSnapshots(var upTo, var inUse) -> snapshots.prune(upTo, inUse);
         case StorageStep.Truncate(long from) -> log.truncateFrom(from);
         case StorageStep.Append(List<LogEntry> entries) -> log.append(entries);
-        case StorageStep.Force _ -> log.force();
+        case StorageStep.Flush _ -> log.flush();
         case StorageStep.ReportPersisted(long writeId) -> step(new RaftInput.Persisted(writeId));
       }
     }

@@ -27,7 +27,7 @@ final class DurabilityOrderTest {
     var first = new LogWrite(1, null, 0, List.of(entry(1, 1)), 0);
     var second = new LogWrite(2, null, 0, List.of(entry(2, 1), entry(3, 1)), 0);
     assertThat(DurabilityOrder.storageSteps(tasks(first, second))).containsExactly(
-        new StorageStep.Append(List.of(entry(1, 1), entry(2, 1), entry(3, 1))), new StorageStep.Force(),
+        new StorageStep.Append(List.of(entry(1, 1), entry(2, 1), entry(3, 1))), new StorageStep.Flush(),
         new StorageStep.ReportPersisted(2));
   }
 
@@ -37,8 +37,8 @@ final class DurabilityOrderTest {
     var second = new LogWrite(2, null, 4, List.of(entry(4, 2)), 0);
     assertThat(DurabilityOrder.storageSteps(tasks(first, second))).containsExactly(
         new StorageStep.Append(List.of(entry(5, 1))),
-        new StorageStep.Truncate(4), new StorageStep.Force(), new StorageStep.Append(List.of(entry(4, 2))),
-        new StorageStep.Force(),
+        new StorageStep.Truncate(4), new StorageStep.Flush(), new StorageStep.Append(List.of(entry(4, 2))),
+        new StorageStep.Flush(),
         new StorageStep.ReportPersisted(2));
   }
 
@@ -50,7 +50,7 @@ final class DurabilityOrderTest {
     var append = new StorageTask.ChangeLog(new LogWrite(2, null, 0, List.of(entry(10, 2)), 0));
     assertThat(DurabilityOrder.storageSteps(List.of(complete, reset, append))).containsExactly(
         new StorageStep.CompleteSnapshot(id, 7), new StorageStep.Reset(id),
-        new StorageStep.Append(List.of(entry(10, 2))), new StorageStep.Force(), new StorageStep.ReportPersisted(2));
+        new StorageStep.Append(List.of(entry(10, 2))), new StorageStep.Flush(), new StorageStep.ReportPersisted(2));
   }
 
   @Test
@@ -58,7 +58,7 @@ final class DurabilityOrderTest {
     var append = new StorageTask.ChangeLog(new LogWrite(1, null, 0, List.of(entry(10, 2)), 0));
     var drop = new StorageTask.ChangeLog(new LogWrite(2, null, 0, List.of(), 4));
     assertThat(DurabilityOrder.storageSteps(List.of(append, drop))).containsExactly(
-        new StorageStep.Append(List.of(entry(10, 2))), new StorageStep.DropPrefix(4), new StorageStep.Force(),
+        new StorageStep.Append(List.of(entry(10, 2))), new StorageStep.DropPrefix(4), new StorageStep.Flush(),
         new StorageStep.ReportPersisted(2));
   }
 

@@ -198,7 +198,7 @@ final class FailoverTimeTest {
           log.truncateFrom(write.truncateFrom());
         }
         log.append(write.entries());
-        log.force();
+        log.flush();
         step(new RaftInput.Persisted(write.writeId()));
       }
 

@@ -63,7 +63,7 @@ final class LeaderTest {
     assertThat(voter.report().active()).isFalse();
     voter.propose(1, 10);
     voter.step(new RaftInput.ReadIndex(2));
-    assertThat(voter.noticed(RaftNotice.ProposalRefused.class)).hasSize(1);
+    assertThat(voter.noticed(RaftNotice.ProposalRejected.class)).hasSize(1);
     voter.acknowledge(voter.appendTo(2));
     assertThat(voter.noticed(RaftNotice.LeaderActivated.class)).containsExactly(new RaftNotice.LeaderActivated(1, 1));
   }

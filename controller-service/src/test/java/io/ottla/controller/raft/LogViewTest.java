@@ -39,7 +39,7 @@ final class LogViewTest {
         case StorageStep.Reset(SnapshotId id) -> disk.reset(id.lastIndex(), id.lastTerm());
         case StorageStep.Truncate(long from) -> disk.truncateFrom(from);
         case StorageStep.Append(List<LogEntry> entries) -> disk.append(entries);
-        case StorageStep.Force _ -> disk.force();
+        case StorageStep.Flush _ -> disk.flush();
         case StorageStep.DropPrefix(long to) -> disk.dropPrefix(to);
         case StorageStep.ReportPersisted(long id) -> view.persisted(id);
         case StorageStep.ReceiveSnapshot _,StorageStep.CompleteSnapshot _,StorageStep.PruneSnapshots _ ->

@@ -17,8 +17,8 @@ import io.ottla.controller.raft.RaftMessage.TimeoutNowRequest;
 import io.ottla.controller.raft.RaftMessage.VoteReply;
 import io.ottla.controller.raft.RaftMessage.VoteRequest;
 import io.ottla.controller.raft.RaftNotice.ProposalCommitted;
-import io.ottla.controller.raft.RaftNotice.ProposalRefused;
-import io.ottla.controller.raft.RaftNotice.Refusal;
+import io.ottla.controller.raft.RaftNotice.ProposalRejected;
+import io.ottla.controller.raft.RaftNotice.RejectionReason;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -61,12 +61,12 @@ final class MembershipTest {
     return leader;
   }
 
-  private static Refusal refused(CoreFixture node, VoterChange change) {
+  private static RejectionReason refused(CoreFixture node, VoterChange change) {
     long lastIndex = node.report().lastIndex();
     node.notices.clear();
     node.change(7, change);
     assertThat(node.report().lastIndex()).isEqualTo(lastIndex);
-    List<ProposalRefused> refusals = node.noticed(ProposalRefused.class);
+    List<ProposalRejected> refusals = node.noticed(ProposalRejected.class);
     assertThat(refusals).hasSize(1);
     return refusals.getFirst().reason();
   }
@@ -76,11 +76,11 @@ final class MembershipTest {
     var follower = new CoreFixture(3, 2);
     follower.receive(new AppendRequest(follower.from(2, 2), 0, 0, List.of(), 0));
     follower.change(7, new VoterChange.Remove(key(3)));
-    assertThat(follower.noticed(ProposalRefused.class))
-        .containsExactly(new ProposalRefused(7, Refusal.NOT_LEADER, key(2)));
+    assertThat(follower.noticed(ProposalRejected.class))
+        .containsExactly(new ProposalRejected(7, RejectionReason.NOT_LEADER, key(2)));
     var leader = new CoreFixture(3);
     leader.becomeLeader();
-    assertThat(refused(leader, new VoterChange.Remove(key(3)))).isEqualTo(Refusal.NOT_LEADER);
+    assertThat(refused(leader, new VoterChange.Remove(key(3)))).isEqualTo(RejectionReason.NOT_LEADER);
     leader.acknowledge(leader.appendTo(2));
     leader.change(8, new VoterChange.Remove(key(3)));
     assertThat(leader.report().voters()).isEqualTo(voters(1, 2));
@@ -100,7 +100,7 @@ final class MembershipTest {
     List<VoteRequest> asked = leader.taken(VoteRequest.class);
     assertThat(asked).hasSize(3);
     asked.subList(0, 2).forEach(request -> leader.receive(new VoteReply(answer(request, 3), VoteResult.GRANTED)));
-    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(Refusal.NOT_LEADER);
+    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(RejectionReason.NOT_LEADER);
     leader.tick(200);
     leader.sent.clear();
     leader.tick(50);
@@ -117,7 +117,7 @@ final class MembershipTest {
   void oneChangeAtATime() {
     CoreFixture leader = withObserver();
     leader.change(1, ADD_FOUR);
-    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(Refusal.CHANGE_PENDING);
+    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(RejectionReason.CHANGE_PENDING);
     answerAll(leader, 4);
     leader.change(2, new VoterChange.Remove(key(2)));
     assertThat(leader.report().voters().size()).isEqualTo(3);
@@ -126,43 +126,43 @@ final class MembershipTest {
   @Test
   void voterIsNotAddedTwice() {
     CoreFixture leader = withObserver();
-    assertThat(refused(leader, new VoterChange.Add(voter(2)))).isEqualTo(Refusal.ALREADY_VOTER);
+    assertThat(refused(leader, new VoterChange.Add(voter(2)))).isEqualTo(RejectionReason.ALREADY_VOTER);
   }
 
   @Test
   void strangersAndTheLastVoterAreNotRemoved() {
     CoreFixture leader = withObserver();
-    assertThat(refused(leader, new VoterChange.Remove(key(4)))).isEqualTo(Refusal.NOT_REMOVABLE);
+    assertThat(refused(leader, new VoterChange.Remove(key(4)))).isEqualTo(RejectionReason.NOT_REMOVABLE);
     var otherDisk = new ReplicaKey(2, new UUID(9, 9));
-    assertThat(refused(leader, new VoterChange.Remove(otherDisk))).isEqualTo(Refusal.NOT_REMOVABLE);
+    assertThat(refused(leader, new VoterChange.Remove(otherDisk))).isEqualTo(RejectionReason.NOT_REMOVABLE);
     var single = new CoreFixture(1);
     single.tick(300);
-    assertThat(refused(single, new VoterChange.Remove(key(1)))).isEqualTo(Refusal.NOT_REMOVABLE);
+    assertThat(refused(single, new VoterChange.Remove(key(1)))).isEqualTo(RejectionReason.NOT_REMOVABLE);
   }
 
   @Test
   void changesWaitForAHandOver() {
     CoreFixture leader = withObserver();
     leader.step(new RaftInput.TransferLeadership(key(2)));
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.TRANSFERRING);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.TRANSFERRING);
   }
 
   @Test
   void nodeIsAddedOnlyWhenItFollowsCloselyAndAnswers() {
     var leader = new CoreFixture(3);
     leader.becomeActiveLeader();
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.NOT_CAUGHT_UP);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     observe(leader, 4);
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.NOT_CAUGHT_UP);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     answering(leader, 4, 100);
     for (int at = 0; at <= RaftConfig.DEFAULT.maxAppendEntries(); at++) {
       leader.propose(at, 1);
     }
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.NOT_CAUGHT_UP);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     answering(leader, 4, 100);
     answering(leader, 3, 350);
     observe(leader, 4);
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.NOT_CAUGHT_UP);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     answering(leader, 4, 100);
     leader.change(8, ADD_FOUR);
     assertThat(leader.report().voters()).isEqualTo(voters(1, 4));
@@ -173,7 +173,7 @@ final class MembershipTest {
     var leader = new CoreFixture(3);
     leader.becomeActiveLeader();
     answering(leader, 2, 600);
-    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
+    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(RejectionReason.WOULD_LOSE_QUORUM);
     leader.change(8, new VoterChange.Remove(key(3)));
     assertThat(leader.report().voters()).isEqualTo(voters(1, 2));
     var four = new CoreFixture(4);
@@ -198,7 +198,7 @@ final class MembershipTest {
     leader.becomeLeader();
     leader.acknowledge(leader.appendTo(2));
     assertThat(leader.report().active()).isTrue();
-    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
+    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(RejectionReason.WOULD_LOSE_QUORUM);
     leader.change(8, new VoterChange.Remove(key(3)));
     assertThat(leader.report().voters()).isEqualTo(voters(1, 2));
   }
@@ -209,8 +209,8 @@ final class MembershipTest {
     leader.nowMs += 2_000;
     leader.step(new RaftInput.Tick());
     assertThat(leader.role()).isEqualTo(Role.LEADER);
-    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
-    assertThat(refused(leader, ADD_FOUR)).isEqualTo(Refusal.NOT_CAUGHT_UP);
+    assertThat(refused(leader, new VoterChange.Remove(key(2)))).isEqualTo(RejectionReason.WOULD_LOSE_QUORUM);
+    assertThat(refused(leader, ADD_FOUR)).isEqualTo(RejectionReason.NOT_CAUGHT_UP);
     answering(leader, 4, 100);
     leader.change(8, ADD_FOUR);
     assertThat(leader.report().voters()).isEqualTo(voters(1, 4));
@@ -348,7 +348,7 @@ final class MembershipTest {
         }
       }
     }
-    assertThat(refused(leader, new VoterChange.Remove(fresh))).isEqualTo(Refusal.NOT_REMOVABLE);
+    assertThat(refused(leader, new VoterChange.Remove(fresh))).isEqualTo(RejectionReason.NOT_REMOVABLE);
     leader.change(1, new VoterChange.Add(new Voter(fresh, "localhost", 9003)));
     assertThat(leader.report().voters().size()).isEqualTo(4);
     leader.taken(AppendRequest.class).stream().filter(append -> !append.envelope().to().equals(key(3)))

@@ -27,9 +27,9 @@ final class PeerProgressTest {
   @Test
   void peerIsProbedWithOneAppendUntilOneSucceeds() {
     peer.sent(append(1, 9, 2), 100, 5);
-    assertThat(peer.hasRoom(CONFIG)).isFalse();
+    assertThat(peer.hasCapacity(CONFIG)).isFalse();
     assertThat(peer.nextIndex()).isEqualTo(10);
-    peer.answered(1);
+    peer.onReply(1);
     peer.matched(11, true, 1);
     assertThat(peer.isReplicating()).isTrue();
     assertThat(peer.nextIndex()).isEqualTo(12);
@@ -44,10 +44,10 @@ final class PeerProgressTest {
     assertThat(peer.nextIndex()).isEqualTo(12);
     PeerProgress.Transfer transfer = peer.startTransfer(SNAPSHOT);
     assertThat(transfer.position()).isZero();
-    assertThat(peer.hasRoom(CONFIG)).isFalse();
+    assertThat(peer.hasCapacity(CONFIG)).isFalse();
     assertThat(peer.bulkInFlight()).isZero();
     assertThat(peer.isReplicating()).isFalse();
-    assertThat(peer.answered(1)).isNull();
+    assertThat(peer.onReply(1)).isNull();
     assertThat(peer.report(7, true).snapshotPercent()).isZero();
   }
 
@@ -77,7 +77,7 @@ final class PeerProgressTest {
     peer.lost(7);
     assertThat(transfer.awaits(7)).isFalse();
     assertThat(peer.mayTransfer(101, 50)).isFalse();
-    peer.answered(5);
+    peer.onReply(5);
     assertThat(peer.mayTransfer(101, 50)).isTrue();
   }
 
@@ -89,7 +89,7 @@ final class PeerProgressTest {
     assertThat(peer.matchIndex()).isEqualTo(20);
     assertThat(peer.nextIndex()).isEqualTo(21);
     assertThat(peer.isReplicating()).isTrue();
-    assertThat(peer.hasRoom(CONFIG)).isTrue();
+    assertThat(peer.hasCapacity(CONFIG)).isTrue();
     assertThat(peer.report(0, false).snapshotPercent()).isEqualTo(-1);
   }
 
@@ -106,31 +106,31 @@ final class PeerProgressTest {
   void windowIsBoundedInNumberAndBytesAndEmptiesWithAnswersAndLosses() {
     peer.matched(9, true, 1);
     for (int at = 0; at < CONFIG.maxInFlight(); at++) {
-      assertThat(peer.hasRoom(CONFIG)).isTrue();
+      assertThat(peer.hasCapacity(CONFIG)).isTrue();
       peer.sent(append(at, 9 + at, 1), 100, at);
     }
-    assertThat(peer.hasRoom(CONFIG)).isFalse();
-    peer.answered(0);
-    assertThat(peer.hasRoom(CONFIG)).isTrue();
+    assertThat(peer.hasCapacity(CONFIG)).isFalse();
+    peer.onReply(0);
+    assertThat(peer.hasCapacity(CONFIG)).isTrue();
     peer.sent(append(50, 9 + CONFIG.maxInFlight(), 1), CONFIG.maxInFlightBytes(), 9);
-    peer.answered(1);
-    assertThat(peer.hasRoom(CONFIG)).isFalse();
-    assertThat(peer.roomInBytes(CONFIG)).isEqualTo(1);
+    peer.onReply(1);
+    assertThat(peer.hasCapacity(CONFIG)).isFalse();
+    assertThat(peer.availableBytes(CONFIG)).isEqualTo(1);
     peer.expire(9 + CONFIG.appendTimeoutMs(CONFIG.maxInFlightBytes()), CONFIG);
     assertThat(peer.bulkInFlight()).isZero();
     assertThat(peer.isReplicating()).isFalse();
     assertThat(peer.nextIndex()).isEqualTo(10);
-    assertThat(peer.roomInBytes(CONFIG)).isEqualTo(CONFIG.maxAppendBytes());
+    assertThat(peer.availableBytes(CONFIG)).isEqualTo(CONFIG.maxAppendBytes());
   }
 
   @Test
   void answersToHeartbeatsAreContactButDoNotEndTheProbing() {
     peer.sent(append(3, 9, 0), 0, 40);
-    assertThat(peer.answered(3)).isNotNull();
+    assertThat(peer.onReply(3)).isNotNull();
     peer.matched(0, false, 1);
     assertThat(peer.isReplicating()).isFalse();
     assertThat(peer.lastAckedSendTimeMs()).isEqualTo(40);
-    assertThat(peer.answered(3)).isNull();
+    assertThat(peer.onReply(3)).isNull();
     assertThat(List.of(peer.matchIndex(), peer.nextIndex())).containsExactly(0L, 10L);
   }
 }

@@ -311,7 +311,7 @@ final class QuorumScript {
         log.append(List.of(new LogEntry(at - 1, term, EntryType.DATA, new byte[] {'x'})));
         stored = new HardState(term, null);
       }
-      log.force();
+      log.flush();
       start();
     }
 
@@ -393,7 +393,7 @@ final class QuorumScript {
           case StorageStep.PruneSnapshots(var upTo, var inUse) -> snapshots.prune(upTo, inUse);
           case StorageStep.Truncate(long from) -> log.truncateFrom(from);
           case StorageStep.Append(List<LogEntry> entries) -> log.append(entries);
-          case StorageStep.Force _ -> log.force();
+          case StorageStep.Flush _ -> log.flush();
           case StorageStep.ReportPersisted(long writeId) -> {
             print("durable to " + log.durableIndex());
             step(new RaftInput.Persisted(writeId));
@@ -424,7 +424,7 @@ final class QuorumScript {
         case RaftNotice.CommitAdvanced n -> "commit " + n.commitIndex();
         case RaftNotice.ProposalAppended n -> "proposal " + n.proposalId() + " appended at " + n.lastIndex();
         case RaftNotice.ProposalCommitted n -> "proposal " + n.proposalId() + " committed";
-        case RaftNotice.ProposalRefused n ->
+        case RaftNotice.ProposalRejected n ->
             "proposal " + n.proposalId() + " refused " + n.reason() + " leader=" + idOf(n.leader());
         case RaftNotice.ProposalIndeterminate n -> "proposal " + n.proposalId() + " indeterminate";
         case RaftNotice.ReadReady n -> "read " + n.readId() + " at " + n.readIndex();
@@ -433,8 +433,8 @@ final class QuorumScript {
         case RaftNotice.SnapshotInstalled n -> "snapshot " + n.snapshot().id() + " installed";
         case RaftNotice.ConfirmedEntriesLost n ->
             idOf(n.peer()) + " lost what it confirmed to " + n.confirmed() + ", wants " + n.missing();
-        case RaftNotice.SnapshotRefused n -> idOf(n.peer()) + " refused snapshot " + n.id();
-        case RaftNotice.ReadRefused n -> "read " + n.readId() + " refused leader=" + idOf(n.leader());
+        case RaftNotice.SnapshotRejected n -> idOf(n.peer()) + " refused snapshot " + n.id();
+        case RaftNotice.ReadRejected n -> "read " + n.readId() + " refused leader=" + idOf(n.leader());
       };
     }
 

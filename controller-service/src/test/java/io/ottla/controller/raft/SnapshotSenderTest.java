@@ -173,7 +173,7 @@ final class SnapshotSenderTest {
     followerThreeIsEmpty(leader);
     leader.notices.clear();
     for (int attempt = 0; attempt < 2; attempt++) {
-      assertThat(leader.noticed(RaftNotice.SnapshotRefused.class)).isEmpty();
+      assertThat(leader.noticed(RaftNotice.SnapshotRejected.class)).isEmpty();
       for (SnapshotRequest piece = pieces(leader).getLast(); !piece.isLast(); piece = pieces(leader).getLast()) {
         answerPiece(leader, piece, piece.position() + PIECE, false);
       }
@@ -183,7 +183,7 @@ final class SnapshotSenderTest {
       assertThat(again.isLast()).isTrue();
       answerPiece(leader, again, 0, false);
     }
-    assertThat(leader.noticed(RaftNotice.SnapshotRefused.class)).as("twice is no accident").hasSize(1);
+    assertThat(leader.noticed(RaftNotice.SnapshotRejected.class)).as("twice is no accident").hasSize(1);
   }
 
   @Test
@@ -205,10 +205,10 @@ final class SnapshotSenderTest {
     for (long position = PIECE; position < total; position += PIECE) {
       answerPiece(leader, pieces(leader).getLast(), position, false);
     }
-    assertThat(leader.noticed(RaftNotice.SnapshotRefused.class)).isEmpty();
+    assertThat(leader.noticed(RaftNotice.SnapshotRejected.class)).isEmpty();
     answerPiece(leader, pieces(leader).getLast(), 0, false);
-    assertThat(leader.noticed(RaftNotice.SnapshotRefused.class))
-        .containsExactly(new RaftNotice.SnapshotRefused(key(3), new SnapshotId(6, 1)));
+    assertThat(leader.noticed(RaftNotice.SnapshotRejected.class))
+        .containsExactly(new RaftNotice.SnapshotRejected(key(3), new SnapshotId(6, 1)));
     assertThat(pieces(leader)).isEmpty();
     leader.writeSnapshot(7, 20);
     keepAlive(leader, 1_950);

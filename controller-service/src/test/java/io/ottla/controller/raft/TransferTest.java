@@ -11,8 +11,8 @@ import io.ottla.controller.raft.RaftMessage.TimeoutNowReply;
 import io.ottla.controller.raft.RaftMessage.TimeoutNowRequest;
 import io.ottla.controller.raft.RaftMessage.VoteReply;
 import io.ottla.controller.raft.RaftMessage.VoteRequest;
-import io.ottla.controller.raft.RaftNotice.ProposalRefused;
-import io.ottla.controller.raft.RaftNotice.Refusal;
+import io.ottla.controller.raft.RaftNotice.ProposalRejected;
+import io.ottla.controller.raft.RaftNotice.RejectionReason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,10 +30,10 @@ final class TransferTest {
     leader.step(new RaftInput.TransferLeadership(key(target)));
   }
 
-  private static Refusal refusal(CoreFixture leader) {
+  private static RejectionReason refusal(CoreFixture leader) {
     leader.notices.clear();
     leader.propose(99, 10);
-    List<ProposalRefused> refused = leader.noticed(ProposalRefused.class);
+    List<ProposalRejected> refused = leader.noticed(ProposalRejected.class);
     assertThat(refused).hasSize(1);
     return refused.getFirst().reason();
   }
@@ -90,7 +90,7 @@ final class TransferTest {
   void proposalsAreRefusedDuringTheHandOverAndReadsServed() {
     CoreFixture leader = leader();
     transfer(leader, 2);
-    assertThat(refusal(leader)).isEqualTo(Refusal.TRANSFERRING);
+    assertThat(refusal(leader)).isEqualTo(RejectionReason.TRANSFERRING);
     leader.step(new RaftInput.ReadIndex(5));
     leader.acknowledge(leader.appendTo(2));
     assertThat(leader.noticed(RaftNotice.ReadReady.class)).hasSize(1);
@@ -112,7 +112,7 @@ final class TransferTest {
     CoreFixture leader = leader();
     transfer(leader, 2);
     leader.tick(290);
-    assertThat(refusal(leader)).isEqualTo(Refusal.TRANSFERRING);
+    assertThat(refusal(leader)).isEqualTo(RejectionReason.TRANSFERRING);
     leader.tick(10);
     leader.notices.clear();
     leader.propose(1, 10);

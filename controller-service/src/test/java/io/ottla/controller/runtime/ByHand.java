@@ -124,7 +124,7 @@ final class ByHand {
     int refusedSnapshots;
 
     @Override
-    public void send(RaftMessage.Request request, AnswerHandler answer) {
+    public void send(RaftMessage.Request request, ReplyHandler answer) {
       ReplicaKey to = request.envelope().to();
       boolean lost = to.equals(lacking) && request instanceof RaftMessage.AppendRequest append && !append.isHeartbeat();
       if (silent || to.equals(dead) || lost) {

@@ -331,9 +331,9 @@ final class ControllerTest {
     }
 
     @Override
-    public void force() {
+    public void flush() {
       gate.pass();
-      log.force();
+      log.flush();
     }
 
     @Override
@@ -353,7 +353,7 @@ final class ControllerTest {
     private volatile boolean silent;
 
     @Override
-    public void send(RaftMessage.Request request, AnswerHandler answer) {
+    public void send(RaftMessage.Request request, ReplyHandler answer) {
       if (silent) {
         answer.onLost();
         return;

@@ -137,7 +137,7 @@ final class WaitingCommandsTest {
   void whoHandsOverKeepsCommandsUntilTheSuccessorIsKnown() {
     role(Role.LEADER, SELF);
     activate();
-    core.refusal = RaftNotice.Refusal.TRANSFERRING;
+    core.refusal = RaftNotice.RejectionReason.TRANSFERRING;
     CompletableFuture<Registered> answer = register(11);
     assertThat(answer).isNotDone();
     core.term++;
@@ -152,7 +152,7 @@ final class WaitingCommandsTest {
   void whoseHandOverFailsGoesOn() {
     role(Role.LEADER, SELF);
     activate();
-    core.refusal = RaftNotice.Refusal.TRANSFERRING;
+    core.refusal = RaftNotice.RejectionReason.TRANSFERRING;
     CompletableFuture<Registered> answer = register(11);
     core.refusal = null;
     loop.onTick(core);
@@ -173,7 +173,7 @@ final class WaitingCommandsTest {
     private final List<LogEntry> log = new ArrayList<>();
     private Role role = Role.FOLLOWER;
     private @Nullable ReplicaKey leader;
-    private RaftNotice.@Nullable Refusal refusal;
+    private RaftNotice.@Nullable RejectionReason refusal;
     private long term = 1;
     private long nowMs;
     private int proposed;
@@ -186,7 +186,7 @@ final class WaitingCommandsTest {
     @Override
     public Proposed propose(long proposalTerm, byte[] payload) {
       if (refusal != null) {
-        return new Proposed.Refused(refusal);
+        return new Proposed.Rejected(refusal);
       }
       proposed++;
       log.add(new LogEntry(log.size() + 1L, proposalTerm, EntryType.DATA, payload));
@@ -221,7 +221,7 @@ final class WaitingCommandsTest {
     @Override
     public QuorumReport report() {
       return new QuorumReport(SELF.key(), role, term, leader, null, false, false, 0, 0, 1, log.size(), term, 0, 0, 0,
-          votersAt(0), 0, null, refusal == RaftNotice.Refusal.TRANSFERRING, List.of(), List.of());
+          votersAt(0), 0, null, refusal == RaftNotice.RejectionReason.TRANSFERRING, List.of(), List.of());
     }
   }
 }

@@ -135,7 +135,7 @@ final class ControllerDirectoryTest {
       directory.storeFormed(IDENTITY);
       directory.quorumState().store(new HardState(2, null));
       directory.openLog().append(List.of(new LogEntry(1, 2, EntryType.DATA, new byte[10])));
-      directory.openLog().force();
+      directory.openLog().flush();
       directory.openLog().updateRecoveryPoint();
       directory.snapshots().write(new SnapshotId(1, 2), VOTERS, out -> out.write('\n'));
     }

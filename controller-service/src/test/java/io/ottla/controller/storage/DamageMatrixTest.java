@@ -163,7 +163,7 @@ final class DamageMatrixTest {
     }
     boolean setAside = row.file().equals(SnapshotName.of(NEWEST)) && outcome instanceof Outcome.Heals
         && damage != Damage.DELETE;
-    assertThat(Files.exists(path.resolve(SnapshotName.of(NEWEST) + SnapshotName.DAMAGED))).isEqualTo(setAside);
+    assertThat(Files.exists(path.resolve(SnapshotName.of(NEWEST) + SnapshotName.CORRUPT))).isEqualTo(setAside);
   }
 
   private ControllerDirectory open() {
@@ -202,7 +202,7 @@ final class DamageMatrixTest {
   private static void appendForced(FileRaftLog log, long from, long to) {
     for (LogEntry entry : entries(from, to)) {
       log.append(List.of(entry));
-      log.force();
+      log.flush();
     }
   }
 

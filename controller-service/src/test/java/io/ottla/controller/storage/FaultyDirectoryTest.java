@@ -47,7 +47,7 @@ final class FaultyDirectoryTest {
             file.truncate(expected.length);
           }
           case 1 -> {
-            file.force();
+            file.flush();
             forced = expected;
           }
           case 2 -> {
@@ -86,7 +86,7 @@ final class FaultyDirectoryTest {
         assertThat(file.readAll()).isEqualTo(expected);
         byte[] before = onDisk();
         holes += Arrays.equals(before, Arrays.copyOf(expected, before.length)) ? 0 : 1;
-        file.force();
+        file.flush();
         assertThat(onDisk()).isEqualTo(expected);
       }
       directory.delete("a");
@@ -133,8 +133,8 @@ final class FaultyDirectoryTest {
     Directory directory = directory();
     try (DiskFile file = directory.open("a")) {
       faults.storage(new StorageFaults(false, 0, 0, true, false));
-      assertThatThrownBy(file::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("fault");
-      assertThatThrownBy(directory::force).isInstanceOf(UncheckedIOException.class);
+      assertThatThrownBy(file::flush).isInstanceOf(UncheckedIOException.class).hasMessageContaining("fault");
+      assertThatThrownBy(directory::flush).isInstanceOf(UncheckedIOException.class);
       faults.storage(new StorageFaults(false, 0, 0, false, true));
       assertThatThrownBy(() -> file.write(ByteBuffer.wrap(new byte[1]), 0)).isInstanceOf(UncheckedIOException.class)
           .hasMessageContaining("No space left");

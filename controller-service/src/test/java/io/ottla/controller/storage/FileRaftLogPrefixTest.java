@@ -45,9 +45,9 @@ final class FileRaftLogPrefixTest {
     FileRaftLog.create(directory);
     FileRaftLog log = open(directory);
     entries(1, LAST, 3).forEach(entry -> log.append(List.of(entry)));
-    log.force();
+    log.flush();
     log.updateRecoveryPoint();
-    log.force();
+    log.flush();
     return directory;
   }
 
@@ -105,7 +105,7 @@ final class FileRaftLogPrefixTest {
           }
           recovered.reset(lastIndex, 5);
           recovered.append(entries(lastIndex + 1, lastIndex + 2, 5));
-          recovered.force();
+          recovered.flush();
           recovered.updateRecoveryPoint();
           assertThat(all(open(directory))).isEqualTo(entries(lastIndex + 1, lastIndex + 2, 5));
         }
@@ -259,7 +259,7 @@ final class FileRaftLogPrefixTest {
     for (long index = 1; index <= 3000; index++) {
       log.append(List.of(entry(index, 1)));
       if (index % 10 == 0) {
-        log.force();
+        log.flush();
         end.set(index);
       }
       if (index % 100 == 0) {

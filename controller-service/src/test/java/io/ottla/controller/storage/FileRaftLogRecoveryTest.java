@@ -64,7 +64,7 @@ final class FileRaftLogRecoveryTest {
       assertThat(all(recovered)).isEqualTo(entries(1, (cut - SegmentHeader.BYTES) / frame, 1));
       assertThat(recovered.durableIndex()).isEqualTo(recovered.lastIndex());
       recovered.append(entries(recovered.lastIndex() + 1, 8, 2));
-      recovered.force();
+      recovered.flush();
       assertThat(open(directory).lastIndex()).isEqualTo(8);
     }
   }
@@ -94,9 +94,9 @@ final class FileRaftLogRecoveryTest {
     LossyDirectory original = created();
     FileRaftLog log = open(original);
     log.append(entries(1, 3, 1));
-    log.force();
+    log.flush();
     log.append(entries(4, 5, 1));
-    log.force();
+    log.flush();
     byte[] content = original.content(FIRST);
     int proven = SegmentHeader.BYTES + (content.length - SegmentHeader.BYTES) * 3 / 5;
     for (int bit = 0; bit < content.length * 8; bit++) {
@@ -118,7 +118,7 @@ final class FileRaftLogRecoveryTest {
     LossyDirectory directory = created();
     FileRaftLog log = open(directory);
     log.append(entries(1, 3, 1));
-    log.force();
+    log.flush();
     log.updateRecoveryPoint();
     int size = directory.content(FIRST).length;
     directory.corrupt(FIRST, bytes -> bytes[size - 1] ^= 1);
@@ -135,10 +135,10 @@ final class FileRaftLogRecoveryTest {
     LossyDirectory directory = created();
     FileRaftLog log = open(directory);
     log.append(entries(1, 5, 1));
-    log.force();
+    log.flush();
     log.updateRecoveryPoint();
     log.truncateFrom(3);
-    log.force();
+    log.flush();
     directory.crash();
     assertThat(open(directory).lastIndex()).isEqualTo(2);
   }
@@ -153,7 +153,7 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog log = FileRaftLog.open(directory, 400, _ -> true);
     for (int index = 1; index <= 12; index++) {
       log.append(entries(index, index, 1));
-      log.force();
+      log.flush();
     }
     int frame = (directory.content(FIRST).length - SegmentHeader.BYTES) / 6;
     log.updateRecoveryPoint();
@@ -164,7 +164,7 @@ final class FileRaftLogRecoveryTest {
     assertThat(all(recovered)).isEqualTo(entries(1, 3, 1));
     assertThat(directory.names().stream().filter(Segment::isName)).containsExactly(FIRST);
     recovered.append(entries(4, 5, 2));
-    recovered.force();
+    recovered.flush();
     assertThat(FileRaftLog.open(directory, 400, _ -> true).lastIndex()).isEqualTo(5);
   }
 
@@ -173,7 +173,7 @@ final class FileRaftLogRecoveryTest {
     LossyDirectory directory = created();
     FileRaftLog log = open(directory);
     log.append(entries(1, 12, 1));
-    log.force();
+    log.flush();
     RecoveryPoint.open(directory).beginTruncation(3, 1);
     assertThat(all(open(directory))).isEqualTo(entries(1, 3, 1));
     assertThat(all(open(directory))).isEqualTo(entries(1, 3, 1));
@@ -186,7 +186,7 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog log = open(directory);
     for (int index = 1; index <= 12; index++) {
       log.append(entries(index, index, 1));
-      log.force();
+      log.flush();
     }
     RecoveryPoint.open(directory).beginTruncation(8, 1);
     directory.corrupt(FIRST, bytes -> bytes[SegmentHeader.BYTES + 200] ^= 1);
@@ -200,12 +200,12 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog log = FileRaftLog.open(directory, 200, _ -> true);
     for (int index = 1; index <= 12; index++) {
       log.append(entries(index, index, 1));
-      log.force();
+      log.flush();
     }
     directory.crash();
     List<String> segments = directory.names().stream().filter(Segment::isName).toList();
     directory.delete(segments.getLast());
-    directory.force();
+    directory.flush();
     assertThatThrownBy(() -> FileRaftLog.open(directory, 200, _ -> true))
         .isInstanceOf(StorageCorruptionException.class).hasMessageContaining(segments.getLast() + " is missing");
   }
@@ -217,7 +217,7 @@ final class FileRaftLogRecoveryTest {
     for (int index = 1; index <= 12; index++) {
       log.append(entries(index, index, 1));
     }
-    log.force();
+    log.flush();
     assertThat(directory.names().stream().filter(Segment::isName).count()).isGreaterThan(2);
     assertThat(FileRaftLog.open(directory, 200, _ -> true).lastIndex()).isEqualTo(12);
     int size = directory.content(FIRST).length;
@@ -255,7 +255,7 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog before = open(old);
     for (int index = 1; index <= 8; index++) {
       before.append(entries(index, index, 1));
-      before.force();
+      before.flush();
     }
     LossyDirectory directory = created();
     FileRaftLog after = open(directory);
@@ -287,9 +287,9 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog log = open(directory);
     log.append(entries(1, 2, 1));
     directory.failForceAfter(0);
-    assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("device error");
+    assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class).hasMessageContaining("device error");
     directory.failForceAfter(100);
-    assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class).hasMessageContaining("an earlier write to the metadata log failed");
+    assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class).hasMessageContaining("an earlier write to the metadata log failed");
     assertThatThrownBy(() -> log.append(entries(3, 3, 1))).isInstanceOf(UncheckedIOException.class);
     assertThatThrownBy(() -> log.truncateFrom(1)).isInstanceOf(UncheckedIOException.class);
     assertThat(log.durableIndex()).isZero();
@@ -305,7 +305,7 @@ final class FileRaftLogRecoveryTest {
     FileRaftLog log = open(directory);
     log.append(entries(1, 6, 1));
     directory.failForceAfter(0);
-    assertThatThrownBy(log::force).isInstanceOf(UncheckedIOException.class);
+    assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class);
     directory.repair();
     directory.restart();
     assertThat(open(directory).durableIndex()).isEqualTo(6);
@@ -390,7 +390,7 @@ final class FileRaftLogRecoveryTest {
     }
 
     private void force(FileRaftLog log) {
-      log.force();
+      log.flush();
       durable = written.size();
       beforeTruncation.clear();
     }

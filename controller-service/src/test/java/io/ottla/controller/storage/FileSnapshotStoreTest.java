@@ -76,7 +76,7 @@ final class FileSnapshotStoreTest {
 
   private static FileSnapshotStore open(Directory directory) {
     SnapshotScan scan = SnapshotScan.of(directory, CLUSTER);
-    assertThat(scan.damaged()).isEmpty();
+    assertThat(scan.corrupt()).isEmpty();
     return new FileSnapshotStore(directory, CLUSTER, scan.newest());
   }
 
@@ -191,8 +191,8 @@ final class FileSnapshotStoreTest {
     write(open(directory), FIVE, "{}\n");
     directory.put(SnapshotName.of(NINE), directory.content(SnapshotName.of(FIVE)));
     SnapshotScan scan = SnapshotScan.of(directory, CLUSTER);
-    assertThat(scan.damaged()).containsExactly(new SnapshotScan.Damaged(NINE, "holds the snapshot 5:2"));
-    assertThat(scan.newest().map(SnapshotScan.Whole::id)).contains(FIVE);
+    assertThat(scan.corrupt()).containsExactly(new SnapshotScan.Corrupt(NINE, "holds the snapshot 5:2"));
+    assertThat(scan.newest().map(SnapshotScan.Valid::id)).contains(FIVE);
   }
 
   @Test
@@ -204,7 +204,7 @@ final class FileSnapshotStoreTest {
       directory.put(SnapshotName.of(FIVE), Arrays.copyOf(content, cut));
       SnapshotScan scan = SnapshotScan.of(directory, CLUSTER);
       assertThat(scan.newest()).as("cut at %d", cut).isEmpty();
-      assertThat(scan.damaged()).hasSize(1);
+      assertThat(scan.corrupt()).hasSize(1);
     }
   }
 

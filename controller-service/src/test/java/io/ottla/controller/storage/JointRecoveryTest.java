@@ -53,7 +53,7 @@ final class JointRecoveryTest {
     directory.storeFormed(new RaftIdentity("cluster-a", SELF, VOTERS));
     directory.quorumState().store(new HardState(9, null));
     entries(1, lastIndex, 3).forEach(entry -> directory.openLog().append(List.of(entry)));
-    directory.openLog().force();
+    directory.openLog().flush();
     directory.openLog().updateRecoveryPoint();
   }
 
@@ -130,7 +130,7 @@ final class JointRecoveryTest {
     assertState(open(disk), 20, 21, 20);
     FileRaftLog log = open(disk).openLog();
     log.append(entries(21, 25, 5));
-    log.force();
+    log.flush();
     assertState(open(disk), 20, 21, 25);
   }
 
@@ -195,7 +195,7 @@ final class JointRecoveryTest {
   void logThatBeginsAfterItsBeginningNeedsASnapshot() {
     write(30);
     disk.delete(Segment.name(1));
-    disk.force();
+    disk.flush();
     assertRefused().hasMessageContaining(".log begins after a gap: entries 1 to ")
         .hasMessageContaining("are neither in the log nor in a snapshot");
   }
@@ -207,7 +207,7 @@ final class JointRecoveryTest {
     snapshot(20, 3);
     open(disk).openLog().dropPrefix(20);
     disk.delete(file(20, 3));
-    disk.force();
+    disk.flush();
     assertRefused().hasMessageContaining("begins after a gap: entries 4 to ");
   }
 
@@ -318,7 +318,7 @@ final class JointRecoveryTest {
     ControllerDirectory directory = open(disk);
     FileRaftLog log = directory.openLog();
     entries(11, 30, 3).forEach(entry -> log.append(List.of(entry)));
-    log.force();
+    log.flush();
     snapshot(directory, 28, 3);
     log.dropPrefix(5);
     disk.crash();

@@ -246,7 +246,7 @@ final class LossyDirectory implements Directory {
   }
 
   @Override
-  public void force() {
+  public void flush() {
     countForce();
     unforcedNames.clear();
     durableNames = new TreeMap<>(names);
@@ -303,7 +303,7 @@ final class LossyDirectory implements Directory {
     }
 
     @Override
-    public void force() {
+    public void flush() {
       try {
         countForce();
       } catch (UncheckedIOException e) {

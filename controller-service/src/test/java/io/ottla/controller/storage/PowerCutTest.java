@@ -70,7 +70,7 @@ final class PowerCutTest {
       FileRaftLog.create(disk);
       FileRaftLog log = FileRaftLog.open(disk, 1 << 20, _ -> true);
       log.append(before);
-      log.force();
+      log.flush();
       log.truncateFrom(kept + 1);
       log.append(after.subList(kept, 30));
       disk.crash();
@@ -202,7 +202,7 @@ final class PowerCutTest {
     }
 
     private void force(ControllerDirectory directory) {
-      directory.openLog().force();
+      directory.openLog().flush();
       durable = last();
       beforeTruncation = List.of();
     }

@@ -24,19 +24,19 @@ public final class CallerSession {
   public record Hello(NodeSecrets secrets, String nonce, String text) {
     /** @param clusterId empty while it is unknown */
     public static Hello of(NodeSecrets secrets, String nonce, String clusterId) {
-      String said = nonce + "." + Hmac.text(clusterId);
-      StringBuilder text = new StringBuilder(said);
-      secrets.all().forEach(secret -> text.append('.').append(Hmac.of(secret.key(), "hello", said)));
+      String message = nonce + "." + Hmac.text(clusterId);
+      StringBuilder text = new StringBuilder(message);
+      secrets.all().forEach(secret -> text.append('.').append(Hmac.of(secret.key(), "hello", message)));
       return new Hello(secrets, nonce, text.toString());
     }
 
     /** Returns the session if the response proves that the peer knows one of the secrets, otherwise null. */
-    public @Nullable CallerSession answered(String answer) {
-      int end = answer.indexOf('.');
-      String id = answer.substring(0, Math.max(0, end));
+    public @Nullable CallerSession complete(String response) {
+      int end = response.indexOf('.');
+      String id = response.substring(0, Math.max(0, end));
       for (NodeSecret secret : secrets.all()) {
         SecretKey key = Hmac.sessionKey(secret, nonce, id);
-        if (Hmac.matches(answer.substring(end + 1), key, "welcome")) {
+        if (Hmac.matches(response.substring(end + 1), key, "welcome")) {
           return new CallerSession(id, key);
         }
       }
@@ -53,13 +53,13 @@ public final class CallerSession {
     /**
      * Verifies that the peer signed this response to this request.
      *
-     * @param answer the response's signature
+     * @param response the response's signature
      * @param body null if the body has not been received yet
      */
-    public boolean isAnsweredBy(String answer, int status, byte @Nullable [] body) {
-      int end = answer.indexOf('.');
-      String digest = answer.substring(0, Math.max(0, end));
-      return Hmac.matches(answer.substring(end + 1), session.key, "answer", Long.toString(number),
+    public boolean verifyResponse(String response, int status, byte @Nullable [] body) {
+      int end = response.indexOf('.');
+      String digest = response.substring(0, Math.max(0, end));
+      return Hmac.matches(response.substring(end + 1), session.key, "answer", Long.toString(number),
           Integer.toString(status), digest)
           && (body == null || digest.equals(Hmac.UNSIGNED_BODY) || digest.equals(Hmac.digest(body)));
     }

@@ -31,7 +31,7 @@ final class EncodingGuess {
    * Returns the error for text whose first invalid byte is at {@code invalid}. The text starts at line
    * {@code firstLine}.
    */
-  static UnreadableText refusal(byte[] text, int invalid, int length, long firstLine) {
+  static UnreadableText error(byte[] text, int invalid, int length, long firstLine) {
     String format = firstLine == 1 ? binaryFormat(text, length) : null;
     if (format != null)
       return new UnreadableText(0, "is " + format + ", not text", null);

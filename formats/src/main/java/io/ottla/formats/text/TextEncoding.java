@@ -34,7 +34,7 @@ public record TextEncoding(Charset charset, int mark) {
       return encoding.decoded(text);
     int invalid = Utf8.invalidAt(text, encoding.mark, text.length);
     if (invalid >= 0)
-      throw EncodingGuess.refusal(text, invalid, text.length, 1);
+      throw EncodingGuess.error(text, invalid, text.length, 1);
     return encoding.mark == 0 ? text : Arrays.copyOfRange(text, encoding.mark, text.length);
   }
 
@@ -55,7 +55,7 @@ public record TextEncoding(Charset charset, int mark) {
       return new TextEncoding(wide, 0);
     int invalid = Utf8.invalidAt(head, 0, Utf8.lastWhole(head, 0, length));
     if (invalid >= 0)
-      throw EncodingGuess.refusal(head, invalid, length, 1);
+      throw EncodingGuess.error(head, invalid, length, 1);
     return new TextEncoding(UTF_8, 0);
   }
 
@@ -72,7 +72,7 @@ public record TextEncoding(Charset charset, int mark) {
   public static void requireUtf8(byte[] line, long number) throws UnreadableText {
     int invalid = Utf8.invalidAt(line, 0, line.length);
     if (invalid >= 0)
-      throw EncodingGuess.refusal(line, invalid, line.length, number);
+      throw EncodingGuess.error(line, invalid, line.length, number);
   }
 
   /**

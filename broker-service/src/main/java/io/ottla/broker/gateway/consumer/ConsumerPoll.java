@@ -99,11 +99,11 @@ public final class ConsumerPoll implements AutoCloseable {
       }
       long leftMs = endMs - clock.millis();
       // A half-full page is enough, because the next partition may have more than fits.
-      boolean enough = !given().isEmpty() && (count() >= request.maxRecords()
+      boolean enough = !deliverable().isEmpty() && (count() >= request.maxRecords()
           || cursor.bytes() >= Math.min(request.settings().minBytes(), request.maxBytes() / 2));
       // After a reset the poll does not wait: a client that gave up waiting would never learn of the reset.
       if (enough || !resets.isEmpty() || leftMs <= 0 || records.pollsEnded()) {
-        return given();
+        return deliverable();
       }
       cursor.skipGaps();
       memory.hold(before); // releases the records, but not the server's buffers for the request
@@ -200,7 +200,7 @@ public final class ConsumerPoll implements AutoCloseable {
   }
 
   private void requireClient() {
-    groups.pollCheck(request.group(), given().stream().map(TopicRecords::topic).toList()).run();
+    groups.pollCheck(request.group(), deliverable().stream().map(TopicRecords::topic).toList()).run();
     if (!request.connected().getAsBoolean()) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "The client closed the connection.");
     }
@@ -210,13 +210,13 @@ public final class ConsumerPoll implements AutoCloseable {
    * Records the delivery at the coordinator. Call this method just before the response is written, and {@link #confirm}
    * afterwards.
    *
-   * @param shown the number of records, counted from the first, that the response contains
+   * @param included the number of records, counted from the first, that the response contains
    * @return false if some records were dropped because partitions were reassigned or the coordinator has changed. The
-   *     response may then contain only the records that {@link #given} now returns
+   *     response may then contain only the records that {@link #deliverable} now returns
    */
-  public boolean deliver(int shown) {
+  public boolean deliver(int included) {
     requireClient();
-    List<GroupCall.Read> read = cursor.keepFirst(shown);
+    List<GroupCall.Read> read = cursor.keepFirst(included);
     Set<TopicIdPartition> allowed = end(read);
     requireClient(); // the coordinator request may have taken a long time
     boolean whole = allowed.size() == read.size();
@@ -261,7 +261,7 @@ public final class ConsumerPoll implements AutoCloseable {
   }
 
   /** Returns the records that may be sent to the client. */
-  public List<TopicRecords> given() {
+  public List<TopicRecords> deliverable() {
     return cursor.found();
   }
 

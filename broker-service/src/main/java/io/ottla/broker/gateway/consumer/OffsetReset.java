@@ -65,7 +65,7 @@ public final class OffsetReset {
     Map<String, List<Part>> byTopic = new LinkedHashMap<>();
     parts.forEach(part -> byTopic.computeIfAbsent(part.topic(), _ -> new ArrayList<>()).add(part));
     List<GroupCall.Start> starts = new ArrayList<>();
-    byTopic.forEach((topic, asked) -> starts.addAll(starts(topic, asked, from(settings.offsetReset()))));
+    byTopic.forEach((topic, topicParts) -> starts.addAll(starts(topic, topicParts, from(settings.offsetReset()))));
     return starts.isEmpty() ? assignment : groups.call(new GroupCall.StartAt(group, member, starts));
   }
 
@@ -134,7 +134,7 @@ public final class OffsetReset {
     Map<Integer, Long> offsets = new HashMap<>();
     try {
       // A limit of one record is enough, because the result also has the positions of the other partitions.
-      TopicReadResult result = records.look(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
+      TopicReadResult result = records.readNow(new TopicReadCommand(topic, positions, from, PAGE_BYTES, 1, 1, 1,
           parts.getFirst().id().topicId()), HeldMemory.unlimited());
       result.next().forEach(at -> {
         if (at.from() instanceof OffsetSpec.At(long offset) && !result.unavailable().contains(at.partition())) {

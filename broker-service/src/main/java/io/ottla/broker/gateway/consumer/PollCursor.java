@@ -36,7 +36,7 @@ final class PollCursor {
   private final int maxBytes;
   private final int maxRecords;
   private final long rotation;
-  private final SortedMap<TopicIdPartition, Place> places = new TreeMap<>();
+  private final SortedMap<TopicIdPartition, PartitionCursor> cursors = new TreeMap<>();
   private Assignment assignment = new Assignment(0, false, List.of());
   private List<TopicRecords> found = List.of();
   private boolean incomplete;
@@ -44,12 +44,12 @@ final class PollCursor {
   /**
    * The read state of one partition. A read starts at {@code next} and has covered the offsets before {@code reached}.
    */
-  private static final class Place {
+  private static final class PartitionCursor {
     private final Part part;
     private long next;
     private long reached;
 
-    Place(Part part, Position position) {
+    PartitionCursor(Part part, Position position) {
       this.part = part;
       this.next = position.offset();
       this.reached = next;
@@ -72,11 +72,11 @@ final class PollCursor {
 
   void assign(Assignment next) {
     assignment = next;
-    places.clear();
+    cursors.clear();
     for (Part part : next.parts()) {
       Position position = part.position();
       if (position != null) {
-        places.put(part.id(), new Place(part, position));
+        cursors.put(part.id(), new PartitionCursor(part, position));
       }
     }
   }
@@ -91,7 +91,7 @@ final class PollCursor {
 
   /** Returns whether the start position of some partitions is still unknown. */
   boolean lacksPositions() {
-    return places.size() < assignment.parts().size();
+    return cursors.size() < assignment.parts().size();
   }
 
   /** Returns whether the last read left out a partition, so that it should be retried soon. */
@@ -100,14 +100,14 @@ final class PollCursor {
   }
 
   boolean isAt(TopicIdPartition partition, long offset) {
-    Place place = places.get(partition);
-    return place != null && place.next == offset;
+    PartitionCursor cursor = cursors.get(partition);
+    return cursor != null && cursor.next == offset;
   }
 
   /** Advances the positions past the offsets in which the last read found no records. */
   void skipGaps() {
     if (found.isEmpty()) {
-      places.values().forEach(place -> place.next = place.reached);
+      cursors.values().forEach(cursor -> cursor.next = cursor.reached);
     }
   }
 
@@ -119,16 +119,16 @@ final class PollCursor {
    */
   boolean read(HeldMemory memory, Consumer<Map<Part, Long>> reset) {
     found = new ArrayList<>();
-    places.values().forEach(place -> place.reached = place.next);
+    cursors.values().forEach(cursor -> cursor.reached = cursor.next);
     incomplete = lacksPositions();
-    for (List<Place> topic : topics()) {
+    for (List<PartitionCursor> topic : topics()) {
       long bytesLeft = maxBytes - bytes();
       if (bytesLeft <= 0 || count() >= maxRecords) {
         break;
       }
       try {
         TopicReadResult result = records
-            .look(command(rotated(topic), (int) bytesLeft, maxRecords - count(), place -> place.next), memory);
+            .readNow(command(rotated(topic), (int) bytesLeft, maxRecords - count(), cursor -> cursor.next), memory);
         if (result.lost() == null) {
           add(topic, result);
         } else if (found.isEmpty()) {
@@ -148,11 +148,11 @@ final class PollCursor {
     return false;
   }
 
-  private void add(List<Place> topic, TopicReadResult result) {
+  private void add(List<PartitionCursor> topic, TopicReadResult result) {
     for (ReadPosition at : result.next()) {
-      Place place = places.get(new TopicIdPartition(topic.getFirst().part.id().topicId(), at.partition()));
-      if (place != null && at.from() instanceof OffsetSpec.At(long offset)) {
-        place.reached = offset;
+      PartitionCursor cursor = cursors.get(new TopicIdPartition(topic.getFirst().part.id().topicId(), at.partition()));
+      if (cursor != null && at.from() instanceof OffsetSpec.At(long offset)) {
+        cursor.reached = offset;
       }
     }
     if (!result.records().isEmpty()) {
@@ -162,43 +162,43 @@ final class PollCursor {
   }
 
   /** Returns the requested offsets that the read has skipped because they are out of range. */
-  private static Map<Part, Long> moved(List<Place> topic, Set<ReadPosition> next) {
+  private static Map<Part, Long> moved(List<PartitionCursor> topic, Set<ReadPosition> next) {
     Map<Part, Long> moved = new LinkedHashMap<>();
-    topic.stream().filter(place -> !next.contains(place.at(place.next)))
-        .forEach(place -> moved.put(place.part, place.next));
+    topic.stream().filter(cursor -> !next.contains(cursor.at(cursor.next)))
+        .forEach(cursor -> moved.put(cursor.part, cursor.next));
     return moved;
   }
 
   /** Returns the partitions by topic. The first topic varies between polls, so that no topic starves. */
-  private List<List<Place>> topics() {
-    SortedMap<String, List<Place>> byName = new TreeMap<>();
-    places.values().forEach(place -> byName.computeIfAbsent(place.part.topic(), _ -> new ArrayList<>()).add(place));
-    List<List<Place>> topics = new ArrayList<>(byName.values());
+  private List<List<PartitionCursor>> topics() {
+    SortedMap<String, List<PartitionCursor>> byName = new TreeMap<>();
+    cursors.values().forEach(cursor -> byName.computeIfAbsent(cursor.part.topic(), _ -> new ArrayList<>()).add(cursor));
+    List<List<PartitionCursor>> topics = new ArrayList<>(byName.values());
     Collections.rotate(topics, (int) ((rotation >> 32) % Math.max(1, topics.size())));
     return topics;
   }
 
   /** Rotates the partitions if the record count is limited, so that a backlog in the first cannot starve the others. */
-  private List<Place> rotated(List<Place> topic) {
-    List<Place> rotated = new ArrayList<>(topic);
+  private List<PartitionCursor> rotated(List<PartitionCursor> topic) {
+    List<PartitionCursor> rotated = new ArrayList<>(topic);
     if (maxRecords != Integer.MAX_VALUE) {
       Collections.rotate(rotated, (int) (rotation % topic.size()));
     }
     return rotated;
   }
 
-  private static TopicReadCommand command(List<Place> topic, int bytes, int count, ToLongFunction<Place> from) {
+  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count, ToLongFunction<PartitionCursor> from) {
     Part first = topic.getFirst().part;
-    return new TopicReadCommand(first.topic(), topic.stream().map(place -> place.at(from.applyAsLong(place))).toList(),
+    return new TopicReadCommand(first.topic(), topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
         OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId());
   }
 
   /** Returns a future for each topic that completes when it may have new records. The caller must complete them. */
   List<CompletableFuture<Object>> awaitRecords(long maxWaitMs) {
     List<CompletableFuture<Object>> waits = new ArrayList<>();
-    for (List<Place> topic : topics()) {
+    for (List<PartitionCursor> topic : topics()) {
       try {
-        waits.add(records.awaitNews(command(topic, 1, Integer.MAX_VALUE, place -> place.reached), maxWaitMs));
+        waits.add(records.awaitRecords(command(topic, 1, Integer.MAX_VALUE, cursor -> cursor.reached), maxWaitMs));
       } catch (OttlaException e) {
         incomplete = true; // the topic was deleted
       }
@@ -215,18 +215,18 @@ final class PollCursor {
       retain((id, all) -> {
         int kept = Math.min(left[0], all.size());
         left[0] -= kept;
-        Place place = places.get(id);
-        if (place != null && kept < all.size()) {
-          place.reached = Math.min(place.reached, all.offset(kept));
+        PartitionCursor cursor = cursors.get(id);
+        if (cursor != null && kept < all.size()) {
+          cursor.reached = Math.min(cursor.reached, all.offset(kept));
         }
         return kept;
       });
     }
     List<GroupCall.Read> read = new ArrayList<>();
-    places.forEach((id, place) -> {
-      Position from = place.part.position();
-      if (from != null && from.offset() != place.reached) {
-        read.add(new GroupCall.Read(id, from, new Position(place.reached, -1)));
+    cursors.forEach((id, cursor) -> {
+      Position from = cursor.part.position();
+      if (from != null && from.offset() != cursor.reached) {
+        read.add(new GroupCall.Read(id, from, new Position(cursor.reached, -1)));
       }
     });
     return read;

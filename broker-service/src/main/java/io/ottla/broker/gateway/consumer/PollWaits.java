@@ -19,12 +19,12 @@ public final class PollWaits {
    * Returns a future that completes when any of these futures completes, even exceptionally, or when {@link #end} is
    * called. A caller that stops waiting must complete the returned future.
    */
-  public CompletableFuture<Object> any(List<? extends CompletableFuture<?>> answers) {
+  public CompletableFuture<Object> any(List<? extends CompletableFuture<?>> responses) {
     CompletableFuture<Object> any = new CompletableFuture<>();
     Long number = numbers.incrementAndGet();
     waits.put(number, any);
     any.thenRun(() -> waits.remove(number));
-    answers.forEach(answer -> answer.whenComplete((_, _) -> any.complete(true)));
+    responses.forEach(response -> response.whenComplete((_, _) -> any.complete(true)));
     if (ended) {
       any.complete(true);
     }

@@ -22,7 +22,7 @@ public final class RecordPage {
   private long lastOffset;
   private long bytes;
   private long size;
-  private long taken;
+  private long reserved;
   private boolean full;
 
   public RecordPage(int maxBytes, int maxRecords, HeldMemory memory) {
@@ -45,7 +45,7 @@ public final class RecordPage {
     }
     List<Header> headers = record.headers();
     long larger = size + ObjectSize.of(more, headers);
-    if (larger > taken && !take(larger + STEP, first)) {
+    if (larger > reserved && !reserve(larger + STEP, first)) {
       full = true;
       return false;
     }
@@ -60,13 +60,13 @@ public final class RecordPage {
    * Reserves memory for the page. After its first record, the page grows only while the free memory is at least twice
    * the page's size. Under load, many readers therefore get smaller pages before any reader is rejected.
    */
-  private boolean take(long wanted, boolean first) {
+  private boolean reserve(long wanted, boolean first) {
     if (first) {
       memory.add(wanted);
-    } else if (memory.room() - memory.bytes() < 2 * wanted || !memory.tryHold(memory.bytes() + wanted - taken)) {
+    } else if (memory.available() - memory.bytes() < 2 * wanted || !memory.tryHold(memory.bytes() + wanted - reserved)) {
       return false;
     }
-    taken = wanted;
+    reserved = wanted;
     return true;
   }
 
@@ -93,13 +93,13 @@ public final class RecordPage {
   }
 
   /** Returns the bytes of memory that the page has reserved. */
-  long taken() {
-    return taken;
+  long reserved() {
+    return reserved;
   }
 
   /** Returns the estimated heap size of the records in bytes. */
   public long sizeInMemory() {
-    return Math.min(taken, size + records.spareBytes());
+    return Math.min(reserved, size + records.spareBytes());
   }
 
 }

@@ -17,32 +17,32 @@ final class AppendAttempt {
   /**
    * An idempotent batch is retried after this time without a response, because the connection may have failed silently.
    */
-  private static final long REPEAT_AFTER_MS = 5_000;
+  private static final long RETRY_AFTER_MS = 5_000;
 
   /**
    * The minimum age at which a leader change ends an attempt. A leader that transfers leadership still responds, and
    * its response gives a more certain outcome.
    */
-  private static final long ANSWER_MS = 50;
+  private static final long OLD_LEADER_GRACE_MS = 50;
 
   private final LeaderRouter router;
   private final TopicIdPartition partition;
   private final MetadataImage sentUnder;
-  private final boolean repeatable;
+  private final boolean idempotent;
   private final long sentMs;
   private final long untilMs;
   private final CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
 
   /**
-   * @param repeatable whether the batch is idempotent, so that any leader can detect a retry as a duplicate
+   * @param idempotent whether the batch is idempotent, so that any leader can detect a retry as a duplicate
    */
-  AppendAttempt(LeaderRouter router, TopicIdPartition partition, boolean repeatable, long deadlineMs) {
+  AppendAttempt(LeaderRouter router, TopicIdPartition partition, boolean idempotent, long deadlineMs) {
     this.router = router;
     this.partition = partition;
     this.sentUnder = router.image();
-    this.repeatable = repeatable;
+    this.idempotent = idempotent;
     this.sentMs = router.nowMs();
-    this.untilMs = Math.max(sentMs, repeatable ? Math.min(deadlineMs, sentMs + REPEAT_AFTER_MS) : deadlineMs);
+    this.untilMs = Math.max(sentMs, idempotent ? Math.min(deadlineMs, sentMs + RETRY_AFTER_MS) : deadlineMs);
   }
 
   void send(ByteBuffer batch, Acks acks) {
@@ -68,9 +68,9 @@ final class AppendAttempt {
    * leader may be stalled and not respond for a long time.
    */
   void check(long nowMs) {
-    if (repeatable && nowMs - sentMs >= ANSWER_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)) {
+    if (idempotent && nowMs - sentMs >= OLD_LEADER_GRACE_MS && leaderEpoch(router.image()) != leaderEpoch(sentUnder)) {
       fail(ErrorCode.INDETERMINATE, "The leader changed before it responded; the records may have been written.");
-    } else if (nowMs >= untilMs + LeaderRouter.ANSWER_GRACE_MS) {
+    } else if (nowMs >= untilMs + LeaderRouter.RESPONSE_GRACE_MS) {
       fail(ErrorCode.REQUEST_TIMED_OUT, "The leader did not respond in time; the records may have been written.");
     }
   }

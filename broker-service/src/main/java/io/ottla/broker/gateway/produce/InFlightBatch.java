@@ -29,7 +29,7 @@ public final class InFlightBatch {
    * A request whose deadline is at most this much earlier than the batch's deadline waits for the batch's outcome,
    * which may be more certain than a timeout.
    */
-  private static final long NEARLY_MS = 500;
+  private static final long DEADLINE_TOLERANCE_MS = 500;
   /** The first new producer id can come from an old block and be rejected too; the next comes from a new block. */
   private static final int MAX_NEW_IDS = 3;
 
@@ -75,7 +75,7 @@ public final class InFlightBatch {
     try {
       sent = send(batch);
     } catch (RuntimeException e) {
-      end(bug(e));
+      end(internalError(e));
       return;
     }
     sent.first().outcome().thenAccept(outcome -> {
@@ -95,7 +95,7 @@ public final class InFlightBatch {
     }
   }
 
-  private AppendOutcome bug(RuntimeException e) {
+  private AppendOutcome internalError(RuntimeException e) {
     LOG.error("event=produce_failed partition={}", partition, e);
     return new AppendOutcome.Failed(ErrorCode.INTERNAL, "Internal broker error; the records may have been written.");
   }
@@ -139,7 +139,7 @@ public final class InFlightBatch {
       }
       return null;
     } catch (RuntimeException e) {
-      return bug(e);
+      return internalError(e);
     }
   }
 
@@ -178,8 +178,8 @@ public final class InFlightBatch {
         // since lost its permission cannot keep the other clients from learning the outcome.
         clients = clients.size() > 1 ? List.of() : clients;
       }
-      boolean again = LeaderRouter.mayTryAgain(failed.code())
-          || (sent.idempotent() && LeaderRouter.isWorthRepeating(failed.code(), unknown != null));
+      boolean again = LeaderRouter.isRetriableRejection(failed.code())
+          || (sent.idempotent() && LeaderRouter.isRetriableAfterUnknown(failed.code(), unknown != null));
       if (!again || !backoff.await(last.sentUnder(), sent.batch().deadlineMs() - router.nowMs())) {
         return unknown == null ? failed : unknown;
       }
@@ -194,7 +194,7 @@ public final class InFlightBatch {
       current.check(nowMs);
     }
     for (PendingProduce one : batch.requests()) {
-      long graceMs = batch.deadlineMs() - one.deadlineMs() <= NEARLY_MS ? 2 * LeaderRouter.ANSWER_GRACE_MS : 0;
+      long graceMs = batch.deadlineMs() - one.deadlineMs() <= DEADLINE_TOLERANCE_MS ? 2 * LeaderRouter.RESPONSE_GRACE_MS : 0;
       if (nowMs >= one.deadlineMs() + graceMs && !one.outcome().isDone()) {
         one.outliveRequest();
         one.outcome().complete(new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT,

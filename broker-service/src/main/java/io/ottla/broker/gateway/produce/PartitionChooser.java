@@ -23,9 +23,9 @@ final class PartitionChooser {
 
   /** Returns the partition for the record at this index, or {@link #UNKNOWN}. */
   int choose(ProducerRecords records, int index) {
-    long asked = records.partition(index);
-    if (asked != ProducerRecords.NONE) {
-      return asked >= 0 && asked < partitions ? (int) asked : UNKNOWN;
+    long requested = records.partition(index);
+    if (requested != ProducerRecords.NONE) {
+      return requested >= 0 && requested < partitions ? (int) requested : UNKNOWN;
     }
     if (records.hasKey(index)) {
       return records.partitionOfKey(index, partitions);

@@ -1,9 +1,9 @@
 package io.ottla.broker.gateway.produce;
 
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.common.error.ErrorCode;
-import io.ottla.common.record.RefusedRecord;
+import io.ottla.common.record.RecordError;
 import io.ottla.common.record.TimestampRules;
 import io.ottla.common.security.Caller;
 import java.util.Arrays;
@@ -91,7 +91,7 @@ final class PartitionWrite {
   void settle(AppendOutcome outcome) {
     switch (outcome) {
       case AppendOutcome.Ok written -> written(written);
-      case AppendOutcome.Failed failed when !failed.records().isEmpty() -> leaveOut(failed.records());
+      case AppendOutcome.Failed failed when !failed.records().isEmpty() -> failRejected(failed.records());
       case AppendOutcome.Failed failed -> {
         failUpTo(to, failed.code(), failed.message());
         // Later records must not overtake earlier ones that failed.
@@ -113,15 +113,15 @@ final class PartitionWrite {
     }
   }
 
-  private static long storedTime(long own, @Nullable GivenTime given) {
+  private static long storedTime(long own, @Nullable AssignedTimestamp given) {
     return own != ProducerRecords.NONE && (given == null || !given.toAll()) ? own
         : given == null ? TimestampRules.NONE : given.ms();
   }
 
   /** Fails only the records that the leader has rejected. The other records of the batch are sent again. */
-  private void leaveOut(List<RefusedRecord> refused) {
+  private void failRejected(List<RecordError> rejected) {
     int[] sent = Arrays.stream(indexes, from, to).filter(index -> !results.isKnown(index)).toArray();
-    for (RefusedRecord one : refused) {
+    for (RecordError one : rejected) {
       results.failed(sent[one.index()], new RecordResult.Failed(partition, one.code(), one.message()));
     }
   }

@@ -41,12 +41,12 @@ public final class ProduceRequest {
   private final ProducerRecords records;
   private final RecordResults results;
   private final Thread thread = Thread.currentThread();
-  private final Queue<Answered> answered = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger unanswered = new AtomicInteger();
+  private final Queue<Completed> completed = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger outstanding = new AtomicInteger();
   private int unsettled;
   private long sizeInBytes;
 
-  private record Answered(PartitionWrite write, AppendOutcome outcome) {}
+  private record Completed(PartitionWrite write, AppendOutcome outcome) {}
 
   public ProduceRequest(ProduceCommand command, List<Caller> callers, TopicImage topic, ProduceRules rules,
       MonotonicClock clock,
@@ -63,7 +63,7 @@ public final class ProduceRequest {
   }
 
   public List<RecordResult> run(HeldMemory memory) {
-    Collection<PartitionWrite> writes = place();
+    Collection<PartitionWrite> writes = partitionRecords();
     long batches = COPIES * Math.min(sizeInBytes, (long) rules.maxBatchBytes() * writes.size());
     memory.addUpToAll(batches); // capped, so that even the largest request can run when it is alone
     try {
@@ -72,7 +72,7 @@ public final class ProduceRequest {
       sender.wakeUp();
     }
     while (unsettled > 0) {
-      Answered next = answered.poll();
+      Completed next = completed.poll();
       if (next != null) {
         unsettled--;
         next.write().settle(next.outcome());
@@ -93,11 +93,11 @@ public final class ProduceRequest {
       return;
     }
     unsettled++;
-    unanswered.incrementAndGet();
+    outstanding.incrementAndGet();
     produce.outcome().thenAccept(outcome -> {
       boolean hasMore = !write.endsWith(outcome);
-      answered.add(new Answered(write, outcome));
-      if (unanswered.decrementAndGet() == 0 || hasMore) {
+      completed.add(new Completed(write, outcome));
+      if (outstanding.decrementAndGet() == 0 || hasMore) {
         LockSupport.unpark(thread);
       }
     });
@@ -115,26 +115,26 @@ public final class ProduceRequest {
   }
 
   /** Groups the records by partition, in request order. Invalid records get their failure result here. */
-  private Collection<PartitionWrite> place() {
+  private Collection<PartitionWrite> partitionRecords() {
     PartitionChooser chooser = new PartitionChooser(topic.partitions().size(), ThreadLocalRandom.current());
-    Map<Integer, PartitionWrite> placed = new LinkedHashMap<>();
+    Map<Integer, PartitionWrite> byPartition = new LinkedHashMap<>();
     Function<Integer, PartitionWrite> begin = number -> new PartitionWrite(number, records, command.acks(), rules,
         deadlineMs, results);
     for (int i = 0; i < records.size(); i++) {
       long size = PartitionWrite.BATCH_OVERHEAD + records.maxSizeInBatch(i);
       sizeInBytes += size;
       int partition = chooser.choose(records, i);
-      RecordResult.Failed refusal = refusal(partition, i, size);
-      if (refusal == null) {
-        placed.computeIfAbsent(partition, begin).add(i);
+      RecordResult.Failed rejection = rejection(partition, i, size);
+      if (rejection == null) {
+        byPartition.computeIfAbsent(partition, begin).add(i);
       } else {
-        results.failed(i, refusal);
+        results.failed(i, rejection);
       }
     }
-    return placed.values();
+    return byPartition.values();
   }
 
-  private RecordResult.@Nullable Failed refusal(int partition, int index, long size) {
+  private RecordResult.@Nullable Failed rejection(int partition, int index, long size) {
     if (partition == PartitionChooser.UNKNOWN) {
       return new RecordResult.Failed(null, ErrorCode.UNKNOWN_PARTITION,
           "Partition " + records.partition(index) + " not found.");

@@ -28,23 +28,23 @@ public final class ProducerIdManager implements ProducerIdSource {
   /** The back-off between a failed block request and the next attempt. */
   private static final long PAUSE_MS = 200;
   /** For this long after a failed block request, callers do not wait for further attempts. */
-  private static final long PATIENCE_MS = 5_000;
+  private static final long FAIL_FAST_MS = 5_000;
 
   private final ControllerCalls controllers;
   private final BrokerView view;
   private final MonotonicClock clock;
 
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition answered = lock.newCondition();
+  private final Condition responded = lock.newCondition();
   private long blockStart = Long.MAX_VALUE;
   private long next;
   private long end;
   /** The start of the prefetched block. There is no such block if this equals {@code spareEnd}. */
   private long spareFrom;
   private long spareEnd;
-  private boolean asking;
-  private long askAgainAtMs = Long.MIN_VALUE;
-  private long nobodyWaitsUntilMs = Long.MIN_VALUE;
+  private boolean requestInFlight;
+  private long retryAtMs = Long.MIN_VALUE;
+  private long failFastUntilMs = Long.MIN_VALUE;
 
   /**
    * @param view supplies the broker registration to which the blocks are assigned
@@ -61,7 +61,7 @@ public final class ProducerIdManager implements ProducerIdSource {
     try {
       long waitUntilMs = clock.millis() + MAX_WAIT_MS;
       while (true) {
-        askIfLow();
+        prefetchIfLow();
         if (next == end) {
           blockStart = spareFrom < spareEnd ? spareFrom : Long.MAX_VALUE;
           next = spareFrom;
@@ -73,8 +73,8 @@ public final class ProducerIdManager implements ProducerIdSource {
           return OptionalLong.of(next - 1);
         }
         long now = clock.millis();
-        boolean worthIt = asking && now < waitUntilMs && now >= nobodyWaitsUntilMs;
-        if (!worthIt || !answered.await(waitUntilMs - now, TimeUnit.MILLISECONDS)) {
+        boolean shouldWait = requestInFlight && now < waitUntilMs && now >= failFastUntilMs;
+        if (!shouldWait || !responded.await(waitUntilMs - now, TimeUnit.MILLISECONDS)) {
           return OptionalLong.empty();
         }
       }
@@ -104,14 +104,14 @@ public final class ProducerIdManager implements ProducerIdSource {
     }
   }
 
-  private void askIfLow() {
-    if (!asking && spareFrom == spareEnd && end - next < LOW && clock.millis() >= askAgainAtMs) {
-      asking = true;
-      NodeThreads.startVirtual("ottla-producer-ids", this::ask);
+  private void prefetchIfLow() {
+    if (!requestInFlight && spareFrom == spareEnd && end - next < LOW && clock.millis() >= retryAtMs) {
+      requestInFlight = true;
+      NodeThreads.startVirtual("ottla-producer-ids", this::requestBlock);
     }
   }
 
-  private void ask() {
+  private void requestBlock() {
     AllocateProducerIdsResponse block = null;
     try {
       block = controllers.allocateProducerIds(
@@ -119,22 +119,22 @@ public final class ProducerIdManager implements ProducerIdSource {
     } catch (OttlaException e) {
       LOG.warn("event=producer_ids_not_given code={} reason=\"{}\"", e.code(), e.getMessage());
     } finally {
-      took(block == null ? 0 : block.firstProducerId(), block == null ? 0 : block.count());
+      onBlockResponse(block == null ? 0 : block.firstProducerId(), block == null ? 0 : block.count());
     }
   }
 
-  private void took(long first, int count) {
+  private void onBlockResponse(long first, int count) {
     lock.lock();
     try {
-      asking = false;
+      requestInFlight = false;
       if (count > 0) {
         spareFrom = first;
         spareEnd = first + count;
       } else {
-        askAgainAtMs = clock.millis() + PAUSE_MS;
-        nobodyWaitsUntilMs = clock.millis() + PATIENCE_MS;
+        retryAtMs = clock.millis() + PAUSE_MS;
+        failFastUntilMs = clock.millis() + FAIL_FAST_MS;
       }
-      answered.signalAll();
+      responded.signalAll();
     } finally {
       lock.unlock();
     }

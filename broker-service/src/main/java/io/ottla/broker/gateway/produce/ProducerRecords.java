@@ -52,7 +52,7 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
       return this;
     }
 
-    private long place() {
+    private long packedRange() {
       return (long) at << 32 | (size & 0xffffffffL);
     }
   }
@@ -81,23 +81,23 @@ public final class ProducerRecords extends AbstractList<ProducerRecord> implemen
 
   /** Adds a record. The caller must not modify the referenced array ranges afterwards. */
   public void add(long partition, long timestamp, Bytes key, Bytes value, List<Header> itsHeaders) {
-    makeRoom();
+    ensureCapacity();
     int at = count * FIELDS;
     fields[at + PARTITION] = partition;
     fields[at + TIMESTAMP] = timestamp;
-    fields[at + KEY] = key.place();
-    fields[at + VALUE] = value.place();
+    fields[at + KEY] = key.packedRange();
+    fields[at + VALUE] = value.packedRange();
     arrays[2 * count] = key.array;
     arrays[2 * count + 1] = value.array;
     headers.add(itsHeaders);
     count++;
   }
 
-  private void makeRoom() {
+  private void ensureCapacity() {
     if (2 * count == arrays.length) {
-      int room = Math.max(1, 2 * count);
-      fields = Arrays.copyOf(fields, room * FIELDS);
-      arrays = Arrays.copyOf(arrays, room * 2);
+      int capacity = Math.max(1, 2 * count);
+      fields = Arrays.copyOf(fields, capacity * FIELDS);
+      arrays = Arrays.copyOf(arrays, capacity * 2);
     }
   }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A batch that combines the records of one or more produce requests, in request order. Immutable. */
 final class SharedBatch {
-  private static final int HEADER_ROOM = 128;
+  private static final int HEADER_BYTES = 128;
 
   private final List<PendingProduce> requests;
   private final int records;
@@ -73,7 +73,7 @@ final class SharedBatch {
   }
 
   ByteBuffer encode(IdempotentProducer.@Nullable Identity identity) {
-    BatchBuilder builder = new BatchBuilder((int) Math.min(size + HEADER_ROOM, Integer.MAX_VALUE - 16L));
+    BatchBuilder builder = new BatchBuilder((int) Math.min(size + HEADER_BYTES, Integer.MAX_VALUE - 16L));
     if (lacksTimes()) {
       builder.leaderGivesTimes();
     }

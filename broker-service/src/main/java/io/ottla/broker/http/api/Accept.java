@@ -45,15 +45,15 @@ public final class Accept {
     if (header == null || GENERIC.contains(header)) {
       return;
     }
-    String natural = MediaTypes.natural(request.getRequestURI());
-    if (quality(natural, ranges(header)) == 0) {
-      throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + natural
+    String defaultType = MediaTypes.defaultFor(request.getRequestURI());
+    if (quality(defaultType, ranges(header)) == 0) {
+      throw ErrorCode.NOT_ACCEPTABLE.exception("This endpoint returns " + defaultType
           + ", which the Accept header does not allow.");
     }
   }
 
   /**
-   * Returns the record format that the client prefers, or {@code natural} if the client has no preference.
+   * Returns the record format that the client prefers, or {@code defaultType} if the client has no preference.
    *
    * @throws OttlaException NOT_ACCEPTABLE if the client accepts no format
    */

@@ -42,7 +42,7 @@ public final class AdmissionFilter extends HttpFilter {
       if (rejection == null) {
         chain.doFilter(request, response);
       } else {
-        ErrorAnswer.write(request, response, rejection);
+        ErrorResponseWriter.write(request, response, rejection);
       }
     }
     permit.responded();

@@ -51,7 +51,7 @@ public final class AllowedHostsFilter extends HttpFilter {
       throws IOException, ServletException {
     if (isBrowser(request) && isChecked(request) && !isAllowed(normalize(request.getServerName()))
         && !isFromAllowedOrigin(request)) {
-      ErrorAnswer.write(request, response, ErrorCode.HOST_NOT_ALLOWED.exception(
+      ErrorResponseWriter.write(request, response, ErrorCode.HOST_NOT_ALLOWED.exception(
           "Browsers may not use this broker under the host name '" + request.getServerName()
               + "'. Add the name to the setting "
               + "http.allowed.hosts."));

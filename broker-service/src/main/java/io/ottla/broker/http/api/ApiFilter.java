@@ -42,7 +42,7 @@ public final class ApiFilter implements Filter {
       .compile("/swagger-ui\\.html|/swagger-ui/\\w[\\w.-]*|/openapi(\\.yaml|/swagger-config)?");
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
 
-  private static final Pattern HARMLESS = Pattern.compile("[A-Za-z0-9._~:+/=-]{1,128}");
+  private static final Pattern SAFE_REQUEST_ID = Pattern.compile("[A-Za-z0-9._~:+/=-]{1,128}");
   private static final String CSP = "default-src 'self'; img-src 'self' data:; style-src 'self' 'unsafe-inline'; "
       + "frame-ancestors 'none'";
 
@@ -98,7 +98,7 @@ public final class ApiFilter implements Filter {
     addHeaders(request, response, path);
     request.setAttribute(ERRORS, errors);
     request.setAttribute(ClientListener.ATTRIBUTE, listeners.apply(request.getLocalPort()));
-    admission.doFilter(request, response, (_, _) -> passOn(request, response, path, chain));
+    admission.doFilter(request, response, (_, _) -> dispatch(request, response, path, chain));
   }
 
   static boolean isRead(HttpServletRequest request) {
@@ -109,18 +109,18 @@ public final class ApiFilter implements Filter {
     return PROBES.contains(ApiPath.normalise(request.getRequestURI()));
   }
 
-  private void passOn(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
+  private void dispatch(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
       throws IOException, ServletException {
-    if (ApiPath.hasForeignSlash(path)) {
-      ErrorAnswer.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer group names may contain a slash (%2F)."));
+    if (ApiPath.hasForbiddenSlash(path)) {
+      ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer group names may contain a slash (%2F)."));
       return;
     }
     String normal = ApiPath.normalise(path);
-    boolean renamed = !normal.equals(path);
-    if (renamed) {
+    boolean rewritten = !normal.equals(path);
+    if (rewritten) {
       request.setAttribute(MOUNT, ApiPath.mount(path));
     }
-    HttpServletRequest served = renamed ? new Renamed(request, normal) : request;
+    HttpServletRequest served = rewritten ? new NormalizedRequest(request, normal) : request;
     if (PROBES.contains(normal) || (isRead(request) && DOCUMENTATION.matcher(normal).matches())) {
       request.setAttribute(DISPATCHED, true);
       chain.doFilter(served, response);
@@ -147,16 +147,16 @@ public final class ApiFilter implements Filter {
       response.setHeader("Content-Security-Policy", CSP);
     }
     String requestId = request.getHeader(REQUEST_ID);
-    if (requestId != null && HARMLESS.matcher(requestId).matches()) {
+    if (requestId != null && SAFE_REQUEST_ID.matcher(requestId).matches()) {
       response.setHeader(REQUEST_ID, requestId);
     }
   }
 
   /** A request wrapper that reports the normalized path instead of the original path. */
-  private static final class Renamed extends HttpServletRequestWrapper {
+  private static final class NormalizedRequest extends HttpServletRequestWrapper {
     private final String path;
 
-    Renamed(HttpServletRequest request, String path) {
+    NormalizedRequest(HttpServletRequest request, String path) {
       super(request);
       this.path = path;
     }

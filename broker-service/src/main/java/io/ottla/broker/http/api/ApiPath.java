@@ -8,7 +8,7 @@ final class ApiPath {
   private static final String V3 = "/v3";
   private static final String MOUNT = "/kafka";
 
-  private static final Pattern OF_GROUPS = Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
+  private static final Pattern GROUP_PATHS = Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
   /** The paths that clients of other REST proxies use. */
@@ -41,8 +41,8 @@ final class ApiPath {
    * Returns whether the path has an encoded slash or backslash, which could be a path traversal. Paths of consumers and
    * consumer groups are exempt, because their names may contain slashes.
    */
-  static boolean hasForeignSlash(String path) {
-    return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !OF_GROUPS.matcher(path).lookingAt();
+  static boolean hasForbiddenSlash(String path) {
+    return path.indexOf('%') >= 0 && ENCODED_SLASH.matcher(path).find() && !GROUP_PATHS.matcher(path).lookingAt();
   }
 
   /** Returns the prefix before {@code /v3}: empty, or {@code /kafka}. */

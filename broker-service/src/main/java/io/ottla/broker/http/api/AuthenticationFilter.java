@@ -60,7 +60,7 @@ public final class AuthenticationFilter implements RequestFilter {
           request.getServletConnection());
       context = admission.admit(authentication, listeners.apply(request.getLocalPort()), HttpTransport.of(request));
     } catch (OttlaException e) {
-      refuse(request, response, e);
+      reject(request, response, e);
       return;
     }
     request.setAttribute(CONTEXT, context);
@@ -121,18 +121,18 @@ public final class AuthenticationFilter implements RequestFilter {
   }
 
   /** Writes an error response, with the headers that a failed authentication or an exceeded limit needs. */
-  static void refuse(HttpServletRequest request, HttpServletResponse response, OttlaException refusal)
+  static void reject(HttpServletRequest request, HttpServletResponse response, OttlaException rejection)
       throws IOException {
-    if (refusal.code() == ErrorCode.AUTHENTICATION_FAILED
+    if (rejection.code() == ErrorCode.AUTHENTICATION_FAILED
         && request.getAttribute(FILTER) instanceof AuthenticationFilter authenticationFilter) {
       authenticationFilter.mechanisms.stream().filter(mechanism -> mechanism != Mechanism.MTLS)
           .forEach(mechanism -> response
               .addHeader("WWW-Authenticate", challenge(mechanism, request.getHeader("Authorization"))));
     }
-    if (refusal instanceof TooManyConnectionsException) {
+    if (rejection instanceof TooManyConnectionsException) {
       response.setHeader("Connection", "close");
     }
-    ErrorAnswer.write(request, response, refusal);
+    ErrorResponseWriter.write(request, response, rejection);
   }
 
   private static String challenge(Mechanism mechanism, @Nullable String given) {

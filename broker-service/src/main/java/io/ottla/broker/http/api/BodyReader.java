@@ -24,13 +24,13 @@ public final class BodyReader {
    * The worst-case heap size of parsed JSON, as a multiple of its length. Many short names, strings and numbers are the
    * worst case.
    */
-  private static final int OBJECTS = 16;
+  private static final int JSON_HEAP_FACTOR = 16;
 
   /**
    * When one eighth of the declared length has arrived, the reader reserves all memory that the request will need. This
    * ensures that some of many concurrent large requests can complete.
    */
-  private static final int SHOWN = 8;
+  private static final int RESERVE_AFTER_DIVISOR = 8;
 
   private final int maxBytes;
 
@@ -48,8 +48,8 @@ public final class BodyReader {
    */
   public byte[] read(HttpServletRequest request) throws IOException {
     HeldMemory memory = ApiFilter.memory(request);
-    byte[] body = read(request, memory, OBJECTS);
-    memory.add((long) OBJECTS * body.length);
+    byte[] body = read(request, memory, JSON_HEAP_FACTOR);
+    memory.add((long) JSON_HEAP_FACTOR * body.length);
     memory.reserve(0);
     return body;
   }
@@ -63,36 +63,36 @@ public final class BodyReader {
   }
 
   /**
-   * @param objects the expected heap size of the parsed body, as a multiple of the body's length
+   * @param heapFactor the expected heap size of the parsed body, as a multiple of the body's length
    */
-  private byte[] read(HttpServletRequest request, HeldMemory memory, int objects) throws IOException {
-    int limit = (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + objects));
-    byte[] sent = readSent(request, memory, limit, objects);
+  private byte[] read(HttpServletRequest request, HeldMemory memory, int heapFactor) throws IOException {
+    int limit = (int) Math.min(maxBytes, (memory.largest() - memory.bytes()) / (1 + heapFactor));
+    byte[] sent = readSent(request, memory, limit, heapFactor);
     return BodyEncoding.utf8(sent, request.getContentType(), text -> {
-      byte[] copy = readAll(text, memory, -1, limit, objects);
+      byte[] copy = readAll(text, memory, -1, limit, heapFactor);
       memory.add(-sent.length);
       return copy;
     });
   }
 
-  private static byte[] readSent(HttpServletRequest request, HeldMemory memory, int limit, int objects)
+  private static byte[] readSent(HttpServletRequest request, HeldMemory memory, int limit, int heapFactor)
       throws IOException {
-    long announced = request.getContentLengthLong();
-    if (announced > limit) {
+    long declaredLength = request.getContentLengthLong();
+    if (declaredLength > limit) {
       throw tooLarge(limit);
     }
     boolean gzip = isGzip(request.getHeader("Content-Encoding"));
-    memory.expect((1L + objects) * announced);
+    memory.expect((1L + heapFactor) * declaredLength);
     request.setAttribute(STARTED, true);
     if (!gzip) {
-      byte[] body = readAll(request.getInputStream(), memory, announced, limit, objects);
-      if (body.length < announced) {
+      byte[] body = readAll(request.getInputStream(), memory, declaredLength, limit, heapFactor);
+      if (body.length < declaredLength) {
         throw ErrorCode.MALFORMED_BODY.exception("The request body is shorter than its Content-Length.");
       }
       return body;
     }
     try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
-      return readAll(inflated, memory, -1, limit, objects);
+      return readAll(inflated, memory, -1, limit, heapFactor);
     } catch (ZipException | EOFException e) {
       throw ErrorCode.MALFORMED_BODY.exception("The request has Content-Encoding gzip, but its body is truncated or not valid gzip.");
     }
@@ -136,21 +136,21 @@ public final class BodyReader {
         "Content-Encoding '" + header + "' is not supported; send the body as gzip or uncompressed.");
   }
 
-  private static byte[] readAll(InputStream in, HeldMemory memory, long announced, int limit, int objects)
+  private static byte[] readAll(InputStream in, HeldMemory memory, long declaredLength, int limit, int heapFactor)
       throws IOException {
     long before = memory.bytes();
-    int most = announced >= 0 ? (int) announced : limit + 1;
-    int shown = announced >= 0 ? most / SHOWN : most / 2;
-    byte[] body = new byte[Math.min(FIRST_CHUNK, most)];
+    int maxLength = declaredLength >= 0 ? (int) declaredLength : limit + 1;
+    int reserveAfter = declaredLength >= 0 ? maxLength / RESERVE_AFTER_DIVISOR : maxLength / 2;
+    byte[] body = new byte[Math.min(FIRST_CHUNK, maxLength)];
     memory.hold(before + body.length);
     MinimumDataRate rate = new MinimumDataRate();
     int length = 0;
-    while (length < most) {
+    while (length < maxLength) {
       if (length == body.length) {
-        boolean whole = length >= shown;
-        int larger = whole ? most : 2 * length;
-        if (whole && announced >= 0) {
-          memory.reserve(before + (1L + objects) * most);
+        boolean whole = length >= reserveAfter;
+        int larger = whole ? maxLength : 2 * length;
+        if (whole && declaredLength >= 0) {
+          memory.reserve(before + (1L + heapFactor) * maxLength);
         }
         memory.hold(before + length + larger);
         body = Arrays.copyOf(body, larger);

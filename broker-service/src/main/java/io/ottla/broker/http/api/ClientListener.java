@@ -98,12 +98,12 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
   }
 
   /** Returns whether a record may specify its partition when the path already specifies the same partition. */
-  public boolean takesPartitionTwice() {
+  public boolean allowsRepeatedPartition() {
     return dialect != Dialect.STRIMZI;
   }
 
   /** Returns whether numeric and boolean consumer settings may be sent as JSON strings. */
-  public boolean takesSettingsAsText() {
+  public boolean allowsSettingsAsStrings() {
     return dialect != Dialect.STRIMZI;
   }
 
@@ -111,12 +111,12 @@ public record ClientListener(Dialect dialect, @Nullable Listener published, bool
    * Returns whether polls ignore {@code fetch.min.bytes} and {@code consumer.request.timeout.ms}, and use a short
    * default wait. In the imitated proxy, these settings apply only to the proxy's own connections.
    */
-  public boolean answersPollsSoon() {
+  public boolean usesShortPolls() {
     return dialect == Dialect.STRIMZI;
   }
 
   /** Returns whether a poll is rejected if its first record alone exceeds {@code max_bytes}. */
-  public boolean refusesLargeRecords() {
+  public boolean rejectsLargeRecords() {
     return dialect == Dialect.STRIMZI;
   }
 

@@ -45,7 +45,7 @@ public final class ErrorAdvice {
   @ExceptionHandler
   void rejected(OttlaException failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     boolean unhosted = failure.code() == ErrorCode.UNKNOWN_TOPIC && ApiPath.isV3(request.getRequestURI());
-    AuthenticationFilter.refuse(request, response, unhosted ? PathParameters.unhosted() : failure);
+    AuthenticationFilter.reject(request, response, unhosted ? PathParameters.unhosted() : failure);
   }
 
   /** Reports the violation of the alphabetically first field, so that a body always gets the same response. */
@@ -56,7 +56,7 @@ public final class ErrorAdvice {
     boolean incomplete = first.unwrap(ConstraintViolation.class).getConstraintDescriptor().getPayload()
         .contains(Incomplete.class);
     ErrorCode code = incomplete ? ErrorCode.INCOMPLETE_REQUEST : ErrorCode.MALFORMED_BODY;
-    ErrorAnswer.write(request, response, code.exception(String.valueOf(first.getDefaultMessage())));
+    ErrorResponseWriter.write(request, response, code.exception(String.valueOf(first.getDefaultMessage())));
   }
 
   @ExceptionHandler
@@ -67,7 +67,7 @@ public final class ErrorAdvice {
       methods.add("HEAD");
     }
     response.setHeader("Allow", String.join(", ", methods));
-    ErrorAnswer.write(request, response,
+    ErrorResponseWriter.write(request, response,
         ErrorCode.METHOD_NOT_ALLOWED.exception("Method " + request.getMethod() + " is not allowed on this path."));
   }
 
@@ -82,22 +82,22 @@ public final class ErrorAdvice {
   void unreadable(IOException failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     LOG.debug("event=request_unreadable path={}", request.getRequestURI(), failure);
     ErrorCode code = failure instanceof SocketTimeoutException ? ErrorCode.CLIENT_TOO_SLOW : ErrorCode.INVALID_REQUEST;
-    ErrorAnswer.write(request, response, code.exception("The request body could not be read."));
+    ErrorResponseWriter.write(request, response, code.exception("The request body could not be read."));
   }
 
   @ExceptionHandler
   void unexpected(Exception failure, HttpServletRequest request, HttpServletResponse response) throws IOException {
     if (failure instanceof ErrorResponse known && known.getStatusCode().is4xxClientError()) {
       int status = known.getStatusCode().value();
-      ErrorAnswer.write(request, response, new HttpError(status, status),
-          ErrorCode.INVALID_REQUEST.exception(ErrorAnswer.message(status)));
+      ErrorResponseWriter.write(request, response, new HttpError(status, status),
+          ErrorCode.INVALID_REQUEST.exception(ErrorResponseWriter.message(status)));
       return;
     }
     String requestId = requireNonNullElse(response.getHeader(ApiFilter.REQUEST_ID), UUID.randomUUID().toString());
     response.setHeader(ApiFilter.REQUEST_ID, requestId);
     LOG.error("event=request_failed method={} path={} request_id={}", request.getMethod(), request.getRequestURI(),
         requestId, failure);
-    ErrorAnswer.write(request, response,
+    ErrorResponseWriter.write(request, response,
         new OttlaException(ErrorCode.INTERNAL, "Internal server error.", Map.of("request_id", requestId)));
   }
 }

@@ -15,7 +15,7 @@ final class ForwardedHeaders {
   /** Request attribute that is set if the peer is in {@code http.trusted.proxies}. */
   static final String FROM_TRUSTED_PROXY = "io.ottla.trusted.proxy";
   private static final String FOR = "X-Forwarded-For";
-  private static final List<String> OF_PROXIES = List.of(FORWARDED, FOR, "X-Forwarded-Host", "X-Forwarded-Proto",
+  private static final List<String> PROXY_HEADERS = List.of(FORWARDED, FOR, "X-Forwarded-Host", "X-Forwarded-Proto",
       "X-Real-IP", "Via");
 
   private ForwardedHeaders() {
@@ -24,7 +24,7 @@ final class ForwardedHeaders {
   /** Returns whether the request shows any sign of having passed through a proxy. */
   static boolean isProxied(HttpServletRequest request) {
     return request.getAttribute(FROM_TRUSTED_PROXY) != null
-        || OF_PROXIES.stream().anyMatch(name -> request.getHeader(name) != null);
+        || PROXY_HEADERS.stream().anyMatch(name -> request.getHeader(name) != null);
   }
 
   /** Returns the first element of a list header, which the proxy nearest to the client has written. */

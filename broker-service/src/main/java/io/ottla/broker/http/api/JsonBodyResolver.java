@@ -99,7 +99,7 @@ public final class JsonBodyResolver implements HandlerMethodArgumentResolver {
     public @Nullable JsonToken nextToken() throws IOException {
       JsonToken token = super.nextToken();
       if (token == JsonToken.VALUE_NULL && getParsingContext().getParent().inRoot()) {
-        JsonErrors.refuseNull(currentName());
+        JsonErrors.rejectNull(currentName());
       }
       return token;
     }

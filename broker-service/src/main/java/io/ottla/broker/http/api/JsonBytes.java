@@ -28,8 +28,8 @@ public final class JsonBytes {
       IntStream.range(100, 200).mapToObj(n -> Integer.toString(n).substring(1)).collect(Collectors.joining()));
   private static final long[] POWERS_OF_TEN = LongStream.iterate(1, power -> 10 * power).limit(19).toArray();
   private static final int MAX_LONG_DIGITS = 20;
-  private static final int MIN_PIECE = 64;
-  private static final int MAX_PIECE = 256 * 1024;
+  private static final int MIN_CHUNK = 64;
+  private static final int MAX_CHUNK = 256 * 1024;
 
   private final @Nullable OutputStream stream;
   private final List<byte[]> full = new ArrayList<>(0);
@@ -50,11 +50,11 @@ public final class JsonBytes {
    */
   public JsonBytes(int expected, @Nullable OutputStream stream) {
     this.stream = stream;
-    this.bytes = piece(expected);
+    this.bytes = chunk(expected);
   }
 
-  private static byte[] piece(int wanted) {
-    return new byte[Math.clamp(wanted, MIN_PIECE, MAX_PIECE)];
+  private static byte[] chunk(int wanted) {
+    return new byte[Math.clamp(wanted, MIN_CHUNK, MAX_CHUNK)];
   }
 
   /** Returns the ASCII bytes of a string constant. */
@@ -70,17 +70,17 @@ public final class JsonBytes {
   /** Appends a range of bytes that are already JSON, without escaping them. */
   public JsonBytes raw(byte[] json, int from, int to) {
     if (to - from > bytes.length - length) {
-      return rawInPieces(json, from, to);
+      return rawInChunks(json, from, to);
     }
     System.arraycopy(json, from, bytes, length, to - from);
     length += to - from;
     return this;
   }
 
-  private JsonBytes rawInPieces(byte[] json, int from, int to) {
+  private JsonBytes rawInChunks(byte[] json, int from, int to) {
     int at = from;
     while (at < to) {
-      int part = Math.min(to - at, room());
+      int part = Math.min(to - at, ensureSpace());
       System.arraycopy(json, at, bytes, length, part);
       length += part;
       at += part;
@@ -90,13 +90,13 @@ public final class JsonBytes {
 
   /** Appends one ASCII character. */
   public JsonBytes raw(char character) {
-    room();
+    ensureSpace();
     bytes[length++] = (byte) character;
     return this;
   }
 
   /** Appends {@code null}. */
-  public JsonBytes nothing() {
+  public JsonBytes nullValue() {
     return raw(NULL);
   }
 
@@ -174,7 +174,7 @@ public final class JsonBytes {
   public JsonBytes base64(byte[] content, int from, int to) {
     raw('"');
     for (int at = from; at < to;) {
-      int fits = room() / 4 * 3;
+      int fits = ensureSpace() / 4 * 3;
       int end = at + Math.min(to - at, Math.max(3, fits));
       if (fits > 0) {
         length = Base64Range.encode(content, at, end, bytes, length);
@@ -202,17 +202,17 @@ public final class JsonBytes {
    * Returns the free space in the current chunk, which is at least one byte. Starts a new chunk if the current one is
    * full.
    */
-  private int room() {
+  private int ensureSpace() {
     if (length == bytes.length) {
-      nextPiece();
+      nextChunk();
     }
     return bytes.length - length;
   }
 
-  private void nextPiece() {
+  private void nextChunk() {
     if (stream == null) {
       full.add(bytes);
-      bytes = piece((int) Math.min(2L * length(), MAX_PIECE));
+      bytes = chunk((int) Math.min(2L * length(), MAX_CHUNK));
     } else {
       try {
         stream.write(bytes, 0, length);
@@ -237,8 +237,8 @@ public final class JsonBytes {
   public void writeTo(OutputStream out) throws IOException {
     if (!full.isEmpty()) {
       OutputStream paced = MinimumDataRate.enforce(out);
-      for (byte[] piece : full) {
-        paced.write(piece);
+      for (byte[] chunk : full) {
+        paced.write(chunk);
       }
     }
     out.write(bytes, 0, length);

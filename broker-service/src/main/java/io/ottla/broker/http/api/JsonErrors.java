@@ -92,7 +92,7 @@ public final class JsonErrors {
   }
 
   /** Rejects an explicit null for the top-level fields that do not allow it. */
-  static void refuseNull(@Nullable String field) {
+  static void rejectNull(@Nullable String field) {
     switch (field) {
       case "data", "reassignments" ->
           throw ErrorCode.MALFORMED_BODY.exception("'" + field + "' must be " + COMPOSED.get(field) + ".");

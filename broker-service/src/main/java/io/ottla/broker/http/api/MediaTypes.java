@@ -39,7 +39,7 @@ public final class MediaTypes {
   }
 
   /** Returns the default media type of the responses on a path, including errors. */
-  public static String natural(String path) {
+  public static String defaultFor(String path) {
     return ApiPath.isV3(path) ? JSON : V2;
   }
 }

@@ -19,7 +19,7 @@ import org.springframework.web.servlet.HandlerMapping;
  * topic or partition.
  */
 public final class StartedInterceptor implements HandlerInterceptor {
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
 
   private final BrokerView view;
   private final BiConsumer<HttpServletRequest, String> known;
@@ -58,7 +58,7 @@ public final class StartedInterceptor implements HandlerInterceptor {
     if (topic != null && !view.outdated()) {
       known.accept(request, topic);
     }
-    if ((first || isUncertain(topic, partition)) && !view.catchUp(PATIENCE) && isUncertain(topic, partition)) {
+    if ((first || isUncertain(topic, partition)) && !view.catchUp(CATCH_UP_TIMEOUT) && isUncertain(topic, partition)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
           "This broker's metadata may be out of date, and no controller responds. Retry the request.");
     }

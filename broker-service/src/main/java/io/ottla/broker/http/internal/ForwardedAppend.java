@@ -1,7 +1,7 @@
 package io.ottla.broker.http.internal;
 
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.security.ForwardedAuthorizer;
 import io.ottla.common.error.ErrorCode;
@@ -10,7 +10,7 @@ import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
 import io.ottla.common.process.EventLoop;
 import io.ottla.common.process.NodeThreads;
-import io.ottla.common.record.RefusedRecord;
+import io.ottla.common.record.RecordError;
 import io.ottla.common.security.AclOperation;
 import io.ottla.common.stream.ServedCall;
 import io.ottla.common.wire.replica.BinaryHeaders;
@@ -31,8 +31,8 @@ final class ForwardedAppend {
   private final boolean binary;
   private final ForwardAppendRequest header;
   private final ByteBuffer batches;
-  private final ForwardAppendResponse.Item[] answers;
-  private final AtomicInteger unanswered;
+  private final ForwardAppendResponse.Item[] results;
+  private final AtomicInteger pending;
 
   /** Parses the request header, and validates it against the batches before anything is appended. */
   ForwardedAppend(ServedCall call, byte[] body, EventLoop loop) {
@@ -42,8 +42,8 @@ final class ForwardedAppend {
     this.binary = BinaryHeaders.isBinary(body);
     this.header = request.header();
     this.batches = request.batches();
-    this.answers = new ForwardAppendResponse.Item[header.items().size()];
-    this.unanswered = new AtomicInteger(answers.length);
+    this.results = new ForwardAppendResponse.Item[header.items().size()];
+    this.pending = new AtomicInteger(results.length);
     long total = 0;
     for (ForwardAppendRequest.Item item : header.items()) {
       if (item.length() <= 0 || item.partition() < 0) {
@@ -74,10 +74,10 @@ final class ForwardedAppend {
    * Appends the batches if the clients are authorized to write. The response is sent asynchronously, when the required
    * acknowledgements have arrived. The calling thread never waits for another node.
    */
-  void serve(PartitionService partitions, ForwardedAuthorizer rights, HeldMemory held) {
+  void serve(PartitionService partitions, ForwardedAuthorizer authorizer, HeldMemory held) {
     boolean allowed = true;
     for (ForwardAppendRequest.Item item : header.items()) {
-      allowed &= rights.allowNow(header.clients(), AclOperation.WRITE, item.topicId());
+      allowed &= authorizer.allowNow(header.clients(), AclOperation.WRITE, item.topicId());
     }
     if (allowed) {
       append(partitions, held);
@@ -86,7 +86,7 @@ final class ForwardedAppend {
     // The authorizer queries the controllers before it denies access. That must not block this thread, which other
     // requests share.
     NodeThreads.startVirtual("internal-stream", () -> call.serve(() -> {
-      header.items().forEach(item -> rights.require(header.clients(), AclOperation.WRITE, item.topicId()));
+      header.items().forEach(item -> authorizer.require(header.clients(), AclOperation.WRITE, item.topicId()));
       append(partitions, held);
     }));
   }
@@ -94,7 +94,7 @@ final class ForwardedAppend {
   private void append(PartitionService partitions, HeldMemory held) {
     held.add(batches.remaining()); // the log may store a converted copy of the batches
     int from = 0;
-    for (int i = 0; i < answers.length; i++) {
+    for (int i = 0; i < results.length; i++) {
       int index = i;
       ForwardAppendRequest.Item item = header.items().get(i);
       partitions.append(new TopicIdPartition(item.topicId(), item.partition()), batches.slice(from, item.length()),
@@ -108,28 +108,28 @@ final class ForwardedAppend {
    * wake-up. Background threads, such as the flush loop, hand the response off to a new virtual thread instead.
    */
   private void appended(int index, AppendOutcome outcome) {
-    answers[index] = wire(outcome);
-    if (unanswered.decrementAndGet() > 0) {
+    results[index] = wire(outcome);
+    if (pending.decrementAndGet() > 0) {
       return;
     }
     if (Thread.currentThread().isVirtual() || loop.inEventLoop()) {
-      answer();
+      respond();
     } else {
-      NodeThreads.startVirtual("internal-stream", this::answer);
+      NodeThreads.startVirtual("internal-stream", this::respond);
     }
   }
 
-  private void answer() {
-    call.serve(() -> call.answer(BinaryHeaders.write(new ForwardAppendResponse(List.of(answers)), binary)));
+  private void respond() {
+    call.serve(() -> call.respond(BinaryHeaders.write(new ForwardAppendResponse(List.of(results)), binary)));
   }
 
   private static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
     return switch (outcome) {
-      case AppendOutcome.Ok(long base, int epoch, long _, GivenTime time) -> new ForwardAppendResponse.Item(null, null,
+      case AppendOutcome.Ok(long base, int epoch, long _, AssignedTimestamp time) -> new ForwardAppendResponse.Item(null, null,
           base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
-      case AppendOutcome.Failed(ErrorCode code, String message, List<RefusedRecord> records) ->
+      case AppendOutcome.Failed(ErrorCode code, String message, List<RecordError> records) ->
           new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
-              .map(one -> new ForwardAppendResponse.Refused(one.index(), one.code(), one.message())).toList());
+              .map(one -> new ForwardAppendResponse.RejectedRecord(one.index(), one.code(), one.message())).toList());
     };
   }
 }

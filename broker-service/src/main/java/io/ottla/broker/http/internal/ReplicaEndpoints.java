@@ -59,19 +59,19 @@ public final class ReplicaEndpoints {
   private final BrokerSession session;
   private final int maxBodyBytes;
   private final MemoryBudget memory;
-  private final ForwardedAuthorizer rights;
+  private final ForwardedAuthorizer authorizer;
   private final StreamLoop streams;
 
   /**
    * @param groups the group coordinators on this broker
    * @param maxBodyBytes the maximum size of a forwarded append request
    * @param memory the memory budget that requests are charged to
-   * @param rights authorizes the clients on whose behalf other brokers forward requests
+   * @param authorizer authorizes the clients on whose behalf other brokers forward requests
    * @param streams the loop that reads requests from other brokers
    */
   public ReplicaEndpoints(ReplicaManager replicas, GroupCalls groups, BrokerSession session, int maxBodyBytes,
-      MemoryBudget memory, ForwardedAuthorizer rights, StreamLoop streams) {
-    this.rights = rights;
+      MemoryBudget memory, ForwardedAuthorizer authorizer, StreamLoop streams) {
+    this.authorizer = authorizer;
     this.streams = streams;
     this.replicas = replicas;
     this.groups = groups;
@@ -103,14 +103,14 @@ public final class ReplicaEndpoints {
     requireCluster(fetch.clusterId());
     call.caller().require(fetch.clusterId(), Role.BROKER, fetch.brokerId());
     boolean binary = BinaryHeaders.isBinary(body);
-    CompletableFuture<FetchReply> coming = replicas.fetch(fetch, held);
-    coming.whenComplete((_, _) -> call.serve(() -> {
-      FetchReply reply = coming.join();
+    CompletableFuture<FetchReply> pending = replicas.fetch(fetch, held);
+    pending.whenComplete((_, _) -> call.serve(() -> {
+      FetchReply reply = pending.join();
       send(call, BinaryHeaders.write(reply.header(), binary), reply.records());
     }));
   }
 
-  private static void answer(ServedCall call, Object header, List<ByteBuffer> batches) {
+  private static void respond(ServedCall call, Object header, List<ByteBuffer> batches) {
     send(call, ByteBuffer.wrap(BinaryFrame.head(header)), batches);
   }
 
@@ -120,7 +120,7 @@ public final class ReplicaEndpoints {
     for (int i = 1; i < body.length; i++) {
       body[i] = batches.get(i - 1);
     }
-    call.answer(body);
+    call.respond(body);
   }
 
   private static <T> T json(byte[] body, Class<T> type) {
@@ -135,7 +135,7 @@ public final class ReplicaEndpoints {
   private void append(ServedCall call, byte[] body, HeldMemory held) {
     ForwardedAppend append = new ForwardedAppend(call, body, streams.eventLoop());
     requireCluster(append.clusterId());
-    append.serve(replicas, rights, held);
+    append.serve(replicas, authorizer, held);
   }
 
   private void read(ServedCall call, byte[] body, HeldMemory held) {
@@ -152,7 +152,7 @@ public final class ReplicaEndpoints {
     }
     ForwardReadRequest.Many many = read.many();
     int maxBytes = many == null ? read.maxBytes() : many.maxBytes();
-    rights.require(read.clients(), maxBytes > 1 ? AclOperation.READ : AclOperation.DESCRIBE, read.topicId());
+    authorizer.require(read.clients(), maxBytes > 1 ? AclOperation.READ : AclOperation.DESCRIBE, read.topicId());
     if (many != null) {
       readMany(call, read.topicId(), many, held);
       return;
@@ -160,32 +160,32 @@ public final class ReplicaEndpoints {
     switch (await(
         replicas.read(new TopicIdPartition(read.topicId(), read.partition()), OffsetSpec.ofWire(read.offset()),
             read.maxBytes(), read.minBytes(), read.maxWaitMs(), held))) {
-      case ReadOutcome.Failed(ErrorCode code, String message) -> call.refuse(code, message);
-      case ReadOutcome.Ok(long start, ByteBuffer batches, long hw, long logStart, int epoch) -> answer(call,
+      case ReadOutcome.Failed(ErrorCode code, String message) -> call.reject(code, message);
+      case ReadOutcome.Ok(long start, ByteBuffer batches, long hw, long logStart, int epoch) -> respond(call,
           new ForwardReadResponse(start, hw, logStart, epoch, batches.remaining()), List.of(batches));
     }
   }
 
   /** Passes a forwarded request to one of this broker's group coordinators, and responds when the request completes. */
   private void call(ServedCall call, @Nullable List<Caller> clients, JsonNode json, HeldMemory held) {
-    GroupCall<?> asked;
+    GroupCall<?> groupCall;
     try {
-      asked = GroupCallJson.readCall(json);
+      groupCall = GroupCallJson.readCall(json);
     } catch (IOException e) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "not a call for a group's coordinator: " + e.getMessage());
     }
-    rights.require(clients, asked);
-    groups.call(asked, 0).whenComplete((answer, failure) -> {
-      if (failure instanceof OttlaException refusal) {
-        call.refuse(refusal.code(), refusal.getMessage());
+    authorizer.require(clients, groupCall);
+    groups.call(groupCall, 0).whenComplete((result, failure) -> {
+      if (failure instanceof OttlaException rejection) {
+        call.reject(rejection.code(), rejection.getMessage());
         return;
       }
       try {
-        answer(call, new ForwardGroupResponse(
-            asked.hasLargeResponse() ? GroupCallJson.writeLarge(answer, held) : GroupCallJson.write(answer)),
+        respond(call, new ForwardGroupResponse(
+            groupCall.hasLargeResponse() ? GroupCallJson.writeLarge(result, held) : GroupCallJson.write(result)),
             List.of());
       } catch (OttlaException busy) {
-        call.refuse(busy.code(), busy.getMessage());
+        call.reject(busy.code(), busy.getMessage());
       }
     });
   }
@@ -194,8 +194,8 @@ public final class ReplicaEndpoints {
     List<ReadPosition> positions = many.positions().stream()
         .map(one -> new ReadPosition(one.partition(), OffsetSpec.ofWire(one.offset()))).toList();
     if (many.newsWithinMs() > 0) {
-      replicas.awaitNews(topicId, positions, many.newsWithinMs())
-          .thenRun(() -> answer(call, new ForwardReadManyResponse(List.of()), List.of()));
+      replicas.awaitRecords(topicId, positions, many.newsWithinMs())
+          .thenRun(() -> respond(call, new ForwardReadManyResponse(List.of()), List.of()));
       return;
     }
     List<ForwardReadManyResponse.Part> parts = new ArrayList<>();
@@ -210,19 +210,19 @@ public final class ReplicaEndpoints {
         }
       });
     }
-    answer(call, new ForwardReadManyResponse(parts), batches);
+    respond(call, new ForwardReadManyResponse(parts), batches);
   }
 
   private void deleteRecords(ServedCall call, byte[] body, HeldMemory held) {
     DeleteRecordsRequest delete = json(body, DeleteRecordsRequest.class);
     requireCluster(delete.clusterId());
-    rights.require(delete.clients(), AclOperation.DELETE, delete.topicId());
+    authorizer.require(delete.clients(), AclOperation.DELETE, delete.topicId());
     if (delete.partition() < 0 || delete.offset() < ForwardReadRequest.LATEST) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "cannot delete records up to offset " + delete.offset() + " in partition "
           + delete.partition());
     }
     long start = replicas.deleteRecords(new TopicIdPartition(delete.topicId(), delete.partition()), delete.offset());
-    call.answer(ByteBuffer.wrap(WireJson.write(new DeleteRecordsResponse(start))));
+    call.respond(ByteBuffer.wrap(WireJson.write(new DeleteRecordsResponse(start))));
   }
 
   private void status(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -16,9 +16,9 @@ public final class ActiveController {
   private final AtomicBoolean search = new AtomicBoolean();
   private @Nullable Address address;
   private long term;
-  private @Nullable Address doubted;
+  private @Nullable Address lastFailed;
   private long changes;
-  private CompletableFuture<Void> news = new CompletableFuture<>();
+  private CompletableFuture<Void> nextChange = new CompletableFuture<>();
 
   /** The address of a controller's INTERNAL listener. */
   record Address(String host, int port) {}
@@ -29,8 +29,8 @@ public final class ActiveController {
   }
 
   /** Returns whether the active controller is known and differs from the given address. */
-  synchronized boolean isElsewhere(Address than) {
-    return address != null && !address.equals(than);
+  synchronized boolean isElsewhere(Address other) {
+    return address != null && !address.equals(other);
   }
 
   /** Returns the number of times that an active controller has been discovered. */
@@ -42,28 +42,28 @@ public final class ActiveController {
    * Returns a future that completes the next time an active controller is discovered. This includes the rediscovery of
    * the same controller after a failure.
    */
-  synchronized CompletableFuture<Void> news() {
-    return news;
+  synchronized CompletableFuture<Void> nextChange() {
+    return nextChange;
   }
 
   /**
    * Records the leader that a response named. The hint is ignored if its term is outdated, or if it names the
    * controller that has just failed in the current term.
    */
-  public void heard(@Nullable LeaderAddress hint) {
+  public void onLeaderHint(@Nullable LeaderAddress hint) {
     if (hint == null) {
       return;
     }
     Address hinted = new Address(hint.host(), hint.port());
-    CompletableFuture<Void> told = null;
+    CompletableFuture<Void> waiters = null;
     synchronized (this) {
-      boolean older = hint.term() < term || (hint.term() == term && hinted.equals(doubted));
+      boolean older = hint.term() < term || (hint.term() == term && hinted.equals(lastFailed));
       if (!older) {
         term = hint.term();
-        told = become(hinted);
+        waiters = setActive(hinted);
       }
     }
-    tell(told);
+    notifyWaiters(waiters);
   }
 
   /** Records the active controller's term, so that leader hints from older terms are ignored. */
@@ -72,39 +72,39 @@ public final class ActiveController {
   }
 
   /** Records that the controller at this address handled a request as the active controller. */
-  void answered(Address at) {
-    CompletableFuture<Void> told;
+  void onResponse(Address at) {
+    CompletableFuture<Void> waiters;
     synchronized (this) {
-      told = become(at);
+      waiters = setActive(at);
     }
-    tell(told);
+    notifyWaiters(waiters);
   }
 
   /** Records that the controller at this address is unreachable, did not respond, or reported that it is not active. */
   synchronized void failed(Address at) {
     if (at.equals(address)) {
-      doubted = address;
+      lastFailed = address;
       address = null;
     }
   }
 
-  private @Nullable CompletableFuture<Void> become(Address at) {
+  private @Nullable CompletableFuture<Void> setActive(Address at) {
     if (at.equals(address)) {
       return null;
     }
-    if (at.equals(doubted)) {
-      doubted = null;
+    if (at.equals(lastFailed)) {
+      lastFailed = null;
     }
     address = at;
     changes++;
-    CompletableFuture<Void> told = news;
-    news = new CompletableFuture<>();
-    return told;
+    CompletableFuture<Void> waiters = nextChange;
+    nextChange = new CompletableFuture<>();
+    return waiters;
   }
 
-  private static void tell(@Nullable CompletableFuture<Void> told) {
-    if (told != null) {
-      told.complete(null);
+  private static void notifyWaiters(@Nullable CompletableFuture<Void> waiters) {
+    if (waiters != null) {
+      waiters.complete(null);
     }
   }
 

@@ -76,8 +76,8 @@ import reactor.netty.resources.LoopResources;
 public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerClient.class);
   private static final int CONNECTIONS = 32;
-  private static final Duration ADMIN_LIMIT = Duration.ofSeconds(15);
-  private static final Duration REGISTER_LIMIT = Duration.ofSeconds(5);
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration REGISTER_TIMEOUT = Duration.ofSeconds(5);
   /**
    * How often a request that is waiting for the new controller to be discovered checks whether it should take over the
    * search, because the searching request may have given up.
@@ -88,7 +88,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private record Controller(Address address, PeerClient client, CircuitBreaker breaker) {}
 
   private final List<Address> bootstrap;
-  private final Duration attemptLimit;
+  private final Duration attemptTimeout;
   private final MonotonicClock clock;
   private final ControllerResilience resilience;
   private final LoopResources loops;
@@ -114,7 +114,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     this.faults = faults;
     this.active = active;
     this.bootstrap = bootstrap.stream().map(one -> new Address(one.host(), one.port())).toList();
-    this.attemptLimit = Duration.ofMillis(Math.max(100, Math.min(1_000, sessionMs / 3)));
+    this.attemptTimeout = Duration.ofMillis(Math.max(100, Math.min(1_000, sessionMs / 3)));
     this.clock = clock;
     this.resilience = resilience;
     this.loops = PeerClient.loops("controller", 1);
@@ -122,14 +122,14 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   @Override
   public RegisterBrokerResponse register(RegisterBrokerRequest request) {
-    return call(new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_LIMIT,
-        attemptLimit.multipliedBy(2), true));
+    return call(new Call<>("/cluster/v1/brokers/register", request, RegisterBrokerResponse.class, REGISTER_TIMEOUT,
+        attemptTimeout.multipliedBy(2), true));
   }
 
   @Override
   public HeartbeatResponse heartbeat(HeartbeatRequest request) {
     HeartbeatResponse response = call(new Call<>("/cluster/v1/brokers/heartbeat", request, HeartbeatResponse.class,
-        attemptLimit, attemptLimit.dividedBy(2), true));
+        attemptTimeout, attemptTimeout.dividedBy(2), true));
     active.termSeen(response.term());
     return response;
   }
@@ -138,21 +138,21 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   public AlterPartitionsResponse alterPartitions(AlterPartitionsRequest request) {
     // Not retried here, because the partition leader must know when the outcome of an attempt is unknown.
     return call(new Call<>("/cluster/v1/partitions/alter", request, AlterPartitionsResponse.class,
-        attemptLimit.multipliedBy(2), attemptLimit, false));
+        attemptTimeout.multipliedBy(2), attemptTimeout, false));
   }
 
   @Override
   @SuppressWarnings("unchecked") // AdminCall has the response type that the request declares
   public <R extends AdminResponse> R administer(AdminRequest<R> request, @Nullable List<Caller> clients) {
     AdminCall call = AdminCall.of(request);
-    boolean repeatable = isRepeatable(request);
+    boolean idempotent = isIdempotent(request);
     return call(new Call<>(call.path(), new AdminClients(clients).with(request), (Class<R>) call.response(),
-        ADMIN_LIMIT,
-        repeatable ? attemptLimit : ADMIN_LIMIT, repeatable));
+        ADMIN_TIMEOUT,
+        idempotent ? attemptTimeout : ADMIN_TIMEOUT, idempotent));
   }
 
   /** Returns whether a retry after a lost response has no further effect and gets an equivalent response. */
-  private static boolean isRepeatable(AdminRequest<?> request) {
+  private static boolean isIdempotent(AdminRequest<?> request) {
     return switch (request) {
       // The controller recognizes a retried creation by the topic id.
       case CreateTopicRequest create -> create.topicId() != null || create.validateOnly();
@@ -175,8 +175,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   @Override
   public AllocateProducerIdsResponse allocateProducerIds(AllocateProducerIdsRequest request) {
     // A lost response wastes one block of producer ids, which are plentiful.
-    return call(new Call<>("/cluster/v1/producer-ids", request, AllocateProducerIdsResponse.class, REGISTER_LIMIT,
-        attemptLimit, true));
+    return call(new Call<>("/cluster/v1/producer-ids", request, AllocateProducerIdsResponse.class, REGISTER_TIMEOUT,
+        attemptTimeout, true));
   }
 
   /**
@@ -184,10 +184,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
    *
    * @param limit the overall timeout, including retries
    * @param attempt the timeout of one attempt
-   * @param repeatable whether the request may be retried after its response was lost
+   * @param idempotent whether the request may be retried after its response was lost
    */
   private record Call<T>(String path, Object request, Class<T> type, Duration limit, Duration attempt,
-      boolean repeatable) {}
+      boolean idempotent) {}
 
   /** The state of one request across its attempts. */
   private static final class Progress {
@@ -217,12 +217,12 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
 
   private <T> T callWithRetries(Call<T> call, Progress progress, Retry.AsyncContext<T> retry) {
     boolean searching = false;
-    boolean ask = true;
+    boolean shouldSend = true;
     long backoffMs = 0;
     try {
       for (int round = 1; !closed; round++) {
-        CompletableFuture<Void> news = active.news();
-        if (ask) {
+        CompletableFuture<Void> controllerChange = active.nextChange();
+        if (shouldSend) {
           T value = round(call, progress, round);
           if (value != null) {
             return value;
@@ -235,7 +235,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           break;
         }
         searching = searching || active.trySearch();
-        ask = await(news, Math.min(searching ? backoffMs : MAY_SEARCH_CHECK_MS, leftMs)) || searching;
+        shouldSend = await(controllerChange, Math.min(searching ? backoffMs : MAY_SEARCH_CHECK_MS, leftMs)) || searching;
       }
     } finally {
       if (searching) {
@@ -264,7 +264,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         return attempt.value();
       }
       progress.uncertain |= attempt.uncertain();
-      if (attempt.uncertain() && !call.repeatable()) {
+      if (attempt.uncertain() && !call.idempotent()) {
         throw new OttlaException(ErrorCode.INDETERMINATE, "the controller's response was lost: " + attempt.reason());
       }
       Address hint = attempt.hint();
@@ -325,7 +325,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
         return new Attempt<>(null, true, active.address(), "another controller became active");
       }
       controller.breaker().onSuccess(System.nanoTime() - startNanos, TimeUnit.NANOSECONDS);
-      return understand(call, controller, response, progress);
+      return interpret(call, controller, response, progress);
     } catch (PeerException e) {
       if (e.wasRefused()) {
         // A refused connection fails fast and the controller may be back at any moment, so the circuit breaker does not
@@ -350,35 +350,35 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   private @Nullable PeerResponse exchange(Call<?> call, Controller controller, Duration limit)
       throws PeerException, InterruptedException {
     long changes = active.changes();
-    CompletableFuture<PeerResponse> answer = controller.client().postJson(call.path(), call.request(), limit);
-    while (call.repeatable()) {
-      CompletableFuture<Void> news = active.news();
+    CompletableFuture<PeerResponse> pendingResponse = controller.client().postJson(call.path(), call.request(), limit);
+    while (call.idempotent()) {
+      CompletableFuture<Void> controllerChange = active.nextChange();
       boolean elsewhere = active.changes() != changes && active.isElsewhere(controller.address());
-      if (elsewhere && !answer.isDone()) {
-        answer.cancel(false);
+      if (elsewhere && !pendingResponse.isDone()) {
+        pendingResponse.cancel(false);
         return null;
       }
-      awaitEither(answer, news);
-      if (answer.isDone()) {
+      awaitEither(pendingResponse, controllerChange);
+      if (pendingResponse.isDone()) {
         break;
       }
     }
-    return PeerClient.await(answer);
+    return PeerClient.await(pendingResponse);
   }
 
-  private static void awaitEither(CompletableFuture<?> answer, CompletableFuture<?> news) throws InterruptedException {
+  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange) throws InterruptedException {
     try {
-      CompletableFuture.anyOf(answer, news).get();
+      CompletableFuture.anyOf(pendingResponse, controllerChange).get();
     } catch (ExecutionException e) {
       LOG.trace("event=controller_call_failed", e); // the caller gets the failure from the response future
     }
   }
 
-  private <T> Attempt<T> understand(Call<T> call, Controller controller, PeerResponse response, Progress progress) {
+  private <T> Attempt<T> interpret(Call<T> call, Controller controller, PeerResponse response, Progress progress) {
     if (response.ok()) {
       try {
         T value = response.json(call.type());
-        active.answered(controller.address());
+        active.onResponse(controller.address());
         return new Attempt<>(value, false, null, "");
       } catch (IOException e) {
         return Attempt.uncertain("cannot parse the response: " + e.getMessage());
@@ -388,7 +388,7 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     if (error.code() == ErrorCode.NOT_CONTROLLER) {
       active.failed(controller.address());
       LeaderAddress leader = error.leader();
-      active.heard(leader);
+      active.onLeaderHint(leader);
       return new Attempt<>(null, false, leader == null ? null : new Address(leader.host(), leader.port()),
           "not the active controller");
     }
@@ -396,10 +396,10 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       active.failed(controller.address());
       return Attempt.failed(error.message());
     }
-    if (error.code() == ErrorCode.INDETERMINATE && call.repeatable()) {
+    if (error.code() == ErrorCode.INDETERMINATE && call.idempotent()) {
       return Attempt.uncertain(error.message());
     }
-    active.answered(controller.address());
+    active.onResponse(controller.address());
     if (error.code() == ErrorCode.BUSY && progress.uncertain) {
       // the controller did not check whether an earlier attempt had taken effect
       return Attempt.failed(error.message());
@@ -423,9 +423,9 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
   }
 
   /** Waits for an active controller to be discovered. Returns whether that happened before the timeout. */
-  private static boolean await(CompletableFuture<Void> news, long millis) {
+  private static boolean await(CompletableFuture<Void> controllerChange, long millis) {
     try {
-      news.get(millis, TimeUnit.MILLISECONDS);
+      controllerChange.get(millis, TimeUnit.MILLISECONDS);
       return true;
     } catch (TimeoutException e) {
       return false;

@@ -41,13 +41,13 @@ public final class HttpAppliedCalls implements AppliedEverywhere.Peers, AutoClos
         .computeIfAbsent(at, to -> new PeerClient("applied", to.host(), to.port(), CONNECTIONS_PER_PEER, loops, faults,
             credentials))
         .get(AppliedResponse.PATH + "?index=" + index + "&maxWaitMs=" + maxWaitMs, Duration.ofMillis(2 * maxWaitMs))
-        .handle((answer, failure) -> answer != null && hasApplied(answer, index));
+        .handle((response, failure) -> response != null && hasApplied(response, index));
   }
 
-  private static boolean hasApplied(PeerResponse answer, long index) {
+  private static boolean hasApplied(PeerResponse response, long index) {
     try {
       // A broker of an earlier release lacks this endpoint and returns 404. Do not wait for that broker.
-      return answer.status() == 404 || (answer.ok() && answer.json(AppliedResponse.class).index() >= index);
+      return response.status() == 404 || (response.ok() && response.json(AppliedResponse.class).index() >= index);
     } catch (IOException e) {
       return false;
     }

@@ -73,30 +73,30 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
   public MetadataPage fetch(long fromIndex, int maxBytes, int maxWaitMs) throws IOException, InterruptedException {
     Source source = controllers.get(at);
     boolean wasActive = source.address().equals(active.address());
-    CompletableFuture<Void> news = active.news();
-    CompletableFuture<PeerResponse> answer = source.client().get(
+    CompletableFuture<Void> controllerChange = active.nextChange();
+    CompletableFuture<PeerResponse> pendingResponse = source.client().get(
         "/cluster/v1/metadata?fromIndex=" + fromIndex + "&maxBytes=" + maxBytes + "&maxWaitMs=" + maxWaitMs,
         Duration.ofMillis(maxWaitMs + timeouts.graceMs()));
     if (wasActive) {
-      awaitEither(answer, news);
-      if (!answer.isDone() && active.isElsewhere(source.address())) {
-        answer.cancel(false);
+      awaitEither(pendingResponse, controllerChange);
+      if (!pendingResponse.isDone() && active.isElsewhere(source.address())) {
+        pendingResponse.cancel(false);
         throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be stalled");
       }
     }
-    PeerResponse response = PeerClient.await(answer);
+    PeerResponse response = PeerClient.await(pendingResponse);
     if (!response.ok()) {
       throw new IOException(source.client().address() + " returned HTTP " + response.status() + ": "
           + response.error().message());
     }
-    MetadataPageReader.Answer understood = MetadataPageReader.read(response.body());
-    active.heard(understood.leader());
-    return understood.page();
+    MetadataPageReader.Result parsed = MetadataPageReader.read(response.body());
+    active.onLeaderHint(parsed.leader());
+    return parsed.page();
   }
 
-  private static void awaitEither(CompletableFuture<?> answer, CompletableFuture<?> news) throws InterruptedException {
+  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange) throws InterruptedException {
     try {
-      CompletableFuture.anyOf(answer, news).get();
+      CompletableFuture.anyOf(pendingResponse, controllerChange).get();
     } catch (ExecutionException e) {
       LOG.trace("event=metadata_call_failed", e); // the caller gets the failure from the response future
     }

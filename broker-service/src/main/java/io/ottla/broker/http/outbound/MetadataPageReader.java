@@ -31,7 +31,7 @@ final class MetadataPageReader {
    *
    * @throws IOException if the body is not a valid metadata response
    */
-  static Answer read(byte[] body) throws IOException {
+  static Result read(byte[] body) throws IOException {
     try (JsonParser json = WireJson.mapper().getFactory().createParser(body)) {
       return new MetadataPageReader(body, json).page();
     }
@@ -42,9 +42,9 @@ final class MetadataPageReader {
    *
    * @param leader the leader, or null if the controller knows no leader
    */
-  record Answer(MetadataPage page, @Nullable LeaderAddress leader) {}
+  record Result(MetadataPage page, @Nullable LeaderAddress leader) {}
 
-  private Answer page() throws IOException {
+  private Result page() throws IOException {
     require(json.nextToken() == JsonToken.START_OBJECT, "the metadata response is not a JSON object");
     String clusterId = null;
     Long term = null;
@@ -64,7 +64,7 @@ final class MetadataPageReader {
         default -> json.skipChildren();
       }
     }
-    return new Answer(new MetadataPage(present(clusterId), present(term), present(commitIndex),
+    return new Result(new MetadataPage(present(clusterId), present(term), present(commitIndex),
         present(logStartIndex), leader != null, present(entries)), leader);
   }
 

@@ -48,8 +48,8 @@ public final class PeerFetchCalls implements LeaderFetchCalls {
       throw new OttlaException(response.error().code(), response.error().message());
     }
     try {
-      BinaryHeaders.WithBatches<FetchResponse> answer = BinaryHeaders.fetchResponse(response.body());
-      return new Reply(answer.header(), answer.batches());
+      BinaryHeaders.WithBatches<FetchResponse> parsed = BinaryHeaders.fetchResponse(response.body());
+      return new Reply(parsed.header(), parsed.batches());
     } catch (IOException e) {
       throw new CompletionException("the leader's response is not a valid fetch response", e);
     }

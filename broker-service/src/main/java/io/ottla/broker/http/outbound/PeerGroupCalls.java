@@ -65,15 +65,15 @@ public final class PeerGroupCalls implements GroupCalls {
         .handle((response, failure) -> {
           try (held) {
             if (response == null) {
-              throw unanswered(failure);
+              throw noResponseError(failure);
             }
             held.addUpToAll(PARSED * held.bytes());
-            return answer(call, response);
+            return parseResponse(call, response);
           }
         });
   }
 
-  private static OttlaException unanswered(@Nullable Throwable failure) {
+  private static OttlaException noResponseError(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof OttlaException busy && busy.code() == ErrorCode.BUSY) {
         return busy; // no memory for a large response
@@ -85,7 +85,7 @@ public final class PeerGroupCalls implements GroupCalls {
     return new OttlaException(ErrorCode.INDETERMINATE, "The response from the group's coordinator was lost.");
   }
 
-  private static <A> A answer(GroupCall<A> call, PeerResponse response) {
+  private static <A> A parseResponse(GroupCall<A> call, PeerResponse response) {
     if (!response.ok()) {
       ErrorReply error = response.error();
       if (error.code() == ErrorCode.INVALID_REQUEST && error.message().startsWith(UNKNOWN_CALL)) {
@@ -100,7 +100,7 @@ public final class PeerGroupCalls implements GroupCalls {
         throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,
             "The group's coordinator runs an older version without consumer groups. Upgrade that broker first.");
       }
-      return GroupCallJson.readAnswer(call, reply.answer());
+      return GroupCallJson.readResponse(call, reply.answer());
     } catch (IOException e) {
       throw new OttlaException(ErrorCode.INDETERMINATE, "The response from the group's coordinator cannot be parsed.");
     }

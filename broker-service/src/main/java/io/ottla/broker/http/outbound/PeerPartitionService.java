@@ -1,7 +1,7 @@
 package io.ottla.broker.http.outbound;
 
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -12,7 +12,7 @@ import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.common.id.TopicIdPartition;
 import io.ottla.common.memory.HeldMemory;
-import io.ottla.common.record.RefusedRecord;
+import io.ottla.common.record.RecordError;
 import io.ottla.common.security.Caller;
 import io.ottla.common.stream.StreamClient;
 import io.ottla.common.wire.ErrorReply;
@@ -103,17 +103,17 @@ public final class PeerPartitionService implements PartitionService {
     }
   }
 
-  private static @Nullable GivenTime time(ForwardAppendResponse.Item item) {
+  private static @Nullable AssignedTimestamp time(ForwardAppendResponse.Item item) {
     Long ms = item.timeMs();
-    return ms == null ? null : new GivenTime(ms, item.timeToAll());
+    return ms == null ? null : new AssignedTimestamp(ms, item.timeToAll());
   }
 
   private static AppendOutcome failed(ErrorCode code, ForwardAppendResponse.Item item) {
     String message = item.message();
-    List<ForwardAppendResponse.Refused> records = item.records();
+    List<ForwardAppendResponse.RejectedRecord> records = item.records();
     return new AppendOutcome.Failed(code, message == null ? code.name() : message, records == null
         ? List.of()
-        : records.stream().map(one -> new RefusedRecord(one.index(), one.error(), one.message())).toList());
+        : records.stream().map(one -> new RecordError(one.index(), one.error(), one.message())).toList());
   }
 
   @Override
@@ -131,8 +131,8 @@ public final class PeerPartitionService implements PartitionService {
   private static ReadOutcome readOutcome(@Nullable PeerResponse response, @Nullable Throwable failure) {
     if (response == null) {
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-        if (cause instanceof OttlaException refusal) {
-          return new ReadOutcome.Failed(refusal.code(), refusal.getMessage());
+        if (cause instanceof OttlaException rejection) {
+          return new ReadOutcome.Failed(rejection.code(), rejection.getMessage());
         }
       }
       return new ReadOutcome.Failed(ErrorCode.LEADER_NOT_AVAILABLE, "The leader cannot be reached.");
@@ -171,7 +171,7 @@ public final class PeerPartitionService implements PartitionService {
   public CompletableFuture<List<ReadOutcome>> readMany(UUID topicId, List<ReadPosition> positions, int maxBytes,
       HeldMemory memory) {
     return many(topicId, positions, memory.page(maxBytes), 0, memory).handle((response, failure) -> {
-      if (response == null || (!response.ok() && isForAll(response.error().code()))) {
+      if (response == null || (!response.ok() && appliesToAllPartitions(response.error().code()))) {
         return CompletableFuture.completedFuture(Collections.nCopies(positions.size(), readOutcome(response, failure)));
       }
       List<ReadOutcome> outcomes = response.ok() ? outcomes(response) : null;
@@ -185,17 +185,17 @@ public final class PeerPartitionService implements PartitionService {
    * Returns whether an error applies to all partitions of a multi-partition read. Any other error may come from an
    * older broker that does not support such reads and has read only the first partition.
    */
-  private static boolean isForAll(ErrorCode refusal) {
-    return refusal == ErrorCode.BUSY || refusal == ErrorCode.NOT_AUTHORIZED;
+  private static boolean appliesToAllPartitions(ErrorCode rejection) {
+    return rejection == ErrorCode.BUSY || rejection == ErrorCode.NOT_AUTHORIZED;
   }
 
   @Override
-  public CompletableFuture<Boolean> awaitNews(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
+  public CompletableFuture<Boolean> awaitRecords(UUID topicId, List<ReadPosition> positions, long maxWaitMs) {
     return many(topicId, positions, 1, Math.max(1, bounded(maxWaitMs)), HeldMemory.unlimited())
         .handle((response, failure) -> response != null && response.ok() && outcomes(response) != null
             ? CompletableFuture.completedFuture(true)
-            : PartitionService.super.awaitNews(topicId, positions, maxWaitMs))
-        .thenCompose(news -> news);
+            : PartitionService.super.awaitRecords(topicId, positions, maxWaitMs))
+        .thenCompose(result -> result);
   }
 
   private CompletableFuture<PeerResponse> many(UUID topicId, List<ReadPosition> positions, int maxBytes,

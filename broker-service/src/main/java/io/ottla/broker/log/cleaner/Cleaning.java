@@ -205,7 +205,7 @@ public final class Cleaning {
     for (; i < scope.endIndex(); i++) {
       boolean dirty = scope.view().endOf(i) > scope.firstDirtyOffset();
       if (!dirty) {
-        noteProducers(scope.view().segments()[i]);
+        recordProducers(scope.view().segments()[i]);
         continue;
       }
       SegmentBatches batches = new SegmentBatches(scope.view().segments()[i]);
@@ -214,8 +214,8 @@ public final class Cleaning {
           end = endOffset > scope.view().segments()[i].baseOffset() ? i + 1 : i;
           return true;
         }
-        note(batch);
-        if (!limits.pace().took(batch.sizeInBytes())) {
+        addToOffsetMap(batch);
+        if (!limits.throttler().throttle(batch.sizeInBytes())) {
           return false;
         }
       }
@@ -228,7 +228,7 @@ public final class Cleaning {
    * Records the last batch of each producer in a segment that is already compacted. The keys of such a segment are not
    * needed, so only the batch headers are read.
    */
-  private void noteProducers(Segment segment) throws IOException {
+  private void recordProducers(Segment segment) throws IOException {
     BatchWalk walk = new BatchWalk(segment.file(), 0, segment.size());
     while (walk.next()) {
       if (walk.producerId() >= 0) {
@@ -237,7 +237,7 @@ public final class Cleaning {
     }
   }
 
-  private void note(RecordBatch batch) {
+  private void addToOffsetMap(RecordBatch batch) {
     if (batch.producerId() >= 0) {
       lastBatchOfProducer.put(batch.producerId(), batch.lastOffset());
     }
@@ -284,7 +284,7 @@ public final class Cleaning {
       SegmentBatches batches = new SegmentBatches(segment);
       for (RecordBatch batch = batches.next(); batch != null; batch = batches.next()) {
         writer.write(batch);
-        if (!limits.pace().took(2L * batch.sizeInBytes())) {
+        if (!limits.throttler().throttle(2L * batch.sizeInBytes())) {
           return false;
         }
       }
@@ -318,18 +318,18 @@ public final class Cleaning {
    *
    * @param keyMemoryBytes the memory for the offset map; if the keys do not fit, the pass covers less of the log and
    *     the next pass continues from there
-   * @param pace the throttler to which the pass reports its I/O
+   * @param throttler the throttler to which the pass reports its I/O
    */
-  public record CleaningLimits(long keyMemoryBytes, Pace pace) {
+  public record CleaningLimits(long keyMemoryBytes, Throttler throttler) {
     /** Throttles or aborts a compaction pass. */
     @FunctionalInterface
-    public interface Pace {
+    public interface Throttler {
       /**
        * Called after the pass has read or written the given number of bytes. May block to limit the I/O rate.
        *
        * @return false to abort the pass
        */
-      boolean took(long bytes);
+      boolean throttle(long bytes);
     }
   }
 

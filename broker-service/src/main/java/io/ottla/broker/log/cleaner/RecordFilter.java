@@ -51,7 +51,7 @@ final class RecordFilter {
     if (kept.isEmpty()) {
       return isNeededForItsProducer(batch) ? BatchCleaning.emptied(batch) : null;
     }
-    long horizon = batch.deleteHorizonMs().orElse(tombstones ? compaction.tombstonesMayGoAt(now.latestMs()) : -1);
+    long horizon = batch.deleteHorizonMs().orElse(tombstones ? compaction.deleteHorizonMs(now.latestMs()) : -1);
     boolean unchanged = kept.cardinality() == batch.count() && horizon == batch.deleteHorizonMs().orElse(-1);
     return unchanged ? batch.bytes() : BatchCleaning.retained(batch, kept, horizon);
   }
@@ -60,7 +60,7 @@ final class RecordFilter {
    * Sets the bits of the records to retain in {@code kept}, and returns whether one of those records is a tombstone.
    */
   private boolean select(RecordBatch batch, BitSet kept) {
-    boolean tombstonesMayGo = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs();
+    boolean tombstonesExpired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= now.earliestMs();
     boolean tombstones = false;
     RecordCursor cursor = batch.cursor();
     for (int i = 0; cursor.next(); i++) {
@@ -68,7 +68,7 @@ final class RecordFilter {
       boolean tombstone = key != null && cursor.valueSize() < 0;
       // A record without a key was accepted before compaction was enabled. No other record can supersede it.
       boolean newest = key == null || latest.get(key) <= cursor.offset();
-      if (cursor.offset() >= logStartOffset && newest && !(tombstone && tombstonesMayGo)) {
+      if (cursor.offset() >= logStartOffset && newest && !(tombstone && tombstonesExpired)) {
         kept.set(i);
         tombstones |= tombstone;
       }

@@ -58,8 +58,8 @@ public record RetentionPlan(long startOffset, boolean rolled) {
     for (int i = 0; i < segments.length; i++) {
       boolean active = i == segments.length - 1;
       boolean committed = view.endOf(i) <= highWatermark;
-      boolean tooMuch = !active && excess >= view.sizeOf(i);
-      if (!committed || view.sizeOf(i) == 0 || (!tooMuch && !isTooOld(segments[i], view.sizeOf(i), retention, nowMs))) {
+      boolean exceedsSize = !active && excess >= view.sizeOf(i);
+      if (!committed || view.sizeOf(i) == 0 || (!exceedsSize && !isTooOld(segments[i], view.sizeOf(i), retention, nowMs))) {
         return new RetentionPlan(start, false);
       }
       excess -= view.sizeOf(i);

@@ -22,14 +22,14 @@ public final class JournalHalf {
    * Serializes flushes. The lock is fair, so that a thread whose write was covered by another thread's flush does not
    * also wait for the next flush.
    */
-  private final ReentrantLock forcing = new ReentrantLock(true);
+  private final ReentrantLock flushLock = new ReentrantLock(true);
   private volatile @Nullable JournalFile file;
   private volatile int size = JournalHeader.BYTES;
   private volatile int flushedBytes;
   private volatile long salt;
   private volatile long writes;
-  /** The number of writes that are durable. This field and {@link #failure} are guarded by {@link #forcing}. */
-  private long forcedWrites;
+  /** The number of writes that are durable. This field and {@link #failure} are guarded by {@link #flushLock}. */
+  private long flushedWrites;
   private @Nullable IOException failure;
 
   public JournalHalf(LogDirectory directory, String name) {
@@ -43,7 +43,7 @@ public final class JournalHalf {
       file = directory.openJournal(name);
     }
     writeHeader(firstSalt);
-    force(Long.MAX_VALUE);
+    flush(Long.MAX_VALUE);
   }
 
   private void writeHeader(long newSalt) throws IOException {
@@ -70,7 +70,7 @@ public final class JournalHalf {
     return flushedBytes;
   }
 
-  /** Returns the number of writes so far, to be passed to {@link #force}. */
+  /** Returns the number of writes so far, to be passed to {@link #flush}. */
   public long writes() {
     return writes;
   }
@@ -88,18 +88,18 @@ public final class JournalHalf {
    * Blocks until the first {@code wanted} writes are durable. Threads that arrive during a flush share the next flush
    * (group commit).
    */
-  public void force(long wanted) throws IOException {
-    forcing.lock();
+  public void flush(long wanted) throws IOException {
+    flushLock.lock();
     try {
-      if (forcedWrites < wanted) {
-        forceAll();
+      if (flushedWrites < wanted) {
+        flushAll();
       }
     } finally {
-      forcing.unlock();
+      flushLock.unlock();
     }
   }
 
-  private void forceAll() throws IOException {
+  private void flushAll() throws IOException {
     if (failure != null) {
       throw new IOException("an earlier flush of " + name + " has failed", failure);
     }
@@ -108,13 +108,13 @@ public final class JournalHalf {
     JournalFile open = file;
     try {
       if (open != null) {
-        open.force();
+        open.flush();
       }
     } catch (IOException e) {
       failure = e;
       throw e;
     }
-    forcedWrites = covered;
+    flushedWrites = covered;
     flushedBytes = coveredBytes;
   }
 
@@ -128,7 +128,7 @@ public final class JournalHalf {
       opened().truncate(JournalHeader.BYTES);
     }
     size = JournalHeader.BYTES;
-    force(Long.MAX_VALUE);
+    flush(Long.MAX_VALUE);
   }
 
   public void close() throws IOException {

@@ -21,8 +21,8 @@ public interface JournalFile extends AutoCloseable {
   /** Truncates the file; see {@link SegmentFile#truncate}. */
   void truncate(long size) throws IOException;
 
-  /** Flushes the file to disk; see {@link SegmentFile#force}. */
-  void force() throws IOException;
+  /** Flushes the file to disk; see {@link SegmentFile#flush}. */
+  void flush() throws IOException;
 
   @Override
   void close() throws IOException;

@@ -13,13 +13,13 @@ public interface PartitionDirectory extends CheckpointDirectory {
 
   /**
    * Opens a file, creating it if necessary. A new file is guaranteed to survive a power failure only after
-   * {@link #force}.
+   * {@link #flush}.
    */
   SegmentFile open(String name) throws IOException;
 
-  /** Deletes a file if it exists. The deletion is guaranteed to survive a power failure only after {@link #force}. */
+  /** Deletes a file if it exists. The deletion is guaranteed to survive a power failure only after {@link #flush}. */
   void delete(String name) throws IOException;
 
   /** Flushes the directory (fsync), which makes earlier file creations and deletions durable. */
-  void force() throws IOException;
+  void flush() throws IOException;
 }

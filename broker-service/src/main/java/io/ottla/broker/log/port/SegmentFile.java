@@ -27,7 +27,7 @@ public interface SegmentFile extends AutoCloseable {
 
   /**
    * Truncates the file to {@code size}, which must not exceed its current size. The truncation is durable only after
-   * the next {@link #force}.
+   * the next {@link #flush}.
    */
   void truncate(long size) throws IOException;
 
@@ -35,7 +35,7 @@ public interface SegmentFile extends AutoCloseable {
    * Flushes all earlier appends and truncations to disk (fsync). If the flush fails, their durability is unknown, even
    * if a later flush succeeds.
    */
-  void force() throws IOException;
+  void flush() throws IOException;
 
   /**
    * Renames the file within its directory, replacing any file with the new name. Open handles remain valid. After a

@@ -123,7 +123,7 @@ public final class ProducerSnapshots {
       }
     }
     if (any) {
-      directory.force();
+      directory.flush();
     }
   }
 

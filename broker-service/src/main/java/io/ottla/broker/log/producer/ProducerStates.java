@@ -24,7 +24,7 @@ import org.pcollections.HashTreePMap;
  *
  * <p>A producer expires when it has been idle for {@link #EXPIRY_MS} on the <i>producer clock</i>, which is the largest
  * timestamp that any idempotent producer has written so far. This clock never goes back, so a producer that writes old
- * timestamps does not appear idle. At most {@link #LEAP_MS} of a forward jump counts toward expiry; otherwise a
+ * timestamps does not appear idle. At most {@link #MAX_CLOCK_JUMP_MS} of a forward jump counts toward expiry; otherwise a
  * timestamp in the future or a jump of the leader's clock would expire all producers at once.
  *
  * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
@@ -44,7 +44,7 @@ public final class ProducerStates {
    * The most that one batch can add to the idle time of producers. Expiry after a day therefore takes at least 1,440
    * batches.
    */
-  public static final long LEAP_MS = 60_000;
+  public static final long MAX_CLOCK_JUMP_MS = 60_000;
 
   private final HashPMap<Long, ProducerEntry> producers;
   private final long clock;
@@ -196,8 +196,8 @@ public final class ProducerStates {
     if (header == null) {
       return this;
     }
-    if (clock != Long.MIN_VALUE && header.maxTimestamp() - clock > LEAP_MS) {
-      return later(header.maxTimestamp() - clock - LEAP_MS).after(header);
+    if (clock != Long.MIN_VALUE && header.maxTimestamp() - clock > MAX_CLOCK_JUMP_MS) {
+      return later(header.maxTimestamp() - clock - MAX_CLOCK_JUMP_MS).after(header);
     }
     long now = Math.max(clock, header.maxTimestamp());
     ProducerBatch batch = new ProducerBatch(header.firstSequence(), header.lastSequence(), header.firstOffset(),

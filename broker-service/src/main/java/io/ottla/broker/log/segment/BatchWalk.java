@@ -121,9 +121,9 @@ public final class BatchWalk {
     return BatchFormat.maxTimestamp(chunk, header);
   }
 
-  /** Returns the largest record timestamp in the current batch; see {@link Segment#latestRecord}. */
-  long latestRecord() {
-    return Segment.latestRecord(chunk, header);
+  /** Returns the largest record timestamp in the current batch; see {@link Segment#maxRecordTimestamp}. */
+  long maxRecordTimestamp() {
+    return Segment.maxRecordTimestamp(chunk, header);
   }
 
   public int epoch() {

@@ -98,11 +98,11 @@ public final class OffsetIndex {
     int size = (int) file.size();
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(size, LOAD_BYTES)).limit(0);
     Tail loaded = Tail.EMPTY;
-    int sound = 0;
+    int validEntries = 0;
     long previous = -1;
-    while (sound < size / ENTRY_BYTES) {
+    while (validEntries < size / ENTRY_BYTES) {
       if (!bytes.hasRemaining()) {
-        file.read(bytes.clear(), (long) sound * ENTRY_BYTES);
+        file.read(bytes.clear(), (long) validEntries * ENTRY_BYTES);
         bytes.flip();
       }
       long entry = bytes.remaining() < ENTRY_BYTES ? -1 : bytes.getLong();
@@ -111,14 +111,14 @@ public final class OffsetIndex {
       if (!ascends) {
         break;
       }
-      loaded = loaded.with(sound++, entry);
+      loaded = loaded.with(validEntries++, entry);
       previous = entry;
     }
-    count = sound;
+    count = validEntries;
     tail = loaded;
-    boolean whole = sound * ENTRY_BYTES == size;
+    boolean whole = validEntries * ENTRY_BYTES == size;
     if (!whole) {
-      file.truncate((long) sound * ENTRY_BYTES);
+      file.truncate((long) validEntries * ENTRY_BYTES);
     }
     return whole;
   }
@@ -163,7 +163,7 @@ public final class OffsetIndex {
 
   /** Flushes the file and drops the cached entries. Called when the segment is rolled. */
   void seal() throws IOException {
-    file.force();
+    file.flush();
     tail = Tail.EMPTY;
   }
 

@@ -31,7 +31,7 @@ public final class RetiredSegments {
    * Deletes the retired segment, if any, whose file names the given segment is about to take. Files are reopened by
    * name, so a reader of the older segment would otherwise get the bytes of the newer one.
    */
-  public synchronized void makeWayFor(Segment segment, PartitionDirectory directory) throws IOException {
+  public synchronized void deleteConflicting(Segment segment, PartitionDirectory directory) throws IOException {
     Retired older = waiting.remove(segment.baseOffset());
     count = waiting.size();
     if (older != null) {
@@ -39,7 +39,7 @@ public final class RetiredSegments {
     }
   }
 
-  /** Takes ownership of a segment whose files have been renamed. Call {@link #makeWayFor} before renaming them. */
+  /** Takes ownership of a segment whose files have been renamed. Call {@link #deleteConflicting} before renaming them. */
   public synchronized void add(Segment segment) {
     waiting.put(segment.baseOffset(), new Retired(segment));
     count = waiting.size();

@@ -51,7 +51,7 @@ public final class Segment {
         // The file is left over from a roll that was undone. Its content was never part of the log.
         segment.size = 0;
         segment.file.truncate(0);
-        segment.file.force();
+        segment.file.flush();
       }
       segment.index.clear();
       segment.times.clear();
@@ -68,8 +68,8 @@ public final class Segment {
    */
   public static Segment first(PartitionDirectory directory) throws IOException {
     Segment segment = new Segment(0, directory.open(SegmentNames.log(0)),
-        new OffsetIndex(new LateFile(directory, SegmentNames.index(0))),
-        new TimeIndex(new LateFile(directory, SegmentNames.timeIndex(0))), 0, 0);
+        new OffsetIndex(new LazyFile(directory, SegmentNames.index(0))),
+        new TimeIndex(new LazyFile(directory, SegmentNames.timeIndex(0))), 0, 0);
     segment.index.clear();
     segment.times.clear();
     return segment;
@@ -154,7 +154,7 @@ public final class Segment {
    * Returns whether {@code moreBytes} of batches that end at {@code lastOffset} fit within the segment's size limit and
    * relative offset range.
    */
-  public boolean hasRoomFor(long moreBytes, long lastOffset, int segmentBytes) {
+  public boolean hasSpaceFor(long moreBytes, long lastOffset, int segmentBytes) {
     return lastOffset - baseOffset <= Integer.MAX_VALUE && size + moreBytes <= segmentBytes;
   }
 
@@ -174,7 +174,7 @@ public final class Segment {
     long last = nextOffset - 1;
     while (at < to) {
       last = BatchFormat.lastOffset(batches, at);
-      indexBatch(last, latestRecord(batches, at), start + (at - from),
+      indexBatch(last, maxRecordTimestamp(batches, at), start + (at - from),
           BatchFormat.sizeInBytes(batches, at), indexIntervalBytes);
       at += BatchFormat.sizeInBytes(batches, at);
       count++;
@@ -189,7 +189,7 @@ public final class Segment {
    * no records. An empty batch that compaction retained for its producer still has a timestamp in its header, but a
    * lookup would find no record at that time.
    */
-  public static long latestRecord(ByteBuffer buffer, int at) {
+  public static long maxRecordTimestamp(ByteBuffer buffer, int at) {
     return BatchFormat.count(buffer, at) == 0 ? NO_TIMESTAMP : BatchFormat.maxTimestamp(buffer, at);
   }
 
@@ -197,9 +197,9 @@ public final class Segment {
    * Updates the segment's largest timestamp, and adds index entries for the batch if more than
    * {@code indexIntervalBytes} have been written since the previous entries.
    */
-  public void indexBatch(long lastOffset, long latestRecord, int position, int batchBytes, int indexIntervalBytes)
+  public void indexBatch(long lastOffset, long maxRecordTimestamp, int position, int batchBytes, int indexIntervalBytes)
       throws IOException {
-    noteTimestamp(latestRecord, lastOffset);
+    updateLargestTimestamp(maxRecordTimestamp, lastOffset);
     if (bytesSinceIndexEntry > indexIntervalBytes) {
       index.append((int) (lastOffset - baseOffset), position);
       times.advance(largestTimestamp, (int) (offsetOfLargest - baseOffset));
@@ -208,7 +208,7 @@ public final class Segment {
     bytesSinceIndexEntry += batchBytes;
   }
 
-  private void noteTimestamp(long timestamp, long lastOffset) {
+  private void updateLargestTimestamp(long timestamp, long lastOffset) {
     if (timestamp > largestTimestamp) {
       largestTimestamp = timestamp;
       offsetOfLargest = lastOffset;
@@ -222,15 +222,15 @@ public final class Segment {
 
   /** Flushes the data and the indexes of a segment that receives no more appends. */
   public void seal() throws IOException {
-    file.force();
+    file.flush();
     index.seal();
-    times.file().force();
+    times.file().flush();
   }
 
-  /** Flushes the index files, which a {@link SegmentFile#force} of the data file does not cover. */
-  public void forceIndexes() throws IOException {
-    index.file().force();
-    times.file().force();
+  /** Flushes the index files, which a {@link SegmentFile#flush} of the data file does not cover. */
+  public void flushIndexes() throws IOException {
+    index.file().flush();
+    times.file().flush();
   }
 
   /**
@@ -243,7 +243,7 @@ public final class Segment {
     size = newSize;
     firstTimestamp = null;
     file.truncate(newSize);
-    file.force();
+    file.flush();
     restoreTimes(newSize, newNextOffset, indexIntervalBytes);
     int entries = index.count();
     bytesSinceIndexEntry = newSize - (entries == 0 ? 0 : OffsetIndex.position(index.entry(entries - 1)));
@@ -291,8 +291,8 @@ public final class Segment {
       return null;
     }
     BatchWalk walk = new BatchWalk(file, OffsetIndex.position(entry), end);
-    boolean sound = walk.next() && walk.lastOffset() == baseOffset + OffsetIndex.relativeOffset(entry);
-    return sound ? walk : null;
+    boolean valid = walk.next() && walk.lastOffset() == baseOffset + OffsetIndex.relativeOffset(entry);
+    return valid ? walk : null;
   }
 
   /**
@@ -313,8 +313,8 @@ public final class Segment {
   private @Nullable BatchWalk walkAt(TimeIndex.Entry entry, int end) throws IOException {
     long offset = baseOffset + entry.relativeOffset();
     BatchWalk walk = walkTo(offset, end);
-    boolean sound = walk.size() > 0 && walk.lastOffset() == offset && walk.latestRecord() == entry.timestamp();
-    return sound ? walk : null;
+    boolean valid = walk.size() > 0 && walk.lastOffset() == offset && walk.maxRecordTimestamp() == entry.timestamp();
+    return valid ? walk : null;
   }
 
   // ---- recovery
@@ -377,9 +377,9 @@ public final class Segment {
     int bytes = 0;
     boolean more = kept || walk.next();
     while (more) {
-      noteTimestamp(walk.latestRecord(), walk.lastOffset());
+      updateLargestTimestamp(walk.maxRecordTimestamp(), walk.lastOffset());
       if (bytes > indexIntervalBytes) {
-        times.advanceIfThereIsRoom(largestTimestamp, (int) (offsetOfLargest - baseOffset));
+        times.advanceIfSpace(largestTimestamp, (int) (offsetOfLargest - baseOffset));
         bytes = 0;
       }
       bytes += walk.size();
@@ -396,25 +396,25 @@ public final class Segment {
    * @return whether the existing time index was valid
    */
   public boolean attachTimes(int indexIntervalBytes) throws IOException {
-    if (size == 0 || (times.attach() && times.count() > 0 && isLastTimeTrue())) {
+    if (size == 0 || (times.attach() && times.count() > 0 && isLastTimeEntryValid())) {
       return true;
     }
     times.clear();
     restoreTimes(size, nextOffset, indexIntervalBytes);
     completeTimes();
-    times.file().force();
+    times.file().flush();
     return largestTimestamp == NO_TIMESTAMP;
   }
 
-  private boolean isLastTimeTrue() throws IOException {
+  private boolean isLastTimeEntryValid() throws IOException {
     TimeIndex.Entry last = times.entry(times.count() - 1);
     BatchWalk walk = walkAt(last, size);
     if (walk == null) {
       return false;
     }
-    noteTimestamp(last.timestamp(), baseOffset + last.relativeOffset());
+    updateLargestTimestamp(last.timestamp(), baseOffset + last.relativeOffset());
     while (walk.next()) {
-      if (walk.latestRecord() > last.timestamp()) {
+      if (walk.maxRecordTimestamp() > last.timestamp()) {
         return false;
       }
     }

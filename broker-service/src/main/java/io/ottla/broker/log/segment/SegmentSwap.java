@@ -30,13 +30,13 @@ public final class SegmentSwap {
   /** Swaps in the compacted segment. The old segments stay open under their {@code .deleted} names. */
   public static void swap(PartitionDirectory directory, CleanedGroup group) throws IOException {
     group.fresh().renameTo(SegmentNames.SWAP_SUFFIX);
-    directory.force();
+    directory.flush();
     for (Segment segment : group.old()) {
       segment.retire();
     }
-    directory.force();
+    directory.flush();
     group.fresh().renameTo("");
-    directory.force();
+    directory.flush();
   }
 
   /**
@@ -45,7 +45,7 @@ public final class SegmentSwap {
    *
    * @return false if there is not enough disk space for the copy
    */
-  public static boolean copyEnd(PartitionDirectory directory, SegmentFile active, TailScan.Unproven from, int to)
+  public static boolean copyEnd(PartitionDirectory directory, SegmentFile active, TailScan.UnflushedTail from, int to)
       throws IOException {
     String name = SegmentNames.log(from.offset());
     try (SegmentFile copy = directory.open(name + SegmentNames.CLEANED_SUFFIX)) {
@@ -56,9 +56,9 @@ public final class SegmentSwap {
         active.read(piece, at);
         copy.append(piece.flip());
       }
-      copy.force();
+      copy.flush();
       copy.renameTo(name + SegmentNames.SWAP_SUFFIX);
-      directory.force();
+      directory.flush();
       return true;
     } catch (StorageFullException e) {
       LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}; flushing it in place instead: {}",
@@ -71,18 +71,18 @@ public final class SegmentSwap {
   /** Completes the committed swaps that a crash interrupted, and deletes the files of uncommitted swaps. */
   public static void recover(PartitionDirectory directory, int indexIntervalBytes) throws IOException {
     boolean changed = remove(directory, SegmentNames.CLEANED_SUFFIX);
-    long[] begun = SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX + SegmentNames.SWAP_SUFFIX);
-    if (begun.length > 0) {
+    long[] pendingSwaps = SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX + SegmentNames.SWAP_SUFFIX);
+    if (pendingSwaps.length > 0) {
       // The process may have died before it flushed the rename. Flush it before the old files are deleted.
-      directory.force();
+      directory.flush();
     }
-    for (long base : begun) {
-      cutBefore(directory, base, indexIntervalBytes);
+    for (long base : pendingSwaps) {
+      truncatePrecedingSegment(directory, base, indexIntervalBytes);
       finish(directory, base);
     }
     changed |= remove(directory, SegmentNames.SWAP_SUFFIX);
     if (changed) {
-      directory.force();
+      directory.flush();
     }
   }
 
@@ -97,7 +97,7 @@ public final class SegmentSwap {
     return any;
   }
 
-  private static void cutBefore(PartitionDirectory directory, long base, int indexIntervalBytes) throws IOException {
+  private static void truncatePrecedingSegment(PartitionDirectory directory, long base, int indexIntervalBytes) throws IOException {
     long before = -1;
     for (long old : SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX)) {
       before = old < base ? old : before;
@@ -109,8 +109,8 @@ public final class SegmentSwap {
     try {
       segment.index().load(segment.size());
       BatchWalk last = segment.walkTo(base - 1, segment.size());
-      boolean leadsUp = last.size() > 0 && last.problem() == null && last.lastOffset() == base - 1;
-      if (leadsUp) {
+      boolean contiguous = last.size() > 0 && last.problem() == null && last.lastOffset() == base - 1;
+      if (contiguous) {
         // Truncate even if the size is already right, because the process may have died before it flushed an earlier
         // truncation.
         segment.truncate((int) last.endPosition(), base, indexIntervalBytes);
@@ -130,7 +130,7 @@ public final class SegmentSwap {
         directory.delete(SegmentNames.timeIndex(old));
       }
     }
-    directory.force();
+    directory.flush();
     List<String> present = directory.list();
     // Rename the data file last. As long as it has the swap suffix, recovery repeats all of these steps.
     for (String name : List.of(SegmentNames.index(base), SegmentNames.timeIndex(base), SegmentNames.log(base))) {
@@ -140,7 +140,7 @@ public final class SegmentSwap {
         }
       }
     }
-    directory.force();
+    directory.flush();
   }
 
   /**

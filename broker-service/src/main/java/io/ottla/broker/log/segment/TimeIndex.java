@@ -104,7 +104,7 @@ public final class TimeIndex {
    * Like {@link #advance}, but skips the entry if the disk is full. The rollback of an append uses this method, because
    * it must not fail for the sake of an index entry.
    */
-  void advanceIfThereIsRoom(long timestamp, int relativeOffset) throws IOException {
+  void advanceIfSpace(long timestamp, int relativeOffset) throws IOException {
     try {
       advance(timestamp, relativeOffset);
     } catch (StorageFullException e) {

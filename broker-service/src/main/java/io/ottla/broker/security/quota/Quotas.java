@@ -22,7 +22,7 @@ public final class Quotas {
   public static final String REQUESTS = "request_rate";
 
   /** The maximum number of buckets. A bound is needed because a token issuer can assert any number of users. */
-  static final int MOST = 10_000;
+  static final int MAX_BUCKETS = 10_000;
 
   private record Use(String principal, String key) {}
 
@@ -41,7 +41,7 @@ public final class Quotas {
     Use use = new Use(caller.principal(), key);
     TokenBucket bucket = buckets.get(use);
     if (bucket == null) {
-      forget(nowMs);
+      evict(nowMs);
       bucket = buckets.computeIfAbsent(use, _ -> new TokenBucket(perSecond, nowMs));
     }
     synchronized (bucket) {
@@ -52,20 +52,20 @@ public final class Quotas {
   /**
    * Evicts buckets when there are too many: first full ones, then those that are not in debt, then all.
    */
-  private void forget(long nowMs) {
-    if (buckets.size() < MOST) {
+  private void evict(long nowMs) {
+    if (buckets.size() < MAX_BUCKETS) {
       return;
     }
-    forget(bucket -> bucket.isFull(nowMs));
-    if (buckets.size() >= MOST) {
-      forget(bucket -> !bucket.isInDebt());
+    evict(bucket -> bucket.isFull(nowMs));
+    if (buckets.size() >= MAX_BUCKETS) {
+      evict(bucket -> !bucket.isInDebt());
     }
-    if (buckets.size() >= MOST) {
+    if (buckets.size() >= MAX_BUCKETS) {
       buckets.clear();
     }
   }
 
-  private void forget(Predicate<TokenBucket> which) {
+  private void evict(Predicate<TokenBucket> which) {
     buckets.values().removeIf(bucket -> {
       synchronized (bucket) {
         return which.test(bucket);
@@ -74,7 +74,7 @@ public final class Quotas {
   }
 
   /** Returns the number of buckets. */
-  int remembered() {
+  int bucketCount() {
     return buckets.size();
   }
 

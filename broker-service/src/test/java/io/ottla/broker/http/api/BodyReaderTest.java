@@ -111,7 +111,7 @@ class BodyReaderTest {
       assertThat(cluster.untouched()).isTrue();
     }
     try (HeldMemory writes = ApiServer.memory().open(MemoryUse.PRODUCE)) {
-      writes.hold(writes.room());
+      writes.hold(writes.available());
       assertThat(ApiServer.get("/topics").statusCode()).isEqualTo(200);
     }
     assertThat(post("identity", ONE_RECORD.getBytes(StandardCharsets.UTF_8)).statusCode()).isEqualTo(200);

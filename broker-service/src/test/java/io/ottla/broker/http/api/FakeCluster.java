@@ -2,7 +2,7 @@ package io.ottla.broker.http.api;
 
 import io.ottla.broker.coordinator.FakeGroups;
 import io.ottla.broker.coordinator.GroupCall;
-import io.ottla.broker.coordinator.GroupCoordinatorService.ReadRights;
+import io.ottla.broker.coordinator.GroupCoordinatorService.ReadAuthorizer;
 import io.ottla.broker.gateway.AccessCheck;
 import io.ottla.broker.gateway.AdminGateway;
 import io.ottla.broker.gateway.GatewayFactory;
@@ -114,7 +114,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
 
   private static final MetadataImage IMAGE = build();
 
-  private final ReadRights rights;
+  private final ReadAuthorizer rights;
   private volatile MetadataImage image = IMAGE;
   private volatile FakeGroups groups;
 
@@ -123,7 +123,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   }
 
   /** @param rights of consumers */
-  FakeCluster(ReadRights rights) {
+  FakeCluster(ReadAuthorizer rights) {
     this.rights = rights;
     groups = new FakeGroups(IMAGE, rights);
   }
@@ -305,7 +305,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
 
   /** Partition 0 has the records, the others no leader. */
   @Override
-  public TopicReadResult look(TopicReadCommand command, HeldMemory memory) {
+  public TopicReadResult readNow(TopicReadCommand command, HeldMemory memory) {
     List<ReadPosition> next = new ArrayList<>();
     List<PartitionRecords> found = new ArrayList<>();
     List<Integer> unavailable = new ArrayList<>();
@@ -403,8 +403,8 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
   }
 
   @Override
-  public CompletableFuture<Object> awaitNews(TopicReadCommand command, long maxWaitMs) {
-    return new CompletableFuture<>().completeOnTimeout(true, Math.min(maxWaitMs, PartitionService.LOOK_AGAIN_MS),
+  public CompletableFuture<Object> awaitRecords(TopicReadCommand command, long maxWaitMs) {
+    return new CompletableFuture<>().completeOnTimeout(true, Math.min(maxWaitMs, PartitionService.POLL_INTERVAL_MS),
         TimeUnit.MILLISECONDS);
   }
 
@@ -446,7 +446,7 @@ final class FakeCluster implements BrokerView, RecordGateway, AdminGateway, Grou
       case CreatePartitionsRequest create -> new CreatePartitionsResponse(create.partitions(), 3, 5);
       case ElectLeadersRequest elect -> elect(elect);
       case ReassignPartitionsRequest reassign -> new ReassignPartitionsResponse(reassign.targets().stream()
-          .map(target -> new ReassignPartitionsResponse.Answer(target.topic(), target.partition(), refusal,
+          .map(target -> new ReassignPartitionsResponse.PartitionResult(target.topic(), target.partition(), refusal,
               refusal == null ? null : "Not now."))
           .toList(), 5);
       case DecommissionBrokerRequest _ -> new DecommissionBrokerResponse(0, 5);

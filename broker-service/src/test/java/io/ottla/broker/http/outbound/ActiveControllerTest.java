@@ -20,44 +20,44 @@ class ActiveControllerTest {
 
   @Test
   void theNewestTermIsBelieved() {
-    active.heard(hint(A, 4));
-    active.heard(hint(B, 5));
-    active.heard(hint(A, 4));
-    active.heard(null);
+    active.onLeaderHint(hint(A, 4));
+    active.onLeaderHint(hint(B, 5));
+    active.onLeaderHint(hint(A, 4));
+    active.onLeaderHint(null);
     assertThat(active.address()).isEqualTo(B);
   }
 
   /** Followers go on naming the leader that has just died. */
   @Test
   void aLeaderThatCouldNotBeReachedIsNotBelievedAgainInItsTerm() {
-    active.heard(hint(A, 4));
+    active.onLeaderHint(hint(A, 4));
     active.failed(A);
-    CompletableFuture<Void> news = active.news();
-    active.heard(hint(A, 4));
+    CompletableFuture<Void> news = active.nextChange();
+    active.onLeaderHint(hint(A, 4));
     assertThat(active.address()).isNull();
     assertThat(news).isNotDone();
-    active.heard(hint(A, 5));
+    active.onLeaderHint(hint(A, 5));
     assertThat(active.address()).as("elected again").isEqualTo(A);
     assertThat(news).isDone();
   }
 
   @Test
   void norIsItWhenTheSuccessorAnsweredBeforeItsTermIsKnown() {
-    active.heard(hint(A, 4));
+    active.onLeaderHint(hint(A, 4));
     active.failed(A);
-    active.answered(B);
-    active.heard(hint(A, 4));
+    active.onResponse(B);
+    active.onLeaderHint(hint(A, 4));
     assertThat(active.address()).isEqualTo(B);
     active.termSeen(5);
-    active.heard(hint(new Address("c", 3), 4));
+    active.onLeaderHint(hint(new Address("c", 3), 4));
     assertThat(active.address()).as("outdated").isEqualTo(B);
   }
 
   @Test
   void anAnswerIsBelievedWhateverWasDoubted() {
-    active.heard(hint(A, 4));
+    active.onLeaderHint(hint(A, 4));
     active.failed(A);
-    active.answered(A);
+    active.onResponse(A);
     assertThat(active.address()).isEqualTo(A);
     assertThat(active.isElsewhere(A)).isFalse();
     assertThat(active.isElsewhere(B)).isTrue();
@@ -65,7 +65,7 @@ class ActiveControllerTest {
 
   @Test
   void onlyTheOneThatIsKnownCanFail() {
-    active.heard(hint(A, 4));
+    active.onLeaderHint(hint(A, 4));
     active.failed(B);
     assertThat(active.address()).isEqualTo(A);
     active.failed(A);
@@ -74,16 +74,16 @@ class ActiveControllerTest {
 
   @Test
   void newsComesOnceAndOnlyWhenSomethingChanged() {
-    active.answered(A);
+    active.onResponse(A);
     long changes = active.changes();
-    CompletableFuture<Void> news = active.news();
-    active.answered(A);
-    active.heard(hint(A, 9));
+    CompletableFuture<Void> news = active.nextChange();
+    active.onResponse(A);
+    active.onLeaderHint(hint(A, 9));
     assertThat(news).isNotDone();
     assertThat(active.changes()).isEqualTo(changes);
-    active.answered(B);
+    active.onResponse(B);
     assertThat(news).isDone();
-    assertThat(active.news()).isNotDone();
+    assertThat(active.nextChange()).isNotDone();
   }
 
   @Test

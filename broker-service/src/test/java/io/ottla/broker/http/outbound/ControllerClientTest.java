@@ -307,12 +307,12 @@ class ControllerClientTest {
     second.stubFor(post(CREATE).willReturn(created()));
     ActiveController active = new ActiveController();
     try (ControllerClient both = client(active, first.port(), second.port())) {
-      active.heard(new LeaderAddress(1, 4, "127.0.0.1", first.port()));
+      active.onLeaderHint(new LeaderAddress(1, 4, "127.0.0.1", first.port()));
       CompletableFuture<CreateTopicResponse> call = CompletableFuture.supplyAsync(
           () -> both.administer(creationWithId(), null), Thread::startVirtualThread);
       await().atMost(PATIENCE).until(() -> first.countRequestsMatching(
           postRequestedFor(urlEqualTo(CREATE)).build()).getCount() == 1);
-      active.heard(new LeaderAddress(2, 5, "127.0.0.1", second.port()));
+      active.onLeaderHint(new LeaderAddress(2, 5, "127.0.0.1", second.port()));
       assertThat(call.get(30, TimeUnit.SECONDS).metadataIndex()).isEqualTo(8);
       first.verify(1, postRequestedFor(urlEqualTo(CREATE)));
     }

@@ -83,10 +83,10 @@ class HttpMetadataSourceLeaderTest {
   @Test
   void aSilentControllerThatLostItsLeadershipIsLeftAtOnce() {
     first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(nothingNew(first, 6).withFixedDelay(20_000)));
-    active.heard(new LeaderAddress(1, 6, "127.0.0.1", first.port()));
+    active.onLeaderHint(new LeaderAddress(1, 6, "127.0.0.1", first.port()));
     try (HttpMetadataSource source = source(first.port(), second.port())) {
       CompletableFuture<Object> fetch = fetching(source);
-      active.heard(new LeaderAddress(2, 7, "127.0.0.1", second.port()));
+      active.onLeaderHint(new LeaderAddress(2, 7, "127.0.0.1", second.port()));
       assertThatThrownBy(() -> fetch.get(30, TimeUnit.SECONDS)).isInstanceOf(ExecutionException.class)
           .rootCause().isInstanceOf(IOException.class).hasMessageContaining("may be stalled");
     }
@@ -96,10 +96,10 @@ class HttpMetadataSourceLeaderTest {
   @Test
   void aLongPollAtAnotherControllerGoesOn() throws Exception {
     first.stubFor(get(urlPathEqualTo(METADATA)).willReturn(nothingNew(second, 7).withFixedDelay(1_000)));
-    active.heard(new LeaderAddress(3, 6, "127.0.0.1", NOBODY));
+    active.onLeaderHint(new LeaderAddress(3, 6, "127.0.0.1", NOBODY));
     try (HttpMetadataSource source = source(first.port())) {
       CompletableFuture<Object> fetch = fetching(source);
-      active.heard(new LeaderAddress(2, 7, "127.0.0.1", second.port()));
+      active.onLeaderHint(new LeaderAddress(2, 7, "127.0.0.1", second.port()));
       assertThat(fetch.get(30, TimeUnit.SECONDS)).isInstanceOf(MetadataPage.class);
     }
   }

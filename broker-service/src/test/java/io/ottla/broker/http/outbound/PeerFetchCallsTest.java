@@ -47,7 +47,7 @@ class PeerFetchCallsTest {
         List.of(new FetchResponse.Partition(new UUID(1, 1), 0, null, 5, 7, 0, null, 3)), true);
     LeaderFetchCalls.Reply reply = fetch(10_000, (call, body, memory) -> {
       assertThat(WireJson.read(body, FetchRequest.class)).isEqualTo(REQUEST);
-      call.answer(ByteBuffer.wrap(BinaryFrame.head(header)), ByteBuffer.wrap(new byte[] {1}),
+      call.respond(ByteBuffer.wrap(BinaryFrame.head(header)), ByteBuffer.wrap(new byte[] {1}),
           ByteBuffer.wrap(new byte[] {2, 3}));
     }).get(10, TimeUnit.SECONDS);
     assertThat(reply.header()).isEqualTo(header);
@@ -61,12 +61,12 @@ class PeerFetchCallsTest {
 
   @Test
   void aFrameWhoseHeaderRunsPastItsEndIsNoAnswer() {
-    assertFails(fetch(20_000, (call, body, memory) -> call.answer(ByteBuffer.wrap(new byte[] {0x7F, 0, 0, 0, '{'}))));
+    assertFails(fetch(20_000, (call, body, memory) -> call.respond(ByteBuffer.wrap(new byte[] {0x7F, 0, 0, 0, '{'}))));
   }
 
   @Test
   void aRefusalIsAFailure() {
-    assertFails(fetch(20_000, (call, body, memory) -> call.refuse(ErrorCode.INVALID_CLUSTER_ID, "other cluster")));
+    assertFails(fetch(20_000, (call, body, memory) -> call.reject(ErrorCode.INVALID_CLUSTER_ID, "other cluster")));
   }
 
   @Test

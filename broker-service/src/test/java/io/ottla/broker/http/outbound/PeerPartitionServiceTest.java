@@ -54,7 +54,7 @@ class PeerPartitionServiceTest {
 
   private static StreamServer.Handler answering(ForwardAppendResponse.Item... items) {
     return (call, body, memory) -> call
-        .answer(ByteBuffer.wrap(WireJson.write(new ForwardAppendResponse(List.of(items)))));
+        .respond(ByteBuffer.wrap(WireJson.write(new ForwardAppendResponse(List.of(items)))));
   }
 
   private static ErrorCode code(AppendOutcome outcome) {
@@ -78,12 +78,12 @@ class PeerPartitionServiceTest {
     peer.serve(ReplicaCalls.DELETE_RECORDS, (call, body, memory) -> {
       DeleteRecordsRequest asked = WireJson.read(body, DeleteRecordsRequest.class);
       if (asked.offset() > 9) {
-        call.refuse(ErrorCode.OFFSET_OUT_OF_RANGE, "no");
+        call.reject(ErrorCode.OFFSET_OUT_OF_RANGE, "no");
         return;
       }
       assertThat(asked)
           .isEqualTo(new DeleteRecordsRequest("cluster-1", PARTITION.topicId(), PARTITION.partition(), 7, ALICE));
-      call.answer(ByteBuffer.wrap(WireJson.write(new DeleteRecordsResponse(9))));
+      call.respond(ByteBuffer.wrap(WireJson.write(new DeleteRecordsResponse(9))));
     });
     assertThat(service.deleteRecords(PARTITION, 7)).isEqualTo(9);
     assertThatExceptionOfType(OttlaException.class).isThrownBy(() -> service.deleteRecords(PARTITION, 10))
@@ -103,7 +103,7 @@ class PeerPartitionServiceTest {
   @Test
   void aRefusalOfTheCallKeepsItsCode() {
     peer.serve(ReplicaCalls.APPEND,
-        (call, body, memory) -> call.refuse(ErrorCode.INVALID_CLUSTER_ID, "other cluster"));
+        (call, body, memory) -> call.reject(ErrorCode.INVALID_CLUSTER_ID, "other cluster"));
     assertThat(code(append(20_000))).isEqualTo(ErrorCode.INVALID_CLUSTER_ID);
   }
 
@@ -134,14 +134,14 @@ class PeerPartitionServiceTest {
   @Test
   void anAnswerThatIsNotOneIsUnknown() {
     AtomicInteger served = new AtomicInteger();
-    peer.serve(ReplicaCalls.APPEND, (call, body, memory) -> call.answer(ByteBuffer
+    peer.serve(ReplicaCalls.APPEND, (call, body, memory) -> call.respond(ByteBuffer
         .wrap((served.getAndIncrement() == 0 ? "<html>" : "{\"items\":[]}").getBytes(StandardCharsets.UTF_8))));
     assertThat(code(append(20_000))).isEqualTo(ErrorCode.INDETERMINATE);
     assertThat(code(append(20_000))).isEqualTo(ErrorCode.INDETERMINATE);
   }
 
   private void serveRead(int announced) {
-    peer.serve(ReplicaCalls.READ, (call, body, memory) -> call.answer(
+    peer.serve(ReplicaCalls.READ, (call, body, memory) -> call.respond(
         ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, announced))),
         ByteBuffer.wrap(new byte[] {8, 9})));
   }
@@ -178,7 +178,7 @@ class PeerPartitionServiceTest {
       assertThat(many).isEqualTo(new ForwardReadRequest.Many(List.of(new ForwardReadRequest.Position(3, 5),
           new ForwardReadRequest.Position(4, ForwardReadRequest.EARLIEST)), 100, 0));
       assertThat(WireJson.read(body, ForwardReadRequest.class).clients()).isEqualTo(ALICE);
-      call.answer(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadManyResponse(List.of(
+      call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadManyResponse(List.of(
           new ForwardReadManyResponse.Part(ErrorCode.OFFSET_TRIMMED, "gone", -1, -1, -1, -1, 0),
           new ForwardReadManyResponse.Part(null, null, 1, 9, 1, 7, 2))))), ByteBuffer.wrap(new byte[] {8, 9}));
     });
@@ -191,7 +191,7 @@ class PeerPartitionServiceTest {
     AtomicInteger served = new AtomicInteger();
     peer.serve(ReplicaCalls.READ, (call, body, memory) -> {
       served.incrementAndGet();
-      call.refuse(ErrorCode.NOT_AUTHORIZED, "no");
+      call.reject(ErrorCode.NOT_AUTHORIZED, "no");
     });
     assertThat(readMany()).containsOnly(new ReadOutcome.Failed(ErrorCode.NOT_AUTHORIZED, "no"));
     assertThat(served).hasValue(1);
@@ -203,17 +203,17 @@ class PeerPartitionServiceTest {
     peer.serve(ReplicaCalls.READ, (call, body, memory) -> {
       ForwardReadRequest read = WireJson.read(body, ForwardReadRequest.class);
       if (read.many() == null && !ALICE.equals(read.clients())) {
-        call.refuse(ErrorCode.NOT_AUTHORIZED, "for whom?"); // another thread asks now, and for her, too
+        call.reject(ErrorCode.NOT_AUTHORIZED, "for whom?"); // another thread asks now, and for her, too
       } else if (read.partition() == 3) {
-        call.refuse(ErrorCode.OFFSET_TRIMMED, "gone");
+        call.reject(ErrorCode.OFFSET_TRIMMED, "gone");
       } else {
-        call.answer(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 2))),
+        call.respond(ByteBuffer.wrap(BinaryFrame.head(new ForwardReadResponse(5, 9, 1, 7, 2))),
             ByteBuffer.wrap(new byte[] {8, 9}));
       }
     });
     assertThat(readMany()).containsExactly(new ReadOutcome.Failed(ErrorCode.OFFSET_TRIMMED, "gone"),
         new ReadOutcome.Ok(5, ByteBuffer.wrap(new byte[] {8, 9}), 9, 1, 7));
-    assertThat(service.awaitNews(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))), 60_000)
+    assertThat(service.awaitRecords(PARTITION.topicId(), List.of(new ReadPosition(4, new OffsetSpec.At(9))), 60_000)
         .join()).as("it cannot tell, so it is time to look again soon").isTrue();
   }
 

@@ -133,16 +133,16 @@ class ProducerStatesTest {
   void whoIsIdleForADayOfTheLogIsForgotten() {
     append(1, 0, 0, 1);
     append(2, 0, 0, 1);
-    int minutes = (int) (ProducerStates.EXPIRY_MS / ProducerStates.LEAP_MS);
+    int minutes = (int) (ProducerStates.EXPIRY_MS / ProducerStates.MAX_CLOCK_JUMP_MS);
     for (int i = 1; i < minutes; i++) {
-      append(Batches.NOW + i * ProducerStates.LEAP_MS, 2, 0, i, 1);
+      append(Batches.NOW + i * ProducerStates.MAX_CLOCK_JUMP_MS, 2, 0, i, 1);
     }
     assertThat(append(1, 0, 0, 1)).as("not yet").isZero();
     append(Batches.NOW + ProducerStates.EXPIRY_MS, 2, 0, minutes, 1);
     assertThat(states.entry(1)).isNull();
     assertThat(states.entries()).containsOnlyKeys(2L);
     for (int i = 1; i <= 60; i++) {
-      append(Batches.NOW + ProducerStates.EXPIRY_MS + i * ProducerStates.LEAP_MS, 2, 0, minutes + i, 1);
+      append(Batches.NOW + ProducerStates.EXPIRY_MS + i * ProducerStates.MAX_CLOCK_JUMP_MS, 2, 0, minutes + i, 1);
     }
     assertThat(states.size()).as("and takes no room an hour later").isEqualTo(1);
     assertThat(append(1, 0, 9, 1)).as("it may begin anywhere").isEqualTo(minutes + 62);
@@ -154,7 +154,7 @@ class ProducerStatesTest {
     append(1, 0, 0, 1);
     append(Batches.NOW + 8 * ProducerStates.EXPIRY_MS, 2, 0, 0, 1);
     assertThat(append(1, 0, 0, 1)).as("sent again").isZero();
-    assertThat(states.clock() - entry(1).last().timestamp()).isEqualTo(ProducerStates.LEAP_MS);
+    assertThat(states.clock() - entry(1).last().timestamp()).isEqualTo(ProducerStates.MAX_CLOCK_JUMP_MS);
     assertThat(append(1, 0, 1, 1)).isEqualTo(2);
   }
 

@@ -87,11 +87,11 @@ class QuotasTest {
   @Test
   void usersWhoStayAwayAreForgotten() {
     SecurityImage limits = limits(QuotaEntity.DEFAULT, 1000);
-    int users = 3 * Quotas.MOST;
+    int users = 3 * Quotas.MAX_BUCKETS;
     for (int user = 0; user < users; user++) {
       long nowMs = 2L * user;
       quotas.use(limits, Caller.user("user-" + user, "10.0.0.1"), KEY, 5000, 0, nowMs);
-      assertThat(quotas.remembered()).isLessThanOrEqualTo(Quotas.MOST);
+      assertThat(quotas.bucketCount()).isLessThanOrEqualTo(Quotas.MAX_BUCKETS);
       Caller before = Caller.user("user-" + Math.max(0, user - 1000), "10.0.0.1");
       assertThat(quotas.use(limits, before, KEY, 1, 0, nowMs)).as("who owes something is not").isPositive();
     }
@@ -100,9 +100,9 @@ class QuotasTest {
   @Test
   void moreUsersAtOnceThanCanBeRememberedBeginAnew() {
     SecurityImage limits = limits(QuotaEntity.DEFAULT, 1000);
-    for (int user = 0; user < 2 * Quotas.MOST; user++) {
+    for (int user = 0; user < 2 * Quotas.MAX_BUCKETS; user++) {
       quotas.use(limits, Caller.user("user-" + user, "10.0.0.1"), KEY, 1, 0, 0);
-      assertThat(quotas.remembered()).isLessThanOrEqualTo(Quotas.MOST);
+      assertThat(quotas.bucketCount()).isLessThanOrEqualTo(Quotas.MAX_BUCKETS);
     }
   }
 
@@ -110,7 +110,7 @@ class QuotasTest {
   void whoOwesSomethingIsRememberedBeforeThoseWhoDoNot() {
     SecurityImage limits = limits(QuotaEntity.DEFAULT, 1000);
     quotas.use(limits, ALICE, KEY, 1e9, 0, 0);
-    for (int user = 0; user < 2 * Quotas.MOST; user++) {
+    for (int user = 0; user < 2 * Quotas.MAX_BUCKETS; user++) {
       quotas.use(limits, Caller.user("user-" + user, "10.0.0.1"), KEY, 1, 0, 0);
     }
     assertThat(quotas.use(limits, ALICE, KEY, 1, 0, 0)).isPositive();

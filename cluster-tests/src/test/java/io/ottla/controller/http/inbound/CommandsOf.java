@@ -30,7 +30,7 @@ public final class CommandsOf {
   }
 
   /** See {@link Commands}. */
-  public static AlterPartitionsResponse altered(List<AlterPartitionCommand.Answer> answers) {
+  public static AlterPartitionsResponse altered(List<AlterPartitionCommand.ProposalResult> answers) {
     return Commands.altered(answers);
   }
 }

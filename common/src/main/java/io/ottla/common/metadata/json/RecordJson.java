@@ -89,7 +89,7 @@ final class RecordJson {
       case "PartitionChange" -> interned(in.fields(PartitionChange.class), in);
       case "Config" -> config(in.fields(Config.class));
       case "ProducerIds" -> in.fields(ProducerIds.class);
-      case "FeatureLevel" -> known(in.fields(FeatureLevel.class));
+      case "FeatureLevel" -> requireSupportedLevel(in.fields(FeatureLevel.class));
       case "User" -> new UserRecord(in.fields(User.class));
       case "RemoveUser" -> in.fields(RemoveUser.class);
       case "ApiKey" -> new ApiKeyRecord(in.fields(ApiKey.class));
@@ -120,8 +120,8 @@ final class RecordJson {
   }
 
   /** Checks the level immediately, because the records that follow may have types that this build does not know. */
-  private static FeatureLevel known(FeatureLevel feature) {
-    return new FeatureLevel(feature.name(), MetadataLevel.known(feature.level()));
+  private static FeatureLevel requireSupportedLevel(FeatureLevel feature) {
+    return new FeatureLevel(feature.name(), MetadataLevel.requireSupported(feature.level()));
   }
 
   private static QuotaRecord quota(Quota stored) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ConfigKey(String name, String clusterName, String defaultValue, String expected, String meaning,
     @Nullable String withoutEffect, Syntax syntax) {
-  private static final int LONGEST_SHOWN = 100;
-  private static final int LONGEST_NUMBER = 100;
+  private static final int MAX_DISPLAY_LENGTH = 100;
+  private static final int MAX_NUMBER_LENGTH = 100;
 
   /** Validates and normalizes a value. Leading and trailing whitespace has already been removed. */
   @FunctionalInterface
@@ -56,7 +56,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   /** Truncates long user input for use in an error message. */
   static String shown(String text) {
-    return text.length() <= LONGEST_SHOWN ? text : text.substring(0, LONGEST_SHOWN) + "…";
+    return text.length() <= MAX_DISPLAY_LENGTH ? text : text.substring(0, MAX_DISPLAY_LENGTH) + "…";
   }
 
   /** Returns a copy of this definition that is marked as accepted but ignored. */
@@ -113,7 +113,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
    * {@code 1e3} and {@code 1000.0}, which clients may produce when they serialize numbers as JSON.
    */
   private static @Nullable String integer(String value, long min, long max) {
-    if (value.length() > LONGEST_NUMBER) {
+    if (value.length() > MAX_NUMBER_LENGTH) {
       return null;
     }
     try {
@@ -127,7 +127,7 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
   private static @Nullable String ratio(String value) {
     try {
       double number = Double.parseDouble(value);
-      return number >= 0 && number <= 1 && value.length() <= LONGEST_NUMBER ? value : null;
+      return number >= 0 && number <= 1 && value.length() <= MAX_NUMBER_LENGTH ? value : null;
     } catch (NumberFormatException e) {
       return null;
     }

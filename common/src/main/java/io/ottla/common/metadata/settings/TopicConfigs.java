@@ -59,14 +59,14 @@ public final class TopicConfigs {
   private static final long DAY_MS = 86_400_000L;
   private static final long MAX = Long.MAX_VALUE;
   private static final int MAX_INT = Integer.MAX_VALUE;
-  private static final int LONGEST_SUGGESTED_FOR = 200;
+  private static final int MAX_LENGTH_FOR_SUGGESTION = 200;
   private static final String MILLIS = "milliseconds";
   private static final String BYTES = "bytes";
   private static final SortedMap<String, ConfigKey> KEYS = catalogue();
   /** Maps aliases to topic-level names. Aliases are Kafka's alternative or former names and the cluster-wide names. */
-  private static final Map<String, String> OTHER_NAMES = otherNames();
+  private static final Map<String, String> ALIASES = aliases();
   /** Kafka topic settings for features that Ottla does not have. */
-  private static final Set<String> WITHOUT_COUNTERPART = Set.of("leader.replication.throttled.replicas",
+  private static final Set<String> UNSUPPORTED_KAFKA_CONFIGS = Set.of("leader.replication.throttled.replicas",
       "follower.replication.throttled.replicas", "remote.storage.enable", "remote.log.copy.disable",
       "remote.log.delete.on.disable", "local.retention.ms", "local.retention.bytes", "message.format.version",
       "message.downconversion.enable");
@@ -100,24 +100,24 @@ public final class TopicConfigs {
 
   /** Finds a setting by its topic-level name, the name of its cluster-wide default, or another Kafka alias. */
   public static Optional<ConfigKey> keyOfAnyName(String name) {
-    return key(OTHER_NAMES.getOrDefault(name, name));
+    return key(ALIASES.getOrDefault(name, name));
   }
 
   /** Returns the error message for an unknown setting name, with a suggestion where possible. */
   public static String unknown(String name) {
     String unknown = "Unknown topic configuration " + ConfigKey.shown(name) + ".";
     String plain = name.strip().toLowerCase(Locale.ROOT).replace('_', '.').replace('-', '.');
-    if (WITHOUT_COUNTERPART.contains(plain)) {
+    if (UNSUPPORTED_KAFKA_CONFIGS.contains(plain)) {
       return unknown + " This Kafka setting configures a feature that Ottla does not have; remove it.";
     }
     if (COUNTS.contains(plain)) {
       return unknown
           + " The partition count and replication factor are not topic settings: specify them when you create the topic, or change them later.";
     }
-    if (plain.length() > LONGEST_SUGGESTED_FOR) {
+    if (plain.length() > MAX_LENGTH_FOR_SUGGESTION) {
       return unknown;
     }
-    String meant = OTHER_NAMES.getOrDefault(plain, plain);
+    String meant = ALIASES.getOrDefault(plain, plain);
     ConfigKey nearest = Objects.requireNonNull(KEYS.get(NearestName.of(meant, KEYS.keySet())));
     return unknown + " Did you mean " + nearest.name() + ", " + nearest.expected() + "?";
   }
@@ -149,7 +149,7 @@ public final class TopicConfigs {
         : Optional.empty();
   }
 
-  private static Map<String, String> otherNames() {
+  private static Map<String, String> aliases() {
     Map<String, String> names = new HashMap<>();
     KEYS.values().forEach(key -> names.put(key.clusterName(), key.name()));
     for (String retention : List.of("retention.hours", "retention.minutes", "retention.days", "retention.seconds",

@@ -19,16 +19,16 @@ public final class TopicSettings {
 
   /** Returns whether old segments are deleted by age and size. */
   public boolean deletes() {
-    return cleans(TopicConfigs.DELETE);
+    return hasCleanupPolicy(TopicConfigs.DELETE);
   }
 
   /** Returns whether the topic is compacted, in which case every record must have a key. */
   public boolean compacts() {
-    return cleans(TopicConfigs.COMPACT);
+    return hasCleanupPolicy(TopicConfigs.COMPACT);
   }
 
-  private boolean cleans(String how) {
-    return Arrays.asList(values.apply(TopicConfigs.CLEANUP_POLICY).split(",")).contains(how);
+  private boolean hasCleanupPolicy(String policy) {
+    return Arrays.asList(values.apply(TopicConfigs.CLEANUP_POLICY).split(",")).contains(policy);
   }
 
   /** Returns {@code producer}, {@code none}, {@code uncompressed}, or the name of a compression codec. */

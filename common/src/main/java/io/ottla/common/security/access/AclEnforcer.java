@@ -37,34 +37,34 @@ import org.jspecify.annotations.Nullable;
 public final class AclEnforcer {
   private final ClientSecurity settings;
   private final Consumer<AclOperation> onDenied;
-  private volatile Made made;
+  private volatile CachedAuthorizer cached;
 
   /** The cached authorizer, which is rebuilt only when the ACLs change. */
-  private record Made(long changedAt, Authorizer authorizer) {}
+  private record CachedAuthorizer(long changedAt, Authorizer authorizer) {}
 
   /** @param onDenied is called for each denial */
   public AclEnforcer(ClientSecurity settings, Consumer<AclOperation> onDenied) {
     this.settings = settings;
     this.onDenied = onDenied;
-    this.made = make(SecurityImage.EMPTY);
+    this.cached = build(SecurityImage.EMPTY);
   }
 
-  private Made make(SecurityImage lists) {
-    return new Made(lists.changedAt(),
-        new Authorizer(lists.acls(), settings.superPrincipals(), settings.everyoneWithoutAcl()));
+  private CachedAuthorizer build(SecurityImage image) {
+    return new CachedAuthorizer(image.changedAt(),
+        new Authorizer(image.acls(), settings.superPrincipals(), settings.everyoneWithoutAcl()));
   }
 
-  private Authorizer of(SecurityImage lists) {
-    Made known = made;
-    if (known.changedAt != lists.changedAt()) {
-      known = make(lists);
-      made = known;
+  private Authorizer of(SecurityImage image) {
+    CachedAuthorizer known = cached;
+    if (known.changedAt != image.changedAt()) {
+      known = build(image);
+      cached = known;
     }
     return known.authorizer;
   }
 
   /** Returns whether ACLs are enabled; otherwise every client has full access. */
-  public boolean areLimited() {
+  public boolean isEnabled() {
     return settings.authorizer() == ClientSecurity.Authorizer.ACL;
   }
 
@@ -75,10 +75,10 @@ public final class AclEnforcer {
    * can be split.
    */
   public @Nullable List<Caller> toForward(List<Caller> all) {
-    if (!areLimited()) {
+    if (!isEnabled()) {
       return null;
     }
-    Authorizer authorizer = made.authorizer;
+    Authorizer authorizer = cached.authorizer;
     List<Caller> clients = all.stream().filter(one -> !authorizer.isSuperUser(one)).toList();
     if (clients.size() == 1 && all.size() > 1) {
       return List.of(clients.getFirst(), clients.getFirst());
@@ -86,8 +86,8 @@ public final class AclEnforcer {
     return clients.isEmpty() ? null : clients;
   }
 
-  public boolean allow(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
-    return !areLimited() || of(lists).decide(client, operation, type, name).allowed();
+  public boolean allow(SecurityImage image, Caller client, AclOperation operation, ResourceType type, String name) {
+    return !isEnabled() || of(image).decide(client, operation, type, name).allowed();
   }
 
   /**
@@ -95,11 +95,11 @@ public final class AclEnforcer {
    *
    * @throws OttlaException NOT_AUTHORIZED; whether the resource exists or not
    */
-  public void require(SecurityImage lists, Caller client, AclOperation operation, ResourceType type, String name) {
-    if (!areLimited()) {
+  public void require(SecurityImage image, Caller client, AclOperation operation, ResourceType type, String name) {
+    if (!isEnabled()) {
       return;
     }
-    Decision decision = of(lists).decide(client, operation, type, name);
+    Decision decision = of(image).decide(client, operation, type, name);
     if (!decision.allowed()) {
       onDenied.accept(operation);
       Audit.denied(client, operation, type, name, decision.by());
@@ -109,25 +109,25 @@ public final class AclEnforcer {
   }
 
   /** Returns only if the ACLs allow an administrative request. */
-  public void require(SecurityImage lists, Caller client, AdminRequest<?> request) {
+  public void require(SecurityImage image, Caller client, AdminRequest<?> request) {
     switch (request) {
       case CreateTopicRequest create -> {
-        if (!allow(lists, client, CREATE, ResourceType.CLUSTER, Acl.CLUSTER_NAME)) {
-          require(lists, client, CREATE, ResourceType.TOPIC, create.name());
+        if (!allow(image, client, CREATE, ResourceType.CLUSTER, Acl.CLUSTER_NAME)) {
+          require(image, client, CREATE, ResourceType.TOPIC, create.name());
         }
       }
-      case DeleteTopicRequest delete -> require(lists, client, DELETE, ResourceType.TOPIC, delete.name());
-      case CreatePartitionsRequest create -> require(lists, client, ALTER, ResourceType.TOPIC, create.topic());
-      case AlterTopicConfigsRequest alter -> require(lists, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
-      case AlterClusterConfigsRequest _ -> requireOnCluster(lists, client, ALTER_CONFIGS);
-      case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(lists, client, DESCRIBE);
-      case AlterSecurityRequest alter when alter.isPasswordOf(client.principal()) -> {
+      case DeleteTopicRequest delete -> require(image, client, DELETE, ResourceType.TOPIC, delete.name());
+      case CreatePartitionsRequest create -> require(image, client, ALTER, ResourceType.TOPIC, create.topic());
+      case AlterTopicConfigsRequest alter -> require(image, client, ALTER_CONFIGS, ResourceType.TOPIC, alter.topic());
+      case AlterClusterConfigsRequest _ -> requireOnCluster(image, client, ALTER_CONFIGS);
+      case UpdateFeaturesRequest update when update.level() == null -> requireOnCluster(image, client, DESCRIBE);
+      case AlterSecurityRequest alter when alter.isPasswordChangeOf(client.principal()) -> {
         // the broker that authenticated the client also calls requireWithoutPassword
       }
       case CreateOffsetsTopicRequest _ -> {
         // Clients never send this request. A broker sends it when the first consumer group is used.
       }
-      default -> requireOnCluster(lists, client, ALTER);
+      default -> requireOnCluster(image, client, ALTER);
     }
   }
 
@@ -135,10 +135,10 @@ public final class AclEnforcer {
    * The additional check for a client that did not present its password. An API key, a token or a certificate must not
    * be enough to set a password, which would outlive that credential.
    */
-  public void requireWithoutPassword(SecurityImage lists, Caller client, AdminRequest<?> request) {
-    if (request instanceof AlterSecurityRequest alter && alter.isPasswordOf(client.principal())) {
+  public void requireWithoutPassword(SecurityImage image, Caller client, AdminRequest<?> request) {
+    if (request instanceof AlterSecurityRequest alter && alter.isPasswordChangeOf(client.principal())) {
       try {
-        requireOnCluster(lists, client, ALTER);
+        requireOnCluster(image, client, ALTER);
       } catch (OttlaException denied) {
         throw new OttlaException(denied.code(), "Not authorized: to change your own password, authenticate with the"
             + " current password. With other credentials, this needs ALTER on the cluster.");
@@ -146,7 +146,7 @@ public final class AclEnforcer {
     }
   }
 
-  private void requireOnCluster(SecurityImage lists, Caller client, AclOperation operation) {
-    require(lists, client, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
+  private void requireOnCluster(SecurityImage image, Caller client, AclOperation operation) {
+    require(image, client, operation, ResourceType.CLUSTER, Acl.CLUSTER_NAME);
   }
 }

@@ -25,22 +25,22 @@ public final class Audit {
   private static final int MAX_NAME = 256;
   private static final int MAX_REASON = 512;
   private static final ScheduledExecutorService TIMER = NodeThreads.timer("ottla-audit");
-  private static final AuditLimiter LOGINS = new AuditLimiter(500, 2_000);
-  private static final AuditLimiter FAILED_LOGINS = new AuditLimiter(100, 300);
+  private static final AuditLimiter AUTHENTICATIONS = new AuditLimiter(500, 2_000);
+  private static final AuditLimiter FAILED_AUTHENTICATIONS = new AuditLimiter(100, 300);
   private static final AuditLimiter DENIALS = new AuditLimiter(200, 600);
 
   private Audit() {
   }
 
   /** Logs that a client has authenticated for the first time with this password, API key, token or certificate. */
-  public static void loggedIn(Caller caller, String mechanism) {
-    limited(LOGINS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}", clean(caller.principal()),
+  public static void authenticated(Caller caller, String mechanism) {
+    limited(AUTHENTICATIONS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}", clean(caller.principal()),
         clean(caller.host()), clean(mechanism));
   }
 
   /** Logs a failed authentication attempt. */
-  public static void notLoggedIn(String name, String host, String mechanism, String reason) {
-    limited(FAILED_LOGINS, "login_refused", host, "name=\"{}\" source={} mechanism={} reason=\"{}\"", clean(name),
+  public static void authenticationFailed(String name, String host, String mechanism, String reason) {
+    limited(FAILED_AUTHENTICATIONS, "login_refused", host, "name=\"{}\" source={} mechanism={} reason=\"{}\"", clean(name),
         clean(host), clean(mechanism), clean(reason, MAX_REASON));
   }
 
@@ -76,7 +76,7 @@ public final class Audit {
    * Logs that a holder of the controllers' secret is changing users or ACLs. This is logged before the decision, whose
    * outcome may stay unknown.
    */
-  public static void changedWithoutLogin(String host, AlterSecurityRequest change) {
+  public static void changedWithNodeSecret(String host, AlterSecurityRequest change) {
     describe(change).forEach(
         one -> LOG.warn("event=alarm kind=CHANGED_WITHOUT_LOGIN source={} change=\"{}\"", host, whole(one)));
   }

@@ -29,9 +29,9 @@ final class ReplayWindow {
       }
     }
     highest = Math.max(highest, number);
-    int place = (int) (number % SIZE);
-    boolean fresh = !seen.get(place);
-    seen.set(place);
+    int slot = (int) (number % SIZE);
+    boolean fresh = !seen.get(slot);
+    seen.set(slot);
     return fresh;
   }
 }

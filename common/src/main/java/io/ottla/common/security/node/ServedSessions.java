@@ -20,7 +20,7 @@ public final class ServedSessions {
   private static final int MAX_SESSIONS = 4_096;
   private static final int HELLO_PARTS = 2;
   /** A handshake has one HMAC per secret: at most two controller secrets and two broker secrets. */
-  private static final int MAX_SEALS = 4;
+  private static final int MAX_MACS = 4;
   private static final int REQUEST_PARTS = 4;
 
   private final RandomSource random;
@@ -49,19 +49,19 @@ public final class ServedSessions {
    * @return the value of the session header for the response
    */
   public String begin(NodeSecrets secrets, String clusterId, String hello, long nowMs)
-      throws RefusedCallerException {
+      throws NodeAuthException {
     List<String> parts = List.of(hello.split("\\.", -1));
-    if (parts.size() <= HELLO_PARTS || parts.size() > HELLO_PARTS + MAX_SEALS) {
-      throw new RefusedCallerException(Refusal.NO_CREDENTIAL);
+    if (parts.size() <= HELLO_PARTS || parts.size() > HELLO_PARTS + MAX_MACS) {
+      throw new NodeAuthException(NodeAuthFailure.NO_CREDENTIAL);
     }
     NodeSecret shared = shared(secrets, String.join(".", parts.subList(0, HELLO_PARTS)),
         parts.subList(HELLO_PARTS, parts.size()));
     if (shared == null) {
-      throw new RefusedCallerException(Refusal.BAD_MAC);
+      throw new NodeAuthException(NodeAuthFailure.BAD_MAC);
     }
     String theirs = parts.get(1);
     if (!theirs.isEmpty() && !clusterId.isEmpty() && !theirs.equals(Hmac.text(clusterId))) {
-      throw new RefusedCallerException(Refusal.CLUSTER_ID);
+      throw new NodeAuthException(NodeAuthFailure.CLUSTER_ID);
     }
     String id = random.nextUuid().toString();
     SecretKey key = Hmac.sessionKey(shared, parts.getFirst(), id);
@@ -72,10 +72,10 @@ public final class ServedSessions {
     return id + "." + Hmac.of(key, "welcome");
   }
 
-  private static @Nullable NodeSecret shared(NodeSecrets secrets, String said, List<String> seals) {
+  private static @Nullable NodeSecret shared(NodeSecrets secrets, String message, List<String> macs) {
     for (NodeSecret secret : secrets.all()) {
-      String own = Hmac.of(secret.key(), "hello", said);
-      if (seals.stream().anyMatch(seal -> Hmac.equal(seal, own))) {
+      String own = Hmac.of(secret.key(), "hello", message);
+      if (macs.stream().anyMatch(mac -> Hmac.equal(mac, own))) {
         return secret;
       }
     }
@@ -85,14 +85,14 @@ public final class ServedSessions {
   /** An authenticated request from a node of this cluster, whose body has not been verified yet. */
   public record Call(Role role, long number, String digest, SecretKey key) {
     /** Rejects a body that does not match the signed digest. */
-    public void requireBody(byte[] body) throws RefusedCallerException {
+    public void requireBody(byte[] body) throws NodeAuthException {
       if (!digest.equals(Hmac.digest(body))) {
-        throw new RefusedCallerException(Refusal.BAD_MAC);
+        throw new NodeAuthException(NodeAuthFailure.BAD_MAC);
       }
     }
 
     /** Returns the value of the session header that signs the response. A null body is not covered by the signature. */
-    public String answer(int status, byte @Nullable [] body) {
+    public String signResponse(int status, byte @Nullable [] body) {
       String of = body == null ? Hmac.UNSIGNED_BODY : Hmac.digest(body);
       return of + "." + Hmac.of(key, "answer", Long.toString(number), Integer.toString(status), of);
     }
@@ -104,21 +104,21 @@ public final class ServedSessions {
    * @param signature the value of the request's session header
    */
   public Call check(NodeSecrets secrets, String method, String uri, String signature, long nowMs)
-      throws RefusedCallerException {
+      throws NodeAuthException {
     String[] parts = signature.split("\\.", -1);
     if (parts.length != REQUEST_PARTS) {
-      throw new RefusedCallerException(Refusal.NO_CREDENTIAL);
+      throw new NodeAuthException(NodeAuthFailure.NO_CREDENTIAL);
     }
     Session session = session(parts[0]);
     if (session == null || session.endMs() < nowMs || !secrets.all().contains(session.secret())) {
-      throw new RefusedCallerException(Refusal.UNKNOWN_SESSION);
+      throw new NodeAuthException(NodeAuthFailure.UNKNOWN_SESSION);
     }
     if (!Hmac.matches(parts[3], session.key(), "request", method, uri, parts[1], parts[2])) {
-      throw new RefusedCallerException(Refusal.BAD_MAC);
+      throw new NodeAuthException(NodeAuthFailure.BAD_MAC);
     }
     long number = Long.parseLong(parts[1]); // The HMAC is valid, so a holder of the key wrote this number.
     if (!session.window().accept(number)) {
-      throw new RefusedCallerException(Refusal.REPLAY);
+      throw new NodeAuthException(NodeAuthFailure.REPLAY);
     }
     return new Call(secrets.controllers().contains(session.secret()) ? Role.CONTROLLER : Role.BROKER, number, parts[2],
         session.key());

@@ -54,13 +54,13 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
   }
 
   /** Returns a request that creates and removes API keys. */
-  public static AlterSecurityRequest ofKeys(List<ApiKey> made, List<String> removed) {
-    return new AlterSecurityRequest(List.of(), made, removed, List.of(), List.of(), List.of());
+  public static AlterSecurityRequest ofKeys(List<ApiKey> created, List<String> removed) {
+    return new AlterSecurityRequest(List.of(), created, removed, List.of(), List.of(), List.of());
   }
 
   /** Returns a request that creates and removes ACLs. */
-  public static AlterSecurityRequest ofAcls(List<Acl> made, List<Acl> removed) {
-    return new AlterSecurityRequest(List.of(), List.of(), List.of(), made, removed, List.of());
+  public static AlterSecurityRequest ofAcls(List<Acl> created, List<Acl> removed) {
+    return new AlterSecurityRequest(List.of(), List.of(), List.of(), created, removed, List.of());
   }
 
   /** Returns a request that sets and removes quotas. */
@@ -69,7 +69,7 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
   }
 
   /** Returns a request that re-creates the contents of the given image in an empty cluster. */
-  public static AlterSecurityRequest making(SecurityImage image) {
+  public static AlterSecurityRequest recreating(SecurityImage image) {
     List<QuotaChange> quotas = new ArrayList<>();
     image.quotas().forEach(
         (entity, values) -> values.forEach((key, value) -> quotas.add(new QuotaChange(entity, key, value))));
@@ -79,8 +79,8 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
   }
 
   /** Returns whether this request does nothing but change the password of the given principal. */
-  public boolean isPasswordOf(String principal) {
-    return users.size() == 1 && users.getFirst().isPasswordOf(principal) && equals(of(users.getFirst()));
+  public boolean isPasswordChangeOf(String principal) {
+    return users.size() == 1 && users.getFirst().isPasswordChangeOf(principal) && equals(of(users.getFirst()));
   }
 
   /** The operation to apply to a user. */
@@ -100,7 +100,7 @@ public record AlterSecurityRequest(List<UserChange> users, List<ApiKey> newKeys,
    * @param enabled whether the user may authenticate, or null
    */
   public record UserChange(String name, UserAction action, @Nullable String verifier, @Nullable Boolean enabled) {
-    private boolean isPasswordOf(String principal) {
+    private boolean isPasswordChangeOf(String principal) {
       return action == UserAction.UPDATE && verifier != null && enabled == null && principal.equals("User:" + name);
     }
 

@@ -22,7 +22,7 @@ public final class BinaryHeaders {
    * The magic byte of a binary header. Neither JSON nor a {@link BinaryFrame} can start with this byte. A different
    * field layout needs a different magic byte.
    */
-  private static final byte MARK = (byte) 0xB1;
+  private static final byte MAGIC = (byte) 0xB1;
 
   private BinaryHeaders() {
   }
@@ -32,7 +32,7 @@ public final class BinaryHeaders {
 
   /** Returns whether a body has a binary header, which implies that its sender can also read binary headers. */
   public static boolean isBinary(byte[] body) {
-    return body.length > 0 && body[0] == MARK;
+    return body.length > 0 && body[0] == MAGIC;
   }
 
   /** Encodes the body of a fetch request. */
@@ -112,7 +112,7 @@ public final class BinaryHeaders {
   }
 
   private static FieldWriter begin() {
-    return new FieldWriter().int8(MARK);
+    return new FieldWriter().int8(MAGIC);
   }
 
   /** Decodes a fetch request in either encoding. */

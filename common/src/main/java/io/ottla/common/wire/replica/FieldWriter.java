@@ -10,7 +10,7 @@ final class FieldWriter {
   private int at;
 
   FieldWriter int8(int value) {
-    room(1);
+    ensureCapacity(1);
     bytes[at++] = (byte) value;
     return this;
   }
@@ -20,7 +20,7 @@ final class FieldWriter {
   }
 
   FieldWriter int32(int value) {
-    room(Integer.BYTES);
+    ensureCapacity(Integer.BYTES);
     bytes[at] = (byte) (value >> 24);
     bytes[at + 1] = (byte) (value >> 16);
     bytes[at + 2] = (byte) (value >> 8);
@@ -39,7 +39,7 @@ final class FieldWriter {
 
   /** Writes a string as its length and its UTF-16 code units, which preserves even strings that UTF-8 cannot encode. */
   FieldWriter string(String value) {
-    int32(value.length()).room(2 * value.length());
+    int32(value.length()).ensureCapacity(2 * value.length());
     for (int i = 0; i < value.length(); i++) {
       bytes[at++] = (byte) (value.charAt(i) >> 8);
       bytes[at++] = (byte) value.charAt(i);
@@ -47,7 +47,7 @@ final class FieldWriter {
     return this;
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (at + more > bytes.length) {
       bytes = Arrays.copyOf(bytes, 2 * (at + more));
     }

@@ -43,10 +43,10 @@ public final class ForwardedMessages {
      * @param records the records that caused the batch to be rejected, or null if the error is not specific to records
      */
     public record Item(@Nullable ErrorCode error, @Nullable String message, long baseOffset, int leaderEpoch,
-        @Nullable Long timeMs, boolean timeToAll, @Nullable List<Refused> records) {}
+        @Nullable Long timeMs, boolean timeToAll, @Nullable List<RejectedRecord> records) {}
 
     /** The index in the batch of a rejected record, and the reason for the rejection. */
-    public record Refused(int index, ErrorCode error, String message) {}
+    public record RejectedRecord(int index, ErrorCode error, String message) {}
   }
 
   /**

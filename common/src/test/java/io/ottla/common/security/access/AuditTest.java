@@ -84,7 +84,7 @@ class AuditTest {
   @Test
   void failedAttemptsAreTruncatedAndRateLimited() {
     String large = "x".repeat(4_000);
-    IntStream.range(0, 2_000).forEach(i -> Audit.notLoggedIn(i + large, "127.0.0.9", large, "wrong password"));
+    IntStream.range(0, 2_000).forEach(i -> Audit.authenticationFailed(i + large, "127.0.0.9", large, "wrong password"));
     assertThat(lines("login_refused")).hasSizeBetween(100, 1_000).allMatch(line -> line.length() < 700);
   }
 }

@@ -61,19 +61,19 @@ class SessionTest {
     return new NodeSecrets(secrets("c"), secrets("b"));
   }
 
-  private CallerSession begin(ServedSessions at, NodeSecrets callee, NodeSecrets caller) throws RefusedCallerException {
+  private CallerSession begin(ServedSessions at, NodeSecrets callee, NodeSecrets caller) throws NodeAuthException {
     CallerSession.Hello hello = CallerSession.Hello.of(caller, random.nextUuid().toString(), "");
-    CallerSession session = hello.answered(at.begin(callee, "", hello.text(), 0));
+    CallerSession session = hello.complete(at.begin(callee, "", hello.text(), 0));
     assertThat(session).isNotNull();
     return session;
   }
 
-  private ServedSessions.Call check(NodeSecrets secrets, Signature signature) throws RefusedCallerException {
+  private ServedSessions.Call check(NodeSecrets secrets, Signature signature) throws NodeAuthException {
     return served.check(secrets, "POST", VOTE, signature.text(), 0);
   }
 
-  private static void assertRefused(Refusal reason, ThrowingCallable call) {
-    assertThatExceptionOfType(RefusedCallerException.class).isThrownBy(call)
+  private static void assertRefused(NodeAuthFailure reason, ThrowingCallable call) {
+    assertThatExceptionOfType(NodeAuthException.class).isThrownBy(call)
         .satisfies(refusal -> assertThat(refusal.reason()).isEqualTo(reason));
   }
 
@@ -83,18 +83,18 @@ class SessionTest {
     ServedSessions.Call call = check(controller(), signature);
     call.requireBody(BODY);
     assertThat(call.role()).isEqualTo(Role.CONTROLLER);
-    assertThat(signature.isAnsweredBy(call.answer(200, BODY), 200, BODY)).isTrue();
-    assertThat(signature.isAnsweredBy(call.answer(200, BODY), 503, BODY)).isFalse();
-    assertThat(signature.isAnsweredBy(call.answer(200, BODY), 200, new byte[1])).isFalse();
-    assertThat(signature.isAnsweredBy(call.answer(200, null), 200, BODY)).as("too large to be signed").isTrue();
-    assertThat(signature.isAnsweredBy("", 200, BODY)).isFalse();
+    assertThat(signature.verifyResponse(call.signResponse(200, BODY), 200, BODY)).isTrue();
+    assertThat(signature.verifyResponse(call.signResponse(200, BODY), 503, BODY)).isFalse();
+    assertThat(signature.verifyResponse(call.signResponse(200, BODY), 200, new byte[1])).isFalse();
+    assertThat(signature.verifyResponse(call.signResponse(200, null), 200, BODY)).as("too large to be signed").isTrue();
+    assertThat(signature.verifyResponse("", 200, BODY)).isFalse();
   }
 
   @Test
   void aPeerThatDoesNotKnowTheSecretGetsNoCall() {
     CallerSession.Hello hello = CallerSession.Hello.of(broker("b"), "nonce", "");
     for (String answer : List.of("", "id", "id.", ".", "id." + Hmac.of(secrets("x").getFirst().key(), "welcome"))) {
-      assertThat(hello.answered(answer)).as(answer).isNull();
+      assertThat(hello.complete(answer)).as(answer).isNull();
     }
   }
 
@@ -109,16 +109,16 @@ class SessionTest {
     CallerSession session = begin(served, controller(), controller());
     String good = session.sign("POST", VOTE, BODY).text();
     String[] parts = good.split("\\.");
-    assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "GET", VOTE, good, 0));
-    assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "POST", VOTE + "?x=1", good, 0));
-    assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> served.check(controller(), "GET", VOTE, good, 0));
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> served.check(controller(), "POST", VOTE + "?x=1", good, 0));
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
         String.join(".", parts[0], "2", parts[2], parts[3]), 0));
-    assertRefused(Refusal.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> served.check(controller(), "POST", VOTE,
         String.join(".", parts[0], parts[1], Hmac.digest(new byte[1]), parts[3]), 0));
-    assertRefused(Refusal.NO_CREDENTIAL, () -> served.check(controller(), "POST", VOTE, "", 0));
-    assertRefused(Refusal.UNKNOWN_SESSION, () -> served.check(controller(), "POST", VOTE, "a.1.b.c", 0));
+    assertRefused(NodeAuthFailure.NO_CREDENTIAL, () -> served.check(controller(), "POST", VOTE, "", 0));
+    assertRefused(NodeAuthFailure.UNKNOWN_SESSION, () -> served.check(controller(), "POST", VOTE, "a.1.b.c", 0));
     ServedSessions.Call call = served.check(controller(), "POST", VOTE, good, 0);
-    assertRefused(Refusal.BAD_MAC, () -> call.requireBody(new byte[1]));
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> call.requireBody(new byte[1]));
   }
 
   /** Many requests are under way at once, and come in any order; whoever listens can send them again. */
@@ -139,7 +139,7 @@ class SessionTest {
         Signature next = underWay.remove(late ? 0 : order.nextInt(underWay.size()));
         assertThat(passed.add(check(broker("b"), next).number())).isTrue();
         if (order.nextInt(10) == 0) {
-          assertRefused(Refusal.REPLAY, () -> check(broker("b"), next));
+          assertRefused(NodeAuthFailure.REPLAY, () -> check(broker("b"), next));
         }
       }
     }
@@ -154,13 +154,13 @@ class SessionTest {
       session.sign("POST", VOTE, BODY);
     }
     check(broker("b"), session.sign("POST", VOTE, BODY));
-    assertRefused(Refusal.REPLAY, () -> check(broker("b"), late));
+    assertRefused(NodeAuthFailure.REPLAY, () -> check(broker("b"), late));
   }
 
   @Test
   void aNodeThatStartedAgainKnowsNoSession() throws Exception {
     CallerSession old = begin(new ServedSessions(random), broker("b"), broker("b"));
-    assertRefused(Refusal.UNKNOWN_SESSION, () -> check(broker("b"), old.sign("POST", VOTE, BODY)));
+    assertRefused(NodeAuthFailure.UNKNOWN_SESSION, () -> check(broker("b"), old.sign("POST", VOTE, BODY)));
     check(broker("b"), begin(served, broker("b"), broker("b")).sign("POST", VOTE, BODY));
   }
 
@@ -168,7 +168,7 @@ class SessionTest {
   void sessionsEndAfterAnHour() throws Exception {
     CallerSession session = begin(served, broker("b"), broker("b"));
     served.check(broker("b"), "POST", VOTE, session.sign("POST", VOTE, BODY).text(), 3_600_000);
-    assertRefused(Refusal.UNKNOWN_SESSION,
+    assertRefused(NodeAuthFailure.UNKNOWN_SESSION,
         () -> served.check(broker("b"), "POST", VOTE, session.sign("POST", VOTE, BODY).text(), 3_600_001));
   }
 
@@ -183,8 +183,8 @@ class SessionTest {
   void theSessionsOfASecretEndWithIt() throws Exception {
     CallerSession session = begin(served, broker("on"), broker("o"));
     check(broker("no"), session.sign("POST", VOTE, BODY));
-    assertRefused(Refusal.UNKNOWN_SESSION, () -> check(broker("n"), session.sign("POST", VOTE, BODY)));
-    assertRefused(Refusal.BAD_MAC, () -> begin(served, broker("n"), broker("o")));
+    assertRefused(NodeAuthFailure.UNKNOWN_SESSION, () -> check(broker("n"), session.sign("POST", VOTE, BODY)));
+    assertRefused(NodeAuthFailure.BAD_MAC, () -> begin(served, broker("n"), broker("o")));
   }
 
   @ParameterizedTest
@@ -194,14 +194,14 @@ class SessionTest {
     if (allowed) {
       served.begin(broker("b"), callee, hello, 0);
     } else {
-      assertRefused(Refusal.CLUSTER_ID, () -> served.begin(broker("b"), callee, hello, 0));
+      assertRefused(NodeAuthFailure.CLUSTER_ID, () -> served.begin(broker("b"), callee, hello, 0));
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", ".", "..", "...", "a.b", "a.b.c.d.e.f"})
   void nonsenseBeginsNoSession(String hello) {
-    assertThatExceptionOfType(RefusedCallerException.class)
+    assertThatExceptionOfType(NodeAuthException.class)
         .isThrownBy(() -> served.begin(controller(), "", hello, 0));
   }
 

@@ -46,10 +46,10 @@ final class ClusterEndpoints {
 
   private final ControllerHost host;
   private final MonotonicClock clock;
-  private final AclEnforcer rights;
+  private final AclEnforcer authorizer;
 
-  ClusterEndpoints(ControllerHost host, MonotonicClock clock, AclEnforcer rights) {
-    this.rights = rights;
+  ClusterEndpoints(ControllerHost host, MonotonicClock clock, AclEnforcer authorizer) {
+    this.authorizer = authorizer;
     this.host = host;
     this.clock = clock;
   }
@@ -94,9 +94,9 @@ final class ClusterEndpoints {
     caller.require(own, Role.BROKER, brokerId);
   }
 
-  private void require(@Nullable List<Caller> clients, SecurityImage lists, AdminRequest<?> request) {
+  private void require(@Nullable List<Caller> clients, SecurityImage security, AdminRequest<?> request) {
     if (clients != null) {
-      clients.forEach(client -> rights.require(lists, client, request));
+      clients.forEach(client -> authorizer.require(security, client, request));
     }
   }
 

@@ -73,10 +73,10 @@ final class Commands {
         item.recovered() ? LeaderRecoveryState.RECOVERED : LeaderRecoveryState.RECOVERING);
   }
 
-  static AlterPartitionsResponse altered(List<AlterPartitionCommand.Answer> answers) {
-    return new AlterPartitionsResponse(answers.stream()
-        .map(answer -> new AlterPartitionsResponse.Item(answer.id().topicId(), answer.id().partition(), answer.error(),
-            answer.message(), answer.leaderEpoch(), answer.partitionEpoch(), answer.metadataIndex()))
+  static AlterPartitionsResponse altered(List<AlterPartitionCommand.ProposalResult> results) {
+    return new AlterPartitionsResponse(results.stream()
+        .map(result -> new AlterPartitionsResponse.Item(result.id().topicId(), result.id().partition(), result.error(),
+            result.message(), result.leaderEpoch(), result.partitionEpoch(), result.metadataIndex()))
         .toList());
   }
 

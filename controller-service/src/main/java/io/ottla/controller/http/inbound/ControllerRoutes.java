@@ -40,11 +40,11 @@ public final class ControllerRoutes {
     this.server = server;
   }
 
-  /** @param rights authorizes the clients on whose behalf brokers send admin requests */
-  public static void addTo(InternalServer server, ControllerHost host, MonotonicClock clock, AclEnforcer rights) {
+  /** @param authorizer authorizes the clients on whose behalf brokers send admin requests */
+  public static void addTo(InternalServer server, ControllerHost host, MonotonicClock clock, AclEnforcer authorizer) {
     ControllerRoutes routes = new ControllerRoutes(host, server);
     new RaftEndpoints(host).addTo(routes);
-    new ClusterEndpoints(host, clock, rights).addTo(routes);
+    new ClusterEndpoints(host, clock, authorizer).addTo(routes);
     CredentialEndpoints.addTo(routes);
     new QuorumEndpoints(host).addTo(routes);
     new StatusEndpoint(host).addTo(routes);
@@ -69,14 +69,14 @@ public final class ControllerRoutes {
     always(method, path, (in, out) -> {
       Controller controller = host.controller();
       if (controller == null) {
-        InternalExchange.refuse(out, ErrorCode.NOT_CONTROLLER,
+        InternalExchange.reject(out, ErrorCode.NOT_CONTROLLER,
             "this controller is " + host.state().stage() + " " + host.state().detail(), null);
         return;
       }
       try {
         InternalExchange.reply(out, handler.handle(in, controller));
       } catch (OttlaException rejection) {
-        InternalExchange.refuse(out, rejection.code(), rejection.getMessage(),
+        InternalExchange.reject(out, rejection.code(), rejection.getMessage(),
             rejection.code() == ErrorCode.NOT_CONTROLLER ? leader(controller) : null);
       }
     });
@@ -100,8 +100,8 @@ public final class ControllerRoutes {
     } catch (TimeoutException e) {
       throw new OttlaException(ErrorCode.INDETERMINATE, "the request was not committed in time; it may or may not take effect");
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof OttlaException refusal) {
-        throw refusal;
+      if (e.getCause() instanceof OttlaException rejection) {
+        throw rejection;
       }
       throw new IllegalStateException("the controller failed to process a request", e.getCause());
     }

@@ -19,13 +19,13 @@ final class CredentialEndpoints {
 
   static void addTo(ControllerRoutes routes) {
     routes.add("GET", PATH, (in, controller) -> {
-      AlterSecurityRequest all = AlterSecurityRequest.making(ControllerRoutes.await(controller.read()).security());
+      AlterSecurityRequest all = AlterSecurityRequest.recreating(ControllerRoutes.await(controller.read()).security());
       Audit.credentialsRead(in.getRemoteAddr());
       return new CredentialsResponse(controller.identity().clusterId(), all);
     });
     routes.add("POST", PATH, (in, controller) -> {
       AlterSecurityRequest request = InternalExchange.json(in, MAX_BODY_BYTES, AlterSecurityRequest.class);
-      Audit.changedWithoutLogin(in.getRemoteAddr(), request);
+      Audit.changedWithNodeSecret(in.getRemoteAddr(), request);
       return ControllerRoutes.await(controller.administer(request.asRestore()));
     });
   }

@@ -7,7 +7,7 @@ import io.ottla.common.http.CertifiedNode;
 import io.ottla.common.http.InternalExchange;
 import io.ottla.common.metadata.MetadataLevel;
 import io.ottla.controller.formation.PeerIdentity;
-import io.ottla.controller.formation.PrepareAnswer;
+import io.ottla.controller.formation.PrepareResponse;
 import io.ottla.controller.formation.Proposal;
 import io.ottla.controller.http.FormationWire;
 import io.ottla.controller.http.RaftJson;
@@ -111,11 +111,11 @@ final class RaftEndpoints {
     return formation;
   }
 
-  private PrepareAnswer prepare(FormationWire.Quorum quorum) throws InterruptedException {
+  private PrepareResponse prepare(FormationWire.Quorum quorum) throws InterruptedException {
     Proposal proposal = proposal(quorum);
     return quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
         ? formation().onPrepare(proposal).orElseThrow(RaftEndpoints::stopping)
-        : new PrepareAnswer(false, "the coordinator runs a different version; bootstrap the cluster with the same version on all controllers");
+        : new PrepareResponse(false, "the coordinator runs a different version; bootstrap the cluster with the same version on all controllers");
   }
 
   private FormationWire.Committed commit(FormationWire.Quorum quorum) throws InterruptedException {

@@ -49,19 +49,19 @@ final class StatusEndpoint {
           null, 0, 0, 0, 0, 0, 0, 0, -1, null, -1, List.of(), 0,
           List.of(), List.of());
     }
-    Optional<MetadataImage> asked = digestIndex >= 0
+    Optional<MetadataImage> requestedImage = digestIndex >= 0
         ? controller.recentImages().at(digestIndex)
         : digestNow ? Optional.of(status.image()) : Optional.empty();
     Snapshot snapshot = status.quorum().snapshot();
     QuorumReport quorum = status.quorum();
     ReplicaKey leader = quorum.leader();
-    LeaderAddress hint = status.leaderAddress().orElse(null);
+    LeaderAddress leaderAddress = status.leaderAddress().orElse(null);
     return new QuorumStatusResponse(identity.nodeId(), identity.directoryId(), identity.clusterId(),
         state.stage().name(), state.detail(), quorum.role().name(), status.active(), quorum.term(),
-        leader == null ? -1 : leader.nodeId(), hint, quorum.commitIndex(), status.appliedIndex(), quorum.lastIndex(),
+        leader == null ? -1 : leader.nodeId(), leaderAddress, quorum.commitIndex(), status.appliedIndex(), quorum.lastIndex(),
         quorum.durableIndex(), quorum.firstIndex(), snapshot == null ? 0 : snapshot.id().lastIndex(),
-        snapshot == null ? 0 : snapshot.sizeInBytes(), asked.map(MetadataImage::index).orElse(-1L),
-        asked.map(this::digestOf).orElse(null), quorum.sinceLeaderContactMs(),
+        snapshot == null ? 0 : snapshot.sizeInBytes(), requestedImage.map(MetadataImage::index).orElse(-1L),
+        requestedImage.map(this::digestOf).orElse(null), quorum.sinceLeaderContactMs(),
         FormationWire.members(quorum.voters().voters()),
         quorum.votersIndex(), FormationWire.members(quorum.observers()), followers(quorum));
   }

@@ -19,26 +19,26 @@ import java.util.stream.Collectors;
  */
 final class VoterChoice {
   private static final long MIN_WAIT_MS = 2_000;
-  private static final int SHOWINGS = 3;
+  private static final int ANNOUNCE_INTERVALS = 3;
 
   private VoterChoice() {
   }
 
   /** Returns how long a new leader should wait for an observer to announce itself: a few announcement intervals. */
   static long maxWaitMs(RaftConfig timings) {
-    return Math.max(MIN_WAIT_MS, (long) SHOWINGS * timings.observeIntervalMs());
+    return Math.max(MIN_WAIT_MS, (long) ANNOUNCE_INTERVALS * timings.observeIntervalMs());
   }
 
   /**
    * Returns the observer to add as a voter.
    *
-   * @param lastLook whether the leader has waited long enough to have heard from all observers
-   * @return empty if the observer may still announce itself; never empty if {@code lastLook} is true
+   * @param finalAttempt whether the leader has waited long enough to have heard from all observers
+   * @return empty if the observer may still announce itself; never empty if {@code finalAttempt} is true
    * @throws OttlaException BUSY while a voter change is pending; INVALID_REQUEST if the controller is already a voter,
    *     is ambiguous, or has not announced itself
    */
-  static Optional<Voter> toAdd(QuorumReport report, VoterChangeRequest request, boolean lastLook) {
-    refuseWhilePending(report);
+  static Optional<Voter> toAdd(QuorumReport report, VoterChangeRequest request, boolean finalAttempt) {
+    requireNoPendingChange(report);
     List<Voter> found = named(report.observers(), request);
     if (!found.isEmpty()) {
       return Optional.of(one(found, request, ""));
@@ -46,10 +46,10 @@ final class VoterChoice {
     List<Voter> voting = named(report.voters().voters(), request);
     // If one directory of this node is a voter, it may be the disk that is being replaced, so keep waiting for the new
     // one. If two are voters, an operator who meant a third directory would have specified it.
-    if (request.directoryId() != null ? !voting.isEmpty() : voting.size() > 1 || (lastLook && !voting.isEmpty())) {
-      throw votesAlready(voting, request);
+    if (request.directoryId() != null ? !voting.isEmpty() : voting.size() > 1 || (finalAttempt && !voting.isEmpty())) {
+      throw alreadyVoter(voting, request);
     }
-    return lastLook
+    return finalAttempt
         ? Optional.of(one(found, request,
             "follows this leader as observer; start it with an empty directory and wait until `quorum status` lists "
                 + "it"))
@@ -60,15 +60,15 @@ final class VoterChoice {
    * The CLI matches the phrases "is a voter already" and "no other directory of it has shown itself" in this message,
    * and "follows this leader as observer" in the message of {@link #toAdd}.
    */
-  private static OttlaException votesAlready(List<Voter> voting, VoterChangeRequest request) {
-    String said = "controller " + request.nodeId() + " is a voter already, with "
+  private static OttlaException alreadyVoter(List<Voter> voting, VoterChangeRequest request) {
+    String message = "controller " + request.nodeId() + " is a voter already, with "
         + (voting.size() == 1 ? "directory " : "directories ") + directories(voting);
     if (voting.size() > 1) {
-      said += "; remove the directory that was replaced, or specify the directory to add";
+      message += "; remove the directory that was replaced, or specify the directory to add";
     } else if (request.directoryId() == null) {
-      said += "; no other directory of it has shown itself to this leader";
+      message += "; no other directory of it has shown itself to this leader";
     }
-    return new OttlaException(ErrorCode.INVALID_REQUEST, said);
+    return new OttlaException(ErrorCode.INVALID_REQUEST, message);
   }
 
   /**
@@ -77,7 +77,7 @@ final class VoterChoice {
    * @throws OttlaException BUSY while a voter change is pending; INVALID_REQUEST if no voter or several voters match
    */
   static Voter toRemove(QuorumReport report, VoterChangeRequest request) {
-    refuseWhilePending(report);
+    requireNoPendingChange(report);
     return one(named(report.voters().voters(), request), request, "is a voter");
   }
 
@@ -96,13 +96,13 @@ final class VoterChoice {
             .thenComparing(Comparator.comparingLong(QuorumReport.Peer::matchIndex).reversed()))
         .map(QuorumReport.Peer::key);
     if (target.isEmpty()) {
-      refuseWhilePending(report);
+      requireNoPendingChange(report);
       throw new OttlaException(ErrorCode.INVALID_REQUEST, "controller " + nodeId + " is not a voter, or is already the leader");
     }
     return target.get();
   }
 
-  private static void refuseWhilePending(QuorumReport report) {
+  private static void requireNoPendingChange(QuorumReport report) {
     if (report.votersPending()) {
       throw new OttlaException(ErrorCode.BUSY, "a previous voter change is not committed yet; retry the request");
     }

@@ -8,7 +8,7 @@ import io.ottla.common.http.PeerException;
 import io.ottla.common.http.PeerResponse;
 import io.ottla.controller.formation.FormationPeers;
 import io.ottla.controller.formation.PeerIdentity;
-import io.ottla.controller.formation.PrepareAnswer;
+import io.ottla.controller.formation.PrepareResponse;
 import io.ottla.controller.formation.Proposal;
 import io.ottla.controller.http.FormationWire;
 import io.ottla.controller.http.RaftPaths;
@@ -51,9 +51,9 @@ public final class FormationHttpPeers implements FormationPeers, AutoCloseable {
   }
 
   @Override
-  public Optional<PrepareAnswer> prepare(QuorumMember member, Proposal proposal) {
+  public Optional<PrepareResponse> prepare(QuorumMember member, Proposal proposal) {
     return call(member, client -> client.postJson(RaftPaths.PREPARE, FormationWire.Quorum.of(proposal), timeout),
-        response -> response.json(PrepareAnswer.class));
+        response -> response.json(PrepareResponse.class));
   }
 
   @Override

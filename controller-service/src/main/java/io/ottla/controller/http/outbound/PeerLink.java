@@ -25,7 +25,7 @@ final class PeerLink implements AutoCloseable {
   private final Supplier<PeerClient> clients;
   private PeerClient client;
   private int timeouts;
-  private int unanswered;
+  private int timeoutsAfterSend;
   private boolean unreachable;
   private boolean closed;
 
@@ -55,7 +55,7 @@ final class PeerLink implements AutoCloseable {
     synchronized (this) {
       if (failure == null) {
         timeouts = 0;
-        unanswered = 0;
+        timeoutsAfterSend = 0;
         if (unreachable) {
           unreachable = false;
           LOG.info("event=peer_reachable peer={}", used.address());
@@ -63,15 +63,15 @@ final class PeerLink implements AutoCloseable {
         return;
       }
       timeouts = isTimeout(failure) ? timeouts + 1 : 0;
-      unanswered = timeouts == 0 ? 0 : unanswered + (mayHaveBeenSent(failure) ? 1 : 0);
-      boolean oneSlowAnswer = timeouts > 0 && timeouts < TIMEOUTS_BEFORE_REBUILD;
-      if (!unreachable && !closed && !oneSlowAnswer) {
+      timeoutsAfterSend = timeouts == 0 ? 0 : timeoutsAfterSend + (mayHaveBeenSent(failure) ? 1 : 0);
+      boolean isolatedTimeout = timeouts > 0 && timeouts < TIMEOUTS_BEFORE_REBUILD;
+      if (!unreachable && !closed && !isolatedTimeout) {
         unreachable = true;
         LOG.warn("event=peer_unreachable peer={} reason=\"{}\"", used.address(), root(failure).getMessage());
       }
-      if (unanswered >= TIMEOUTS_BEFORE_REBUILD && used == client && !closed) {
+      if (timeoutsAfterSend >= TIMEOUTS_BEFORE_REBUILD && used == client && !closed) {
         timeouts = 0;
-        unanswered = 0;
+        timeoutsAfterSend = 0;
         discarded = client;
         client = clients.get();
       }

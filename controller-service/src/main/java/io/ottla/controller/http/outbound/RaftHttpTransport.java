@@ -61,7 +61,7 @@ public final class RaftHttpTransport implements RaftTransport {
   private final NodeCredentials credentials;
   private final LoopResources loops = PeerClient.loops("raft", 1);
   private final ScheduledExecutorService encoder = NodeThreads.timer("raft-encode");
-  private final Map<ReplicaKey, String> complaints = new ConcurrentHashMap<>();
+  private final Map<ReplicaKey, String> lastWarnings = new ConcurrentHashMap<>();
   private volatile Map<ReplicaKey, Peer> peers = Map.of();
   private volatile @Nullable Gone gone;
 
@@ -157,62 +157,62 @@ public final class RaftHttpTransport implements RaftTransport {
   }
 
   @Override
-  public void send(RaftMessage.Request request, AnswerHandler answer) {
+  public void send(RaftMessage.Request request, ReplyHandler handler) {
     Peer peer = peers.get(request.envelope().to());
     if (peer == null || isGone(request.envelope().to())) {
-      answer.onLost();
+      handler.onLost();
       return;
     }
     switch (request) {
       case RaftMessage.SnapshotRequest chunk ->
-          bulk(answer, () -> post(peer.snapshots(), chunk, BINARY, BULK_TIMEOUT, answer));
+          bulk(handler, () -> post(peer.snapshots(), chunk, BINARY, BULK_TIMEOUT, handler));
       case RaftMessage.AppendRequest append when append.isHeartbeat() ->
-          post(peer.urgent(), append, MediaType.APPLICATION_JSON, timeout, answer);
+          post(peer.urgent(), append, MediaType.APPLICATION_JSON, timeout, handler);
       case RaftMessage.AppendRequest append ->
-          bulk(answer, () -> post(peer.bulk(), append, MediaType.APPLICATION_JSON, BULK_TIMEOUT, answer));
+          bulk(handler, () -> post(peer.bulk(), append, MediaType.APPLICATION_JSON, BULK_TIMEOUT, handler));
       // @formatter:off
       case RaftMessage.PreVoteRequest _, RaftMessage.VoteRequest _, RaftMessage.TimeoutNowRequest _,
           RaftMessage.ObserveRequest _ ->
-          post(peer.urgent(), request, MediaType.APPLICATION_JSON, timeout, answer);
+          post(peer.urgent(), request, MediaType.APPLICATION_JSON, timeout, handler);
       // @formatter:on
     }
   }
 
   /** Encodes and sends a large request on a separate thread, so that the Raft thread can keep sending heartbeats. */
-  private void bulk(AnswerHandler answer, Runnable post) {
+  private void bulk(ReplyHandler handler, Runnable post) {
     try {
       encoder.execute(post);
     } catch (RejectedExecutionException e) {
-      answer.onLost(); // the transport is closing
+      handler.onLost(); // the transport is closing
     }
   }
 
   private void post(PeerLink link, RaftMessage.Request request, MediaType type, Duration timeout,
-      AnswerHandler answer) {
+      ReplyHandler handler) {
     link.post(RaftPaths.of(request), type, RaftJson.write(request), timeout)
-        .whenComplete((response, failure) -> deliver(request, response, answer));
+        .whenComplete((response, failure) -> deliver(request, response, handler));
   }
 
-  private void deliver(RaftMessage.Request request, @Nullable PeerResponse response, AnswerHandler answer) {
+  private void deliver(RaftMessage.Request request, @Nullable PeerResponse response, ReplyHandler handler) {
     if (response == null || !response.ok()) {
       if (response != null && response.error().code() == ErrorCode.NOT_AUTHORIZED) {
-        complain(request, "raft_refused", response.error().message());
+        warnOnce(request, "raft_refused", response.error().message());
       }
-      answer.onLost();
+      handler.onLost();
       return;
     }
     try {
       RaftMessage.Reply reply = RaftJson.readReply(request, response.body());
       if (reply instanceof RaftMessage.MisaddressedReply misaddressed) {
-        complain(request, "raft_misaddressed", misaddressed.reason());
-        answer.onLost();
+        warnOnce(request, "raft_misaddressed", misaddressed.reason());
+        handler.onLost();
       } else {
-        complaints.remove(request.envelope().to());
-        answer.onReply(reply);
+        lastWarnings.remove(request.envelope().to());
+        handler.onReply(reply);
       }
     } catch (IOException e) {
-      complain(request, "raft_reply_unreadable", String.valueOf(e.getMessage()));
-      answer.onLost();
+      warnOnce(request, "raft_reply_unreadable", String.valueOf(e.getMessage()));
+      handler.onLost();
     }
   }
 
@@ -220,9 +220,9 @@ public final class RaftHttpTransport implements RaftTransport {
    * Logs a warning about a peer, and suppresses repeats until the peer replies successfully or a different problem
    * occurs. Messages are sent many times per second, and a problem such as a replaced disk lasts for minutes.
    */
-  private void complain(RaftMessage.Request request, String event, String reason) {
+  private void warnOnce(RaftMessage.Request request, String event, String reason) {
     ReplicaKey peer = request.envelope().to();
-    if (!event.equals(complaints.put(peer, event))) {
+    if (!event.equals(lastWarnings.put(peer, event))) {
       LOG.warn("event={} peer={} reason=\"{}\"", event, peer, reason);
     }
   }

@@ -6,10 +6,10 @@ import java.util.List;
 /**
  * The Raft log on disk.
  *
- * <p>Only the storage thread calls {@link #append}, {@link #truncateFrom} and {@link #force}. Any thread may call the
+ * <p>Only the storage thread calls {@link #append}, {@link #truncateFrom} and {@link #flush}. Any thread may call the
  * read methods concurrently, and they see all appended entries. Readers must request only entries that were reported as
  * durable and that no pending write removes. A method that fails throws {@link java.io.UncheckedIOException}. After a
- * failed {@link #force}, the log must reject every further write and flush.
+ * failed {@link #flush}, the log must reject every further write and flush.
  *
  * <p>Opening a log repairs a torn tail, flushes the remaining entries, and fails on corruption anywhere else.
  * Immediately after opening, {@code durableIndex() == lastIndex()}.
@@ -74,7 +74,7 @@ public interface RaftLog {
   void reset(long lastIndex, long lastTerm);
 
   /** Makes all previous appends and truncations durable. On return, {@code durableIndex() == lastIndex()}. */
-  void force();
+  void flush();
 
   /** Returns the last index that is guaranteed to survive a crash, which is at most {@link #lastIndex()}. */
   long durableIndex();

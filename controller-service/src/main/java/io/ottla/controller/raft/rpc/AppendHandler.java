@@ -28,7 +28,7 @@ public final class AppendHandler {
     long term = request.envelope().term();
     LogView log = quorum.log();
     if (term < quorum.term()) { // The sender is a stale leader and learns this from the reply's term
-      refuse(request, 0, log.lastIndex() + 1);
+      reject(request, 0, log.lastIndex() + 1);
       return;
     }
     if (term > quorum.term()) {
@@ -39,7 +39,7 @@ public final class AppendHandler {
     }
     FollowerState follower = quorum.follow(request.envelope().from());
     if (!log.matches(request.prevIndex(), request.prevTerm())) {
-      refuseMismatch(request);
+      rejectMismatch(request);
       return;
     }
     appendMissing(request);
@@ -54,11 +54,11 @@ public final class AppendHandler {
     }
   }
 
-  private void refuseMismatch(AppendRequest request) {
+  private void rejectMismatch(AppendRequest request) {
     LogView log = quorum.log();
     long prevIndex = request.prevIndex();
     if (prevIndex > log.lastIndex()) {
-      refuse(request, 0, log.lastIndex() + 1);
+      reject(request, 0, log.lastIndex() + 1);
       return;
     }
     if (prevIndex <= quorum.commitIndex()) {
@@ -66,10 +66,10 @@ public final class AppendHandler {
           "leader " + request.envelope().from() + " has term " + request.prevTerm() + " at committed index "
               + prevIndex + ", this log has " + log.termAt(prevIndex));
     }
-    refuse(request, log.termAt(prevIndex), log.firstIndexOfTermAt(prevIndex, quorum.commitIndex()));
+    reject(request, log.termAt(prevIndex), log.firstIndexOfTermAt(prevIndex, quorum.commitIndex()));
   }
 
-  private void refuse(AppendRequest request, long conflictTerm, long conflictIndex) {
+  private void reject(AppendRequest request, long conflictTerm, long conflictIndex) {
     quorum.send(new AppendReply(quorum.reply(request.envelope()), false, 0, conflictTerm, conflictIndex));
   }
 
@@ -100,7 +100,7 @@ public final class AppendHandler {
     if (term > quorum.term()) {
       quorum.adoptTerm(term);
     } else if (term == quorum.term() && quorum.role() instanceof LeaderState leader) {
-      replication.answered(leader, reply);
+      replication.onReply(leader, reply);
     }
   }
 }

@@ -33,7 +33,7 @@ public final class PreVoteHandler {
       return;
     }
     if (request.proposedTerm() > quorum.term() && quorum.voters().contains(request.envelope().from())) {
-      election.refusedCandidate();
+      election.rejectedCandidate();
     }
     if (!upToDate) {
       election.campaignInsteadOf(request.envelope().from());

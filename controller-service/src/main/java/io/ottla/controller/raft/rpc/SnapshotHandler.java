@@ -107,7 +107,7 @@ public final class SnapshotHandler {
     if (current != null && current.id.equals(chunk.id()) && current.received == chunk.endPosition()
         && !current.completing) {
       current.storing = false;
-      answer(current, current.received, false);
+      replyToLatest(current, current.received, false);
     }
   }
 
@@ -125,11 +125,11 @@ public final class SnapshotHandler {
       return;
     }
     incoming = null;
-    answer(current, 0, snapshot != null);
+    replyToLatest(current, 0, snapshot != null);
   }
 
   /** Replies to the latest request if its sender is still the leader. */
-  private void answer(Incoming current, long nextPosition, boolean installed) {
+  private void replyToLatest(Incoming current, long nextPosition, boolean installed) {
     Envelope waiting = current.newestRequest;
     if (waiting != null && waiting.term() == quorum.term() && waiting.from().equals(quorum.role().leader())) {
       reply(waiting, current.id, nextPosition, installed);
@@ -149,7 +149,7 @@ public final class SnapshotHandler {
     if (term > quorum.term()) {
       quorum.adoptTerm(term);
     } else if (term == quorum.term() && quorum.role() instanceof LeaderState leader) {
-      replication.answered(leader, reply);
+      replication.onReply(leader, reply);
     }
   }
 }

@@ -37,7 +37,7 @@ public final class VoteHandler {
       quorum.adoptTerm(term);
     }
     LogView log = quorum.log();
-    if (!quorum.rules().voteIsFree(quorum.hardState(), request.envelope().from())
+    if (!quorum.rules().canVoteFor(quorum.hardState(), request.envelope().from())
         || !quorum.rules().upToDate(request.lastLogTerm(), request.lastLogIndex(), log.lastTerm(), log.lastIndex())) {
       return VoteResult.REFUSED;
     }

@@ -101,7 +101,7 @@ final class RaftHttpTransportTest {
   private static CompletableFuture<Optional<RaftMessage.Reply>> send(RaftTransport transport,
       RaftMessage.Request request) {
     CompletableFuture<Optional<RaftMessage.Reply>> outcome = new CompletableFuture<>();
-    transport.send(request, new RaftTransport.AnswerHandler() {
+    transport.send(request, new RaftTransport.ReplyHandler() {
       @Override
       public void onReply(RaftMessage.Reply reply) {
         assertThat(outcome.complete(Optional.of(reply))).as("one outcome").isTrue();

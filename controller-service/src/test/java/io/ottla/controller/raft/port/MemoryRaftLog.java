@@ -99,7 +99,7 @@ public final class MemoryRaftLog implements RaftLog {
   }
 
   @Override
-  public void force() {
+  public void flush() {
     forced.clear();
     forced.addAll(entries);
     durable = lastIndex();

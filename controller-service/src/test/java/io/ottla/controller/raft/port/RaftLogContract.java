@@ -65,7 +65,7 @@ public abstract class RaftLogContract {
     RaftLog log = open();
     log.append(entries(1, 5, 1));
     assertThat(log.durableIndex()).isLessThanOrEqualTo(log.lastIndex());
-    log.force();
+    log.flush();
     assertThat(log.durableIndex()).isEqualTo(5);
     log.append(entries(6, 7, 1));
     assertThat(log.durableIndex()).isEqualTo(5);
@@ -76,7 +76,7 @@ public abstract class RaftLogContract {
   void forcedEntriesSurviveACrashAndUnforcedOnesAreAPrefixOrGone() {
     RaftLog log = open();
     log.append(entries(1, 5, 1));
-    log.force();
+    log.flush();
     log.append(entries(6, 9, 2));
     crash();
     RaftLog recovered = open();
@@ -91,13 +91,13 @@ public abstract class RaftLogContract {
   void forcedTruncationSurvivesACrash() {
     RaftLog log = open();
     log.append(entries(1, 9, 1));
-    log.force();
+    log.flush();
     log.truncateFrom(4);
     assertThat(log.lastIndex()).isEqualTo(3);
     assertThat(log.durableIndex()).isEqualTo(3);
-    log.force();
+    log.flush();
     log.append(entries(4, 5, 2));
-    log.force();
+    log.flush();
     crash();
     RaftLog recovered = open();
     var expected = new ArrayList<>(entries(1, 3, 1));
@@ -110,7 +110,7 @@ public abstract class RaftLogContract {
   void unforcedTruncationNeverLosesWhatIsBeforeIt() {
     RaftLog log = open();
     log.append(entries(1, 9, 1));
-    log.force();
+    log.flush();
     log.truncateFrom(4);
     crash();
     RaftLog recovered = open();
@@ -123,10 +123,10 @@ public abstract class RaftLogContract {
     RaftLog log = open();
     log.append(entries(1, 3, 1));
     log.truncateFrom(1);
-    log.force();
+    log.flush();
     assertThat(log.lastIndex()).isZero();
     log.append(entries(1, 2, 5));
-    log.force();
+    log.flush();
     crash();
     assertThat(all(open())).isEqualTo(entries(1, 2, 5));
   }

@@ -30,7 +30,7 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
   private RaftLog openWithEntries() {
     RaftLog log = open();
     written(1, LAST).forEach(entry -> log.append(List.of(entry)));
-    log.force();
+    log.flush();
     return log;
   }
 
@@ -63,14 +63,14 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
     long first = log.firstIndex();
     assertThat(first).isBetween(2L, LAST + 1L);
     log.append(written(LAST + 1, LAST + 5));
-    log.force();
+    log.flush();
     assertHolds(log, first, LAST + 5);
     crash();
     RaftLog recovered = open();
     assertHolds(recovered, first, LAST + 5);
     recovered.dropPrefix(LAST + 5);
     recovered.append(written(LAST + 6, LAST + 6));
-    recovered.force();
+    recovered.flush();
     assertHolds(recovered, recovered.firstIndex(), LAST + 6);
   }
 
@@ -113,15 +113,15 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
     log.dropPrefix(40);
     long first = log.firstIndex();
     log.truncateFrom(first);
-    log.force();
+    log.flush();
     assertHolds(log, first, first - 1);
     crash();
     RaftLog recovered = open();
     assertHolds(recovered, first, first - 1);
     recovered.append(written(first, LAST));
-    recovered.force();
+    recovered.flush();
     recovered.truncateFrom(first);
-    recovered.force();
+    recovered.flush();
     crash();
     assertHolds(open(), first, first - 1);
   }
@@ -132,9 +132,9 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
     log.dropPrefix(40);
     long first = log.firstIndex();
     log.truncateFrom(first);
-    log.force();
+    log.flush();
     log.append(written(first, LAST));
-    log.force();
+    log.flush();
     crash();
     assertHolds(open(), first, LAST);
   }
@@ -152,7 +152,7 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
       RaftLog recovered = open();
       assertHolds(recovered, lastIndex + 1, lastIndex);
       recovered.append(written(lastIndex + 1, lastIndex + 20));
-      recovered.force();
+      recovered.flush();
       crash();
       assertHolds(open(), lastIndex + 1, lastIndex + 20);
       startAnew();
@@ -178,7 +178,7 @@ public abstract class RaftLogPrefixContract extends RaftLogContract {
     log.reset(11, termOf(11));
     assertHolds(log, 12, 11);
     log.append(written(12, 30));
-    log.force();
+    log.flush();
     log.reset(20, termOf(20));
     crash();
     assertHolds(open(), 21, 20);

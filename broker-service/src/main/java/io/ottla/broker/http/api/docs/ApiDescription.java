@@ -129,7 +129,7 @@ public final class ApiDescription implements OperationCustomizer, OpenApiCustomi
           .toList());
     }
     if (doc.body() != Void.class) {
-      operation.setRequestBody(new RequestBody().content(new Content().addMediaType(MediaTypes.natural(path),
+      operation.setRequestBody(new RequestBody().content(new Content().addMediaType(MediaTypes.defaultFor(path),
           new MediaType().schema(schema(doc.body(), components)))));
     }
     if (operation.getRequestBody() != null) {

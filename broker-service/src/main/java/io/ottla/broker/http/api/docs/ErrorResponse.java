@@ -123,7 +123,7 @@ public enum ErrorResponse {
 
     // An error has the media type of the successful response, or the path's default type if the error occurs before
     // content negotiation.
-    Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.natural(path)));
+    Set<String> types = new LinkedHashSet<>(List.of(MediaTypes.defaultFor(path)));
     ApiResponse success = operation.getResponses().get("200");
     if (success != null && success.getContent() != null) {
       types.addAll(success.getContent().keySet());

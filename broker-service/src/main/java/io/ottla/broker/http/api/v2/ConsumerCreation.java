@@ -76,16 +76,16 @@ final class ConsumerCreation {
     if (isolation != null && !isolation.matches("(?i)read_(un)?committed")) {
       throw invalid("'isolation.level' must be read_committed or read_uncommitted.");
     }
-    int minBytes = number(MIN_BYTES, 1, listener.takesSettingsAsText());
+    int minBytes = number(MIN_BYTES, 1, listener.allowsSettingsAsStrings());
     if (minBytes < -1 || minBytes > MAX_MIN_BYTES) {
       throw ErrorCode.INVALID_FETCH_MIN_BYTES
           .exception("'fetch.min.bytes' must be a number from -1 to " + MAX_MIN_BYTES + ".");
     }
-    int timeoutMs = number(TIMEOUT, 1_000, listener.takesSettingsAsText());
+    int timeoutMs = number(TIMEOUT, 1_000, listener.allowsSettingsAsStrings());
     if (timeoutMs < 0) {
       throw invalid("'consumer.request.timeout.ms' must not be negative.");
     }
-    if (listener.answersPollsSoon() && (isGiven(MIN_BYTES) || isGiven(TIMEOUT))) {
+    if (listener.usesShortPolls() && (isGiven(MIN_BYTES) || isGiven(TIMEOUT))) {
       warnings.add("'fetch.min.bytes' and 'consumer.request.timeout.ms' have no effect in this dialect.");
     }
     String offsetReset = resetPolicy(OFFSET_RESET, defaultReset);
@@ -226,7 +226,7 @@ final class ConsumerCreation {
       return absent;
     }
     JsonNode value = value(field);
-    boolean readable = value.isBoolean() || (value.isTextual() && listener.takesSettingsAsText());
+    boolean readable = value.isBoolean() || (value.isTextual() && listener.allowsSettingsAsStrings());
     return switch (readable ? value.asText().toLowerCase(Locale.ROOT) : "") {
       case "true" -> true;
       case "false" -> false;

@@ -15,7 +15,7 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
-import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.QueryParameters;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
@@ -52,7 +52,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 @Tag(name = "Consumers")
 public final class ConsumerRecordsController {
-  private static final int SOON_MS = 100;
+  private static final int SHORT_POLL_MS = 100;
   private static final Set<String> PARAMETERS = Set.of("timeout", "max_bytes", "max_records", "last_poll_id");
 
   private final MonotonicClock clock = MonotonicClock.system();
@@ -93,9 +93,9 @@ public final class ConsumerRecordsController {
           + "records.");
     }
     ConsumerSettings stored = ConsumerSettings.of(consumer.settings());
-    ConsumerSettings settings = ClientListener.of(request).answersPollsSoon() ? stored.waiting(1, SOON_MS) : stored;
+    ConsumerSettings settings = ClientListener.of(request).usesShortPolls() ? stored.waiting(1, SHORT_POLL_MS) : stored;
     EmbeddedFormat format = format(request, EmbeddedFormat.valueOf(settings.format()));
-    request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     int timeoutMs = limit(request, "timeout", Math.min(settings.timeoutMs(), limits.maxPollWaitMs()), 0,
         limits.maxPollWaitMs());
     int maxBytes = limit(request, "max_bytes", ReadParameters.DEFAULT_MAX_BYTES, 1, limits.maxBodyBytes());
@@ -116,12 +116,12 @@ public final class ConsumerRecordsController {
         throw undecodable(problem, found.getFirst());
       }
       if (json.shown() == 1 && json.length() > maxBytes && isGiven(request, "max_bytes")
-          && ClientListener.of(request).refusesLargeRecords()) {
+          && ClientListener.of(request).rejectsLargeRecords()) {
         throw ErrorCode.INCOMPLETE_REQUEST.exception("Response exceeds the maximum number of bytes the consumer can "
             + "receive");
       }
       if (!poll.deliver(json.shown())) {
-        json = RecordsJson.of(poll.given(), format, memory);
+        json = RecordsJson.of(poll.deliverable(), format, memory);
       }
       response.setHeader("Group-Generation", Long.toString(poll.epoch()));
       poll.receiptId().ifPresent(id -> response.setHeader("Poll-Id", Long.toHexString(id)));

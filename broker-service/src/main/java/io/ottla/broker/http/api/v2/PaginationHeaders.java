@@ -48,8 +48,8 @@ final class PaginationHeaders {
   }
 
   /** Sets the headers for a client that reads a whole topic. */
-  static void at(TopicCursor cursor, long beganMs, HttpServletRequest request, HttpServletResponse response) {
-    String text = cursor.text(beganMs);
+  static void at(TopicCursor cursor, long startMs, HttpServletRequest request, HttpServletResponse response) {
+    String text = cursor.text(startMs);
     response.setHeader("Next-Cursor", text);
     response.setHeader(TOPIC_ID, cursor.topicId().toString());
     response.setHeader("Link", link(request, TopicCursor.PARAMETER + "=" + text) + NEXT);

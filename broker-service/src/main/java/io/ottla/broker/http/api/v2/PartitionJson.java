@@ -34,7 +34,7 @@ final class PartitionJson {
    * The constant JSON text before each key. The next field holds the constant text between the value and the offset.
    */
   private final byte[] opening;
-  private final byte[] place;
+  private final byte[] beforeOffset;
   /** The encoding of each key and value in the {@code auto} format. */
   private final StoredAs[] forms;
   private int shown;
@@ -45,7 +45,7 @@ final class PartitionJson {
     this.records = part.records();
     this.format = format;
     this.opening = new JsonBytes(0).raw(TOPIC).string(topic).raw(KEY).toString().getBytes(StandardCharsets.UTF_8);
-    this.place = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
+    this.beforeOffset = JsonBytes.ascii(",\"partition\":" + part.partition() + ",\"offset\":");
     this.forms = new StoredAs[format == EmbeddedFormat.AUTO ? 2 * records.size() : 0];
     while (shown < records.size() && measure(shown)) {
       shown++;
@@ -76,7 +76,7 @@ final class PartitionJson {
       problem = (key < 0 ? "key" : "value") + " deserialization error for format " + format.shortName();
       return false;
     }
-    length += opening.length + key + VALUE.length + value + place.length + JsonBytes.numberLength(records.offset(i))
+    length += opening.length + key + VALUE.length + value + beforeOffset.length + JsonBytes.numberLength(records.offset(i))
         + TIMESTAMP.length + JsonBytes.numberLength(records.timestamp(i)) + 1;
     if (!records.headers(i).isEmpty()) {
       JsonBytes counter = new JsonBytes(0, OutputStream.nullOutputStream());
@@ -121,7 +121,7 @@ final class PartitionJson {
     byte[] bytes = records.bytes(i);
     write(out.raw(opening), 2 * i, bytes, records.keyAt(i), records.keySize(i), KEY_ENCODING);
     write(out.raw(VALUE), 2 * i + 1, bytes, records.valueAt(i), records.valueSize(i), VALUE_ENCODING);
-    out.raw(place).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
+    out.raw(beforeOffset).number(records.offset(i)).raw(TIMESTAMP).number(records.timestamp(i));
     if (!records.headers(i).isEmpty()) {
       headers(out, records.headers(i));
     }
@@ -130,7 +130,7 @@ final class PartitionJson {
 
   private void write(JsonBytes out, int field, byte[] bytes, int at, int size, byte[] encodingName) {
     if (size < 0) {
-      out.nothing();
+      out.nullValue();
       return;
     }
     int end = at + size;
@@ -159,7 +159,7 @@ final class PartitionJson {
       out.raw(HEADER_KEY).string(header.key()).raw(VALUE);
       byte[] value = header.value();
       if (value == null) {
-        out.nothing();
+        out.nullValue();
       } else {
         out.base64(value);
       }

@@ -100,7 +100,7 @@ public final class ProduceController {
       return;
     }
     response.setStatus(json.status());
-    if (json.isWorthRepeating()) {
+    if (json.isRetriable()) {
       response.setHeader("Retry-After", "1");
     }
     response.setContentType(MediaTypes.V2);
@@ -125,7 +125,7 @@ public final class ProduceController {
       @Nullable Integer partition, HeldMemory memory) throws IOException {
     byte[] body = bodies.readBytes(request);
     List<ProducerRecord> parsed = ProduceParser.parse(body, format, textKeys, partition,
-        ClientListener.of(request).takesPartitionTwice(), limits.maxRecords(), memory);
+        ClientListener.of(request).allowsRepeatedPartition(), limits.maxRecords(), memory);
     memory.reserve(0);
     return parsed;
   }

@@ -3,7 +3,7 @@ package io.ottla.broker.http.api.v2;
 import io.ottla.broker.gateway.produce.RecordResult;
 import io.ottla.broker.gateway.produce.RecordResults;
 import io.ottla.broker.http.api.ClientListener;
-import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.JsonBytes;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.error.Outcome;
@@ -33,7 +33,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
     RecordResult.Failed failure = failure(results, listener);
     JsonBytes out = failure == null
         ? new JsonBytes(64 + BYTES_PER_ENTRY * results.size()).raw('{')
-        : ErrorAnswer.begin(number(failure, listener), failure.message(), failure.code().outcome()).raw(',');
+        : ErrorResponseWriter.begin(number(failure, listener), failure.message(), failure.code().outcome()).raw(',');
     out.raw(OFFSETS);
     for (int i = 0; i < results.size(); i++) {
       if (i > 0) {
@@ -78,12 +78,12 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
     out.raw(PARTITION);
     Integer partition = failed.partition();
     if (partition == null) {
-      out.nothing();
+      out.nullValue();
     } else {
       out.number(partition);
     }
     out.raw(FAILED).number(number(failed, listener)).raw(ERROR).string(failed.message()).raw(MESSAGE)
-        .string(failed.message()).raw(ErrorAnswer.outcome(failed.code().outcome())).raw('}');
+        .string(failed.message()).raw(ErrorResponseWriter.outcome(failed.code().outcome())).raw('}');
   }
 
   int status() {
@@ -91,7 +91,7 @@ record ProduceJson(RecordResult.@Nullable Failed failure, JsonBytes body) {
   }
 
   /** Returns whether the request failed with 503 and wrote nothing, so that the client can safely retry it. */
-  boolean isWorthRepeating() {
+  boolean isRetriable() {
     return failure != null && status() == 503 && isRefused(failure);
   }
 }

@@ -36,7 +36,7 @@ final class ProduceParser {
   private final EmbeddedFormat format;
   private final boolean textKeys;
   private final @Nullable Integer urlPartition;
-  private final boolean takesPartitionTwice;
+  private final boolean allowsRepeatedPartition;
   private final int maxRecords;
   private final HeldMemory memory;
   private final ProducerRecords.Bytes key = new ProducerRecords.Bytes();
@@ -44,8 +44,8 @@ final class ProduceParser {
   private int index;
 
   private ProduceParser(byte[] body, EmbeddedFormat format, boolean textKeys, @Nullable Integer urlPartition,
-      boolean takesPartitionTwice, int maxRecords, HeldMemory memory) {
-    this.takesPartitionTwice = takesPartitionTwice;
+      boolean allowsRepeatedPartition, int maxRecords, HeldMemory memory) {
+    this.allowsRepeatedPartition = allowsRepeatedPartition;
     this.body = body;
     this.format = format;
     this.textKeys = textKeys;
@@ -60,19 +60,19 @@ final class ProduceParser {
    * @param body the request body; it is modified, and the records point into it
    * @param textKeys whether a string key in the JSON format is stored without its quotes
    * @param urlPartition the partition in the path, which the records must not contradict
-   * @param takesPartitionTwice whether the records may also specify the partition that is in the path
+   * @param allowsRepeatedPartition whether the records may also specify the partition that is in the path
    * @param memory the request's memory, which is charged for the records but not for the body
    * @throws OttlaException if the body is invalid or too large, or BUSY if the memory is not available now
    */
   static List<ProducerRecord> parse(byte[] body, EmbeddedFormat format, boolean textKeys,
-      @Nullable Integer urlPartition, boolean takesPartitionTwice, int maxRecords, HeldMemory memory) {
+      @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, HeldMemory memory) {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory budget.");
     }
     memory.add(parsing);
     List<ProducerRecord> records = JsonInput.read(body,
-        new ProduceParser(body, format, textKeys, urlPartition, takesPartitionTwice, maxRecords, memory)::request);
+        new ProduceParser(body, format, textKeys, urlPartition, allowsRepeatedPartition, maxRecords, memory)::request);
     memory.add(-parsing);
     return records;
   }
@@ -276,8 +276,8 @@ final class ProduceParser {
     } catch (ArithmeticException | NumberFormatException e) {
       throw malformed("'partition' must be an integer");
     }
-    if (urlPartition != null && (urlPartition != partition || !takesPartitionTwice)) {
-      throw malformed(takesPartitionTwice
+    if (urlPartition != null && (urlPartition != partition || !allowsRepeatedPartition)) {
+      throw malformed(allowsRepeatedPartition
           ? "'partition' differs from the partition in the path"
           : "'partition' is already specified by the path");
     }

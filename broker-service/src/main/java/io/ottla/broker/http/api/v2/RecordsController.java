@@ -10,7 +10,7 @@ import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.ClientListener;
 import io.ottla.broker.http.api.EmbeddedFormat;
-import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.MediaTypes;
 import io.ottla.broker.http.api.MinimumDataRate;
 import io.ottla.broker.http.api.PathParameters;
@@ -86,7 +86,7 @@ public final class RecordsController {
       return;
     }
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
-    request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     ReadCommand command = command(topic, number, request);
     HeldMemory memory = ApiFilter.memory(request);
     ReadResult result = read(records, command, () -> records.read(command, memory), response, request);
@@ -170,16 +170,16 @@ public final class RecordsController {
   /**
    * Creates the error for a record that the requested format cannot represent.
    *
-   * @param past the instruction that tells the client how to skip this record
+   * @param skipHint the instruction that tells the client how to skip this record
    */
-  static OttlaException undecodable(String problem, String topic, int partition, long offset, String past) {
+  static OttlaException undecodable(String problem, String topic, int partition, long offset, String skipHint) {
     Map<String, Object> where = new LinkedHashMap<>();
     where.put("topic", topic);
     where.put("partition", partition);
     where.put("offset", offset);
     return new OttlaException(ErrorCode.UNDECODABLE_RECORD,
         problem + " at offset " + offset + ". To read every record, specify "
-            + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to skip this record, " + past + ".",
+            + EmbeddedFormat.AUTO.mediaType() + " in the Accept header; to skip this record, " + skipHint + ".",
         where);
   }
 }

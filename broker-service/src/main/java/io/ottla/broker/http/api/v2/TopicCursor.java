@@ -26,7 +26,7 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
    * The maximum length of a cursor. It must fit twice into the response headers, for which every request reserves
    * memory.
    */
-  private static final int LONGEST = 7_500;
+  private static final int MAX_LENGTH = 7_500;
 
   static TopicCursor parse(String text) {
     int at = text.indexOf('@');
@@ -65,17 +65,17 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   /**
    * Returns the cursor's text form.
    *
-   * @param beganMs the start time of the read; it is used as the position in a partition whose end offset is unknown
+   * @param startMs the start time of the read; it is used as the position in a partition whose end offset is unknown
    *     because the leader was unavailable
    */
-  String text(long beganMs) {
+  String text(long startMs) {
     StringBuilder text = new StringBuilder();
     int before = -2;
     for (ReadPosition position : positions) {
       String offset = switch (position.from()) {
         case OffsetSpec.At at -> Long.toString(at.offset());
         case OffsetSpec.AtTime time -> "t" + time.timestamp();
-        case OffsetSpec.BeforeEnd _ -> "t" + beganMs;
+        case OffsetSpec.BeforeEnd _ -> "t" + startMs;
         case OffsetSpec.Earliest _ -> "";
       };
       if (!offset.isEmpty()) {
@@ -87,7 +87,7 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
         before = position.partition();
       }
     }
-    if (text.length() > LONGEST) {
+    if (text.length() > MAX_LENGTH) {
       throw ErrorCode.INVALID_QUERY_PARAMETER.exception("This topic has too many partitions to be read with one "
           + "cursor; read each at /topics/{topic}/partitions/{partition}/records.");
     }

@@ -7,7 +7,7 @@ import io.ottla.broker.gateway.fetch.TopicReadResult;
 import io.ottla.broker.http.api.Accept;
 import io.ottla.broker.http.api.ApiFilter;
 import io.ottla.broker.http.api.EmbeddedFormat;
-import io.ottla.broker.http.api.ErrorAnswer;
+import io.ottla.broker.http.api.ErrorResponseWriter;
 import io.ottla.broker.http.api.docs.ApiDoc;
 import io.ottla.broker.http.api.docs.ErrorResponse;
 import io.ottla.broker.http.api.docs.ResponseHeader;
@@ -73,15 +73,15 @@ public final class TopicRecordsController {
   @GetMapping("/topics/{topic}/records")
   void read(RecordGateway records, @PathVariable String topic, HttpServletRequest request, HttpServletResponse response)
       throws IOException {
-    long beganMs = System.currentTimeMillis();
+    long startMs = System.currentTimeMillis();
     EmbeddedFormat format = Accept.embedded(request, EmbeddedFormat.BINARY);
-    request.setAttribute(ErrorAnswer.ANSWER_TYPE, format.mediaType());
+    request.setAttribute(ErrorResponseWriter.RESPONSE_TYPE, format.mediaType());
     TopicReadCommand command = command(topic, request);
     HeldMemory memory = ApiFilter.memory(request);
     TopicReadResult result = records.readTopic(command, memory);
     if (result.lost() != null) {
       // a client that follows the headers of the error response skips the lost records
-      PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), beganMs, request, response);
+      PaginationHeaders.at(new TopicCursor(result.next(), result.topicId()), startMs, request, response);
       throw result.lost();
     }
     RecordsJson json = RecordsJson.of(topic, result.records(), format, memory);
@@ -91,10 +91,10 @@ public final class TopicRecordsController {
       ReadPosition at = next.getFirst();
       long offset = ((OffsetSpec.At) at.from()).offset();
       next.set(0, new ReadPosition(at.partition(), new OffsetSpec.At(offset + 1)));
-      PaginationHeaders.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
+      PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
       throw RecordsController.undecodable(problem, topic, at.partition(), offset, "follow the Link header");
     }
-    PaginationHeaders.at(new TopicCursor(next, result.topicId()), beganMs, request, response);
+    PaginationHeaders.at(new TopicCursor(next, result.topicId()), startMs, request, response);
     if (!result.unavailable().isEmpty()) {
       response.setHeader("Unavailable-Partitions",
           result.unavailable().stream().map(String::valueOf).collect(Collectors.joining(",")));

@@ -18,7 +18,7 @@ import io.ottla.broker.log.LogStore;
 import io.ottla.broker.log.PartitionLog;
 import io.ottla.broker.log.port.PartitionMetadata;
 import io.ottla.broker.partition.AppendOutcome;
-import io.ottla.broker.partition.GivenTime;
+import io.ottla.broker.partition.AssignedTimestamp;
 import io.ottla.broker.partition.OffsetSpec;
 import io.ottla.broker.partition.PartitionService;
 import io.ottla.broker.partition.ReadOutcome;
@@ -113,7 +113,7 @@ class AllocationTest {
       @Override
       public CompletableFuture<AppendOutcome> append(TopicIdPartition partition, ByteBuffer batch, int acks,
           long timeoutMs) {
-        return CompletableFuture.completedFuture(new AppendOutcome.Ok(0, 0, 0, new GivenTime(NOW, false)));
+        return CompletableFuture.completedFuture(new AppendOutcome.Ok(0, 0, 0, new AssignedTimestamp(NOW, false)));
       }
 
       @Override

@@ -28,19 +28,19 @@ class ProduceJsonTest {
   void aRequestOfWhichNothingIsWrittenHasTheStatusOfItsFirstRefusal() {
     ProduceJson tooLarge = ProduceJson.of(List.of(TOO_LARGE, NO_LEADER), LISTENER);
     assertThat(tooLarge.status()).isEqualTo(413);
-    assertThat(tooLarge.isWorthRepeating()).isFalse();
+    assertThat(tooLarge.isRetriable()).isFalse();
     assertThat(tooLarge.body().toString())
         .startsWith("{\"error_code\":413,\"message\":\"large\",\"outcome\":\"refused\",\"offsets\":[");
     ProduceJson noLeader = ProduceJson.of(List.of(NO_LEADER, NO_LEADER), LISTENER);
     assertThat(noLeader.status()).isEqualTo(503);
-    assertThat(noLeader.isWorthRepeating()).isTrue();
+    assertThat(noLeader.isRetriable()).isTrue();
   }
 
   @Test
   void oneRecordOfUnknownOutcomeMakesTheWholeUnknown() {
     ProduceJson answer = ProduceJson.of(List.of(NO_LEADER, LATE), LISTENER);
     assertThat(answer.status()).isEqualTo(503);
-    assertThat(answer.isWorthRepeating()).isFalse();
+    assertThat(answer.isRetriable()).isFalse();
     assertThat(answer.body().toString())
         .startsWith("{\"error_code\":50003,\"message\":\"late\",\"outcome\":\"unknown\",\"offsets\":[");
   }

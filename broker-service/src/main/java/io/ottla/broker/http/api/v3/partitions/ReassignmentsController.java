@@ -10,7 +10,7 @@ import io.ottla.broker.http.api.v3.Resources.Link;
 import io.ottla.broker.http.api.v3.Resources.Metadata;
 import io.ottla.common.error.ErrorCode;
 import io.ottla.common.http.HttpError;
-import io.ottla.common.wire.admin.ReassignPartitionsResponse.Answer;
+import io.ottla.common.wire.admin.ReassignPartitionsResponse.PartitionResult;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.media.ExampleObject;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -56,13 +56,13 @@ public final class ReassignmentsController {
   ReassignmentResults reassignMany(TopicAdmin topics, @Valid @RequestBody PartitionRequests.ReassignMany body) {
     List<Success> successes = new ArrayList<>();
     List<PartitionFailure> failures = new ArrayList<>();
-    for (Answer answer : topics.reassign(body.toTargets())) {
-      ErrorCode error = answer.error();
+    for (PartitionResult result : topics.reassign(body.toTargets())) {
+      ErrorCode error = result.error();
       if (error == null) {
-        successes.add(new Success(answer.topic(), answer.partition()));
+        successes.add(new Success(result.topic(), result.partition()));
       } else {
-        failures.add(new PartitionFailure(answer.topic(), answer.partition(), HttpError.of(error).errorCode(),
-            Objects.requireNonNullElse(answer.message(), error.name())));
+        failures.add(new PartitionFailure(result.topic(), result.partition(), HttpError.of(error).errorCode(),
+            Objects.requireNonNullElse(result.message(), error.name())));
       }
     }
     return new ReassignmentResults(successes, failures);

@@ -35,14 +35,14 @@ final class DocumentProducer {
 
   /** Produces the valid records. The failure of one record does not affect the others. */
   List<RecordReport> write(List<RecordDocument> documents, HeldMemory memory) {
-    List<ProducerRecord> good = documents.stream().map(RecordDocument::record).filter(Objects::nonNull).toList();
-    Iterator<RecordResult> results = produce(good, memory).iterator();
+    List<ProducerRecord> valid = documents.stream().map(RecordDocument::record).filter(Objects::nonNull).toList();
+    Iterator<RecordResult> results = produce(valid, memory).iterator();
     List<RecordReport> reports = new ArrayList<>();
     for (RecordDocument document : documents) {
-      OttlaException refusal = document.refusal();
-      reports.add(refusal == null
+      OttlaException rejection = document.rejection();
+      reports.add(rejection == null
           ? report(document, results.next())
-          : failed(document.id(), HttpError.of(refusal.code()).errorCode(), refusal.getMessage(), Outcome.REFUSED));
+          : failed(document.id(), HttpError.of(rejection.code()).errorCode(), rejection.getMessage(), Outcome.REFUSED));
     }
     return reports;
   }
@@ -51,14 +51,14 @@ final class DocumentProducer {
     return records.pollsEnded();
   }
 
-  private List<RecordResult> produce(List<ProducerRecord> good, HeldMemory memory) {
-    if (good.isEmpty()) {
+  private List<RecordResult> produce(List<ProducerRecord> valid, HeldMemory memory) {
+    if (valid.isEmpty()) {
       return List.of();
     }
     try {
-      return records.produce(new ProduceCommand(topic, good, Acks.ALL, timeoutMs), memory);
+      return records.produce(new ProduceCommand(topic, valid, Acks.ALL, timeoutMs), memory);
     } catch (OttlaException e) {
-      return Collections.nCopies(good.size(), new RecordResult.Failed(null, e.code(), e.getMessage()));
+      return Collections.nCopies(valid.size(), new RecordResult.Failed(null, e.code(), e.getMessage()));
     }
   }
 

@@ -92,14 +92,14 @@ final class DocumentReader {
   /** Blocks until more bytes arrive. Returns false at the end of the body. */
   private boolean fill() throws IOException {
     if (to == buffer.length) {
-      makeRoom();
+      compactOrGrow();
     }
     int read = in.read(buffer, to, buffer.length - to);
     to += Math.max(0, read);
     return read >= 0;
   }
 
-  private void makeRoom() {
+  private void compactOrGrow() {
     int kept = to - from;
     if (kept >= maxBytes) {
       throw ErrorCode.REQUEST_TOO_LARGE.exception("A record of the request is larger than " + maxBytes + " bytes.");

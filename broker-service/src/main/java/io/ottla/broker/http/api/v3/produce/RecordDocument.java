@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id the id of a batch entry, or null
  * @param record the record, or null if it is rejected
- * @param refusal the reason for the rejection, or null if the record is valid
+ * @param rejection the reason for the rejection, or null if the record is valid
  */
 record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable String valueType,
-    @Nullable ProducerRecord record, @Nullable OttlaException refusal) {
+    @Nullable ProducerRecord record, @Nullable OttlaException rejection) {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
-  private static final int SHOWN = 40;
+  private static final int MAX_EXCERPT_LENGTH = 40;
 
   private record Part(@Nullable String type, byte @Nullable [] bytes) {}
 
@@ -58,21 +58,21 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
           case "headers" -> headers = headers(content);
           case "key" -> key = given ? part(content, true) : key;
           case "value" -> value = given ? part(content, false) : value;
-          default -> throw refused("Unknown field '" + member.getKey() + "'.");
+          default -> throw rejected("Unknown field '" + member.getKey() + "'.");
         }
       }
       return new RecordDocument(id, key.type(), value.type(),
           new ProducerRecord(partition, timestamp, key.bytes(), value.bytes(), headers), null);
     } catch (OttlaException e) {
-      return refused(id, e);
+      return rejected(id, e);
     }
   }
 
-  static RecordDocument refused(@Nullable String id, OttlaException refusal) {
-    return new RecordDocument(id, null, null, null, refusal);
+  static RecordDocument rejected(@Nullable String id, OttlaException rejection) {
+    return new RecordDocument(id, null, null, null, rejection);
   }
 
-  private static OttlaException refused(String message) {
+  private static OttlaException rejected(String message) {
     return ErrorCode.MALFORMED_BODY.exception("Bad Request: " + message);
   }
 
@@ -80,7 +80,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
   private static Map<String, byte[]> members(byte[] json) {
     return JsonInput.read(json, parser -> {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
-        throw refused(shown(json) + " must be an object.");
+        throw rejected(excerpt(json) + " must be an object.");
       }
       Map<String, byte[]> members = new LinkedHashMap<>();
       for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
@@ -95,9 +95,9 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     return Arrays.equals(json, NULL);
   }
 
-  private static String shown(byte[] json) {
+  private static String excerpt(byte[] json) {
     String text = new String(json, StandardCharsets.UTF_8);
-    return text.length() > SHOWN ? text.substring(0, SHOWN) + "…" : text;
+    return text.length() > MAX_EXCERPT_LENGTH ? text.substring(0, MAX_EXCERPT_LENGTH) + "…" : text;
   }
 
   /** Returns the content of a JSON string, or null for any other value. */
@@ -111,7 +111,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     byte[] given = members.remove("type");
     String type = given == null || isNull(given) ? "JSON" : String.valueOf(text(given)).toUpperCase(Locale.ROOT);
     if (!members.isEmpty()) {
-      throw refused("Unknown field '" + members.keySet().iterator().next()
+      throw rejected("Unknown field '" + members.keySet().iterator().next()
           + "': a key or value has 'type' and 'data'; a schema registry is not supported.");
     }
     if (data == null || isNull(data)) {
@@ -121,7 +121,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
       case "JSON" -> isKey ? key(data) : data;
       case "STRING" -> string(data);
       case "BINARY" -> binary(data);
-      default -> throw refused("'type' must be JSON, STRING or BINARY; a schema registry is not supported.");
+      default -> throw rejected("'type' must be JSON, STRING or BINARY; a schema registry is not supported.");
     });
   }
 
@@ -137,7 +137,7 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     String text = text(json);
     byte[] utf8 = text == null ? null : Utf8.encode(text);
     if (utf8 == null) {
-      throw refused("data=" + shown(json) + " is not a string.");
+      throw rejected("data=" + excerpt(json) + " is not a string.");
     }
     return utf8;
   }
@@ -151,14 +151,14 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
     } catch (IllegalArgumentException e) {
       // reported below
     }
-    throw refused("data=" + shown(json) + " is not a valid base64 string.");
+    throw rejected("data=" + excerpt(json) + " is not a valid base64 string.");
   }
 
   private static int partition(byte[] json) {
     try {
       return Integer.parseInt(new String(json, StandardCharsets.UTF_8));
     } catch (NumberFormatException e) {
-      throw refused("'partition_id' must be an integer.");
+      throw rejected("'partition_id' must be an integer.");
     }
   }
 
@@ -169,14 +169,14 @@ record RecordDocument(@Nullable String id, @Nullable String keyType, @Nullable S
           ? Timestamps.requireMillis(Long.parseLong(new String(json, StandardCharsets.UTF_8)))
           : Timestamps.parse(text);
     } catch (NumberFormatException e) {
-      throw refused("'timestamp' must be a time such as 2026-12-31T23:59:59Z, or milliseconds since 1970.");
+      throw rejected("'timestamp' must be a time such as 2026-12-31T23:59:59Z, or milliseconds since 1970.");
     } catch (IllegalArgumentException e) {
-      throw refused("'timestamp': " + e.getMessage() + ".");
+      throw rejected("'timestamp': " + e.getMessage() + ".");
     }
   }
 
   private static List<Header> headers(byte[] json) {
     return JsonInput.read(json,
-        parser -> new HeaderFields(parser, what -> refused(what + ".")).read(parser.nextToken()));
+        parser -> new HeaderFields(parser, what -> rejected(what + ".")).read(parser.nextToken()));
   }
 }

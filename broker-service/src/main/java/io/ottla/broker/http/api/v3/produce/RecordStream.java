@@ -125,7 +125,7 @@ final class RecordStream {
         arrivals.add(new Arrival(RecordDocument.read(json, false), bytes, held));
       }
     } catch (OttlaException e) {
-      arrivals.add(Arrival.of(RecordDocument.refused(null, e)));
+      arrivals.add(Arrival.of(RecordDocument.rejected(null, e)));
     } catch (IOException e) {
       LOG.debug("event=record_stream_broke_off", e);
     }

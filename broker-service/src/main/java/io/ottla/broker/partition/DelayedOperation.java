@@ -10,29 +10,29 @@ import org.jspecify.annotations.Nullable;
  * The base class of operations that wait in the {@link Purgatory}, like Kafka's {@code DelayedOperation}. The purgatory
  * must already have admitted the operation, which completes at most once.
  */
-class DelayedAnswer<T> {
-  private final CompletableFuture<T> answer = new CompletableFuture<>();
-  private final AtomicBoolean answered = new AtomicBoolean();
+class DelayedOperation<T> {
+  private final CompletableFuture<T> result = new CompletableFuture<>();
+  private final AtomicBoolean completed = new AtomicBoolean();
   private final Purgatory purgatory;
   private volatile @Nullable Future<?> deadline;
 
-  DelayedAnswer(Purgatory purgatory) {
+  DelayedOperation(Purgatory purgatory) {
     this.purgatory = purgatory;
   }
 
-  final CompletableFuture<T> answer() {
-    return answer;
+  final CompletableFuture<T> result() {
+    return result;
   }
 
-  final boolean isAnswered() {
-    return answered.get();
+  final boolean isCompleted() {
+    return completed.get();
   }
 
   /** Schedules {@code expire} to run after the delay, unless the operation completes first. */
   final void expireAfter(long delayMs, Runnable expire) {
     Future<?> timer = purgatory.after(delayMs, expire);
     deadline = timer;
-    if (isAnswered()) {
+    if (isCompleted()) {
       timer.cancel(false);
     }
   }
@@ -42,13 +42,13 @@ class DelayedAnswer<T> {
    * visible. Must not be called under a partition's lock, because the future's callbacks run on the calling thread.
    */
   final void complete(T outcome) {
-    if (answered.compareAndSet(false, true)) {
+    if (completed.compareAndSet(false, true)) {
       purgatory.release();
       Future<?> timer = deadline;
       if (timer != null) {
         timer.cancel(false);
       }
-      answer.complete(outcome);
+      result.complete(outcome);
     }
   }
 }

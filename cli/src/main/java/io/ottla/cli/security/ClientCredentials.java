@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param authorization the value of the {@code Authorization} header, or null for none
  * @param trust the trusted CAs and the client certificate, or null for the JDK's CAs and no certificate
  */
-public record Login(@Nullable String authorization, @Nullable SSLContext trust) {
+public record ClientCredentials(@Nullable String authorization, @Nullable SSLContext trust) {
   /** An anonymous client. */
-  public static final Login NONE = new Login(null, null);
+  public static final ClientCredentials NONE = new ClientCredentials(null, null);
 
   /** Returns the HTTP Basic {@code Authorization} value for a user and password, or for an API key and its secret. */
   public static String basic(String user, String password) {

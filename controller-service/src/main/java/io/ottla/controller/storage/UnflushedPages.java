@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * A simulated page cache for fault injection. It keeps a file's unflushed writes in memory as dirty pages that overlay
  * the bytes on disk. This class is thread-safe.
  */
-final class UnforcedPages {
+final class UnflushedPages {
   private static final int PAGE_BYTES = 4096;
 
   private final Map<Long, byte[]> dirty = new TreeMap<>();
@@ -19,7 +19,7 @@ final class UnforcedPages {
   private long kept;
 
   /** Creates a cache without dirty pages for a file of the given size. */
-  UnforcedPages(long fileSize) {
+  UnflushedPages(long fileSize) {
     this.size = fileSize;
     this.kept = fileSize;
   }

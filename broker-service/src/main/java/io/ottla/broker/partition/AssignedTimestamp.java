@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param toAll true if all records received the timestamp ({@code LogAppendTime}), false if only the records without a
  *     timestamp did
  */
-public record GivenTime(long ms, boolean toAll) {
+public record AssignedTimestamp(long ms, boolean toAll) {
   /**
    * Returns the timestamp that an append assigned, or null if it assigned none.
    *
@@ -24,11 +24,11 @@ public record GivenTime(long ms, boolean toAll) {
    * @param appended the same batch as it is stored in the log
    * @param filledMs the timestamp that the append used for any records without one
    */
-  public static @Nullable GivenTime ofAppend(ByteBuffer sent, ByteBuffer appended, long filledMs) {
+  public static @Nullable AssignedTimestamp ofAppend(ByteBuffer sent, ByteBuffer appended, long filledMs) {
     if (BatchFormat.hasAppendTime(appended, appended.position())) {
-      return new GivenTime(BatchFormat.maxTimestamp(appended, appended.position()), true);
+      return new AssignedTimestamp(BatchFormat.maxTimestamp(appended, appended.position()), true);
     }
-    return LeaderTime.isMissing(sent, sent.position()) ? new GivenTime(filledMs, false) : null;
+    return LeaderTime.isMissing(sent, sent.position()) ? new AssignedTimestamp(filledMs, false) : null;
   }
 
   /**
@@ -36,15 +36,15 @@ public record GivenTime(long ms, boolean toAll) {
    *
    * @return null if no timestamp was assigned, or if the records that received it have been removed
    */
-  public static @Nullable GivenTime ofOriginal(ByteBuffer sent, ByteBuffer stored) {
+  public static @Nullable AssignedTimestamp ofOriginal(ByteBuffer sent, ByteBuffer stored) {
     if (BatchFormat.hasAppendTime(stored, stored.position())) {
-      return new GivenTime(BatchFormat.maxTimestamp(stored, stored.position()), true);
+      return new AssignedTimestamp(BatchFormat.maxTimestamp(stored, stored.position()), true);
     }
     int missing = LeaderTime.isMissing(sent, sent.position()) ? firstWithoutTime(first(sent)) : -1;
     RecordCursor cursor = first(stored).cursor();
     while (missing >= 0 && cursor.next()) {
       if (cursor.offsetDelta() == missing) {
-        return new GivenTime(cursor.timestamp(), false);
+        return new AssignedTimestamp(cursor.timestamp(), false);
       }
     }
     return null;

@@ -15,9 +15,9 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** {@code flush.ms} counts from the first record that no force has reached. */
-class UnforcedAgeTest {
+class UnflushedAgeTest {
   private final LogStore store = new LogStore(new MemoryDisk(),
-      LogConfigs.with(LogConfig.DEFAULT, new LogConfig.Flushing(Long.MAX_VALUE, 1_000)));
+      LogConfigs.with(LogConfig.DEFAULT, new LogConfig.FlushPolicy(Long.MAX_VALUE, 1_000)));
 
   @Test
   void recordsWaitForAForceNoLongerThanTheTopicSays() {
@@ -25,18 +25,18 @@ class UnforcedAgeTest {
     PartitionLog log = store.create(
         new PartitionMetadata(new TopicIdPartition(new UUID(1, 2), 0), "orders", new UUID(3, 4)));
     log.startEpoch(1);
-    UnforcedAge age = new UnforcedAge(log);
-    assertThat(age.isOver(5_000)).as("nothing is there").isFalse();
+    UnflushedAge age = new UnflushedAge(log);
+    assertThat(age.isFlushDue(5_000)).as("nothing is there").isFalse();
     append(log);
-    assertThat(age.isOver(5_500)).isFalse();
+    assertThat(age.isFlushDue(5_500)).isFalse();
     append(log);
-    assertThat(age.isOver(5_999)).isFalse();
-    assertThat(age.isOver(6_000)).isTrue();
-    log.force();
-    assertThat(age.isOver(6_500)).isFalse();
+    assertThat(age.isFlushDue(5_999)).isFalse();
+    assertThat(age.isFlushDue(6_000)).isTrue();
+    log.flush();
+    assertThat(age.isFlushDue(6_500)).isFalse();
     append(log);
-    assertThat(age.isOver(7_400)).isFalse();
-    assertThat(age.isOver(7_500)).isTrue();
+    assertThat(age.isFlushDue(7_400)).isFalse();
+    assertThat(age.isFlushDue(7_500)).isTrue();
   }
 
   private static void append(PartitionLog log) {

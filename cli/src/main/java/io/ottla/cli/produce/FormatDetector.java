@@ -13,7 +13,7 @@ import java.util.Set;
  * Detects the input format from the start of the input. The input is JSON only if it starts with an object or an array.
  * Any other first line means text, because a line of text can also be a number or a quoted string.
  */
-final class Recognition {
+final class FormatDetector {
   private static final JsonFactory PARSERS = JsonLimits.parsers(0);
   private static final Set<String> OF_EVERY_RECORD = Set.of("topic", "partition", "offset", "key", "value");
   private static final Set<String> OF_SOME_RECORDS = Set.of("timestamp", "headers", "key_encoding", "value_encoding");
@@ -25,10 +25,10 @@ final class Recognition {
   /**
    * @param whole whether {@code head} is the entire input
    */
-  Recognition(byte[] head, boolean whole) {
+  FormatDetector(byte[] head, boolean whole) {
     this.head = head;
     this.whole = whole;
-    this.start = behindBlanks(0);
+    this.start = skipWhitespace(0);
     this.lineEnd = lineEnd(start);
   }
 
@@ -37,12 +37,12 @@ final class Recognition {
     if (start == head.length)
       return InputFormat.TEXT;
     if (!beginsJson(start)) {
-      refuseForeignFirstLine();
+      rejectCommentBeforeJson();
       return InputFormat.TEXT;
     }
     return switch (value(start, lineEnd)) {
       case WHOLE -> isRecord() ? InputFormat.RECORD : InputFormat.JSON;
-      case BEGUN -> overSeveralLines();
+      case STARTED -> overSeveralLines();
       case NONE -> InputFormat.TEXT;
     };
   }
@@ -52,7 +52,7 @@ final class Recognition {
    * object.
    */
   boolean isOnlyAnArrayOfObjects() throws IOException {
-    if (!whole || start == head.length || head[start] != '[' || behindBlanks(lineEnd) < head.length)
+    if (!whole || start == head.length || head[start] != '[' || skipWhitespace(lineEnd) < head.length)
       return false;
     try (JsonParser parser = PARSERS.createParser(head, start, lineEnd - start)) {
       parser.nextToken();
@@ -75,7 +75,7 @@ final class Recognition {
     /** The range contains exactly one JSON value. */
     WHOLE,
     /** The range starts with a JSON value that may continue beyond the range or end before the range does. */
-    BEGUN,
+    STARTED,
     NONE
   }
 
@@ -84,9 +84,9 @@ final class Recognition {
       parser.nextToken();
       parser.skipChildren();
       // If more text follows the value on the same line, as in "[1] first", the line is plain text.
-      return to == head.length && to != lineEnd ? Found.BEGUN : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
+      return to == head.length && to != lineEnd ? Found.STARTED : parser.nextToken() == null ? Found.WHOLE : Found.NONE;
     } catch (JsonEOFException e) {
-      return Found.BEGUN;
+      return Found.STARTED;
     } catch (com.fasterxml.jackson.core.JsonProcessingException e) {
       return Found.NONE;
     }
@@ -112,8 +112,8 @@ final class Recognition {
    * Rejects JSON input that starts with a comment or a Markdown code fence. Such input would otherwise be treated as
    * text, and the following lines would get no JSON validation and no key.
    */
-  private void refuseForeignFirstLine() throws IOException, BadLine {
-    int next = behindBlanks(lineEnd);
+  private void rejectCommentBeforeJson() throws IOException, BadLine {
+    int next = skipWhitespace(lineEnd);
     boolean foreign = begins("//") || begins("#") || begins("```");
     if (foreign && next < head.length && beginsJson(next) && value(next, lineEnd(next)) == Found.WHOLE)
       throw new BadLine(number(start), "it is not JSON, but the lines below it are",
@@ -132,7 +132,7 @@ final class Recognition {
     return true;
   }
 
-  private int behindBlanks(int from) {
+  private int skipWhitespace(int from) {
     int i = from;
     while (i < head.length && (head[i] == ' ' || head[i] == '\t' || head[i] == '\r' || head[i] == '\n')) {
       i++;

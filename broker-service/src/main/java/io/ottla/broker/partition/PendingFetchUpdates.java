@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * completes. New records and role changes complete the fetch immediately. A new high watermark completes it after a
  * short delay, so that new records can share the response. Thread-safe.
  */
-public final class FollowerNews {
+public final class PendingFetchUpdates {
   private static final long SOON_NANOS = 50_000_000L;
   private static final long NEVER = Long.MAX_VALUE;
   private static final long NOW = Long.MIN_VALUE;
@@ -27,10 +27,10 @@ public final class FollowerNews {
   /** When the timer fires next. Almost all waits end early, so the timer is not set and cancelled for each wait. */
   private long alarmNanos = NEVER;
   private @Nullable CompletableFuture<Boolean> waiting;
-  private volatile long heardMs;
+  private volatile long lastRequestMs;
 
   /** @param loop builds the response if the wait ends during one of its iterations */
-  public FollowerNews(EventLoop loop) {
+  public PendingFetchUpdates(EventLoop loop) {
     this.loop = loop;
   }
 
@@ -38,28 +38,28 @@ public final class FollowerNews {
    * Records the time of the follower's latest request, at which the follower was still waiting for all of its delayed
    * partitions.
    */
-  public void heard(long nowMs) {
-    heardMs = nowMs;
+  public void onRequest(long nowMs) {
+    lastRequestMs = nowMs;
   }
 
-  long heardMs() {
-    return heardMs;
+  long lastRequestMs() {
+    return lastRequestMs;
   }
 
   synchronized void add(DelayedFetch fetch, boolean now) {
-    if (!fetch.isNews) {
-      fetch.isNews = true;
+    if (!fetch.queued) {
+      fetch.queued = true;
       fetches.add(fetch);
     }
-    tellBy(now ? NOW : System.nanoTime() + SOON_NANOS);
+    completeBy(now ? NOW : System.nanoTime() + SOON_NANOS);
   }
 
   /** Ends the current wait. Later waits also end immediately, until the next call of {@link #take}. */
   public synchronized void wake() {
-    tellBy(NOW);
+    completeBy(NOW);
   }
 
-  private void tellBy(long nanos) {
+  private void completeBy(long nanos) {
     dueNanos = Math.min(dueNanos, nanos);
     if (dueNanos == NOW) {
       endWait();
@@ -76,9 +76,9 @@ public final class FollowerNews {
     CompletableFuture<Boolean> ended = waiting;
     waiting = null;
     if (ended != null) {
-      Runnable answer = () -> ended.complete(true);
-      if (!loop.defer(Phase.TASK, answer)) {
-        loop.workers().execute(answer);
+      Runnable completion = () -> ended.complete(true);
+      if (!loop.defer(Phase.TASK, completion)) {
+        loop.workers().execute(completion);
       }
     }
   }
@@ -87,14 +87,14 @@ public final class FollowerNews {
     long due = dueNanos;
     if (due < alarmNanos) {
       alarmNanos = due;
-      TIMER.schedule(() -> ring(due), due - System.nanoTime(), TimeUnit.NANOSECONDS);
+      TIMER.schedule(() -> onAlarm(due), due - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 
-  private synchronized void ring(long alarm) {
+  private synchronized void onAlarm(long alarm) {
     if (alarm == alarmNanos) {
       alarmNanos = NEVER;
-      tellBy(isDue() ? NOW : NEVER);
+      completeBy(isDue() ? NOW : NEVER);
     }
   }
 
@@ -114,7 +114,7 @@ public final class FollowerNews {
     }
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     waiting = due;
-    tellBy(isDue() ? NOW : NEVER);
+    completeBy(isDue() ? NOW : NEVER);
     return due;
   }
 

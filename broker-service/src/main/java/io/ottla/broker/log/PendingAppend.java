@@ -14,16 +14,16 @@ import java.util.Arrays;
  * An append in progress. Writes batches to the active segment and rolls new segments as needed; readers see none of
  * this until the log publishes it. An instance is used once, by the appending thread.
  */
-final class Writing {
+final class PendingAppend {
   private final PartitionDirectory directory;
   private final LogConfig config;
   private final RollLimiter limiter;
   /** The number of retired segments, which are no longer part of the log but still use memory. */
   private final int retired;
   private Segment[] segments;
-  private long forcedOffset = -1;
+  private long flushedOffset = -1;
 
-  Writing(PartitionDirectory directory, LogConfig config, LogView before, RollLimiter limiter, int retired) {
+  PendingAppend(PartitionDirectory directory, LogConfig config, LogView before, RollLimiter limiter, int retired) {
     this.limiter = limiter;
     this.retired = retired;
     this.directory = directory;
@@ -37,8 +37,8 @@ final class Writing {
   }
 
   /** Returns the offset up to which a roll has flushed the log, or -1 if this append has not rolled. */
-  long forcedOffset() {
-    return forcedOffset;
+  long flushedOffset() {
+    return flushedOffset;
   }
 
   /**
@@ -79,7 +79,7 @@ final class Writing {
     long span = limited ? Long.MAX_VALUE : allowedSpan(active);
     int maxBytes = limited ? Math.max(config.segmentBytes(), RollLimiter.LIMITED_SEGMENT_BYTES) : config.segmentBytes();
     while (runEnd < batches.limit() && BatchFormat.maxTimestamp(batches, runEnd) - first <= span
-        && active.hasRoomFor((long) runEnd - from + BatchFormat.sizeInBytes(batches, runEnd),
+        && active.hasSpaceFor((long) runEnd - from + BatchFormat.sizeInBytes(batches, runEnd),
             BatchFormat.lastOffset(batches, runEnd), maxBytes)) {
       runEnd += BatchFormat.sizeInBytes(batches, runEnd);
     }
@@ -103,11 +103,11 @@ final class Writing {
     Segment full = segments[segments.length - 1];
     full.completeTimes();
     full.seal();
-    forcedOffset = full.nextOffset();
+    flushedOffset = full.nextOffset();
     Segment next = create(full.nextOffset());
     segments = Arrays.copyOf(segments, segments.length + 1);
     segments[segments.length - 1] = next;
-    directory.force();
+    directory.flush();
   }
 
   /**
@@ -121,7 +121,7 @@ final class Writing {
     } catch (StorageFullException e) {
       directory.delete(SegmentNames.log(baseOffset));
       directory.delete(SegmentNames.index(baseOffset));
-      directory.force();
+      directory.flush();
       throw e;
     }
   }

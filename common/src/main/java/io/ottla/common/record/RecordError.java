@@ -8,4 +8,4 @@ import io.ottla.common.error.ErrorCode;
  * @param index the index of the record in the batch
  * @param message a human-readable reason
  */
-public record RefusedRecord(int index, ErrorCode code, String message) {}
+public record RecordError(int index, ErrorCode code, String message) {}

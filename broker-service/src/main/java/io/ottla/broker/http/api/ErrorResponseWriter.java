@@ -17,9 +17,9 @@ import java.util.Set;
  * Writes error responses: {@code {"error_code":40401,"message":"…","outcome":"refused"}}. The outcome is
  * {@code refused} if the request certainly changed nothing, and otherwise {@code unknown}.
  */
-public final class ErrorAnswer {
+public final class ErrorResponseWriter {
   /** Request attribute with the media type of the successful response, if it is not the path's default. */
-  public static final String ANSWER_TYPE = "io.ottla.answer.type";
+  public static final String RESPONSE_TYPE = "io.ottla.answer.type";
 
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final byte[] CODE = JsonBytes.ascii("{\"error_code\":");
@@ -29,7 +29,7 @@ public final class ErrorAnswer {
   /** These methods never change anything, so their outcome is never unknown. */
   private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS", "TRACE");
 
-  private ErrorAnswer() {
+  private ErrorResponseWriter() {
   }
 
   /** Returns the field {@code outcome} with a leading comma. */
@@ -86,8 +86,8 @@ public final class ErrorAnswer {
   }
 
   private static String type(HttpServletRequest request, int status) {
-    Object chosen = status == 406 || status == 415 ? null : request.getAttribute(ANSWER_TYPE);
-    return chosen instanceof String type ? type : MediaTypes.natural(request.getRequestURI());
+    Object chosen = status == 406 || status == 415 ? null : request.getAttribute(RESPONSE_TYPE);
+    return chosen instanceof String type ? type : MediaTypes.defaultFor(request.getRequestURI());
   }
 
   /** Returns the message for a request that Tomcat or Spring rejects before a controller sees it. */

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * @param key the API key, if the credential is one
  * @param endMs the expiry, in milliseconds since the epoch
  */
-record Login(String name, Set<String> groups, @Nullable User user, @Nullable ApiKey key, long endMs) {
-  static Login of(User user) {
-    return new Login(user.name(), Set.of(), user, null, Long.MAX_VALUE);
+record VerifiedIdentity(String name, Set<String> groups, @Nullable User user, @Nullable ApiKey key, long endMs) {
+  static VerifiedIdentity of(User user) {
+    return new VerifiedIdentity(user.name(), Set.of(), user, null, Long.MAX_VALUE);
   }
 
-  static Login of(User user, ApiKey key) {
-    return new Login(user.name(), Set.of(), user, key,
+  static VerifiedIdentity of(User user, ApiKey key) {
+    return new VerifiedIdentity(user.name(), Set.of(), user, key,
         key.expiresMs() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMs());
   }
 
   /** Creates an identity that a token issuer or a certificate authority asserts. */
-  static Login external(String name, Set<String> groups, long endMs) {
-    return new Login(name, groups, null, null, endMs);
+  static VerifiedIdentity external(String name, Set<String> groups, long endMs) {
+    return new VerifiedIdentity(name, groups, null, null, endMs);
   }
 
   boolean isByPassword() {

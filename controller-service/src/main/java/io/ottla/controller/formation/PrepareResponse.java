@@ -6,12 +6,12 @@ package io.ottla.controller.formation;
  * @param agreed whether the responding controller has accepted and persisted the proposal
  * @param reason the reason for a rejection; empty if the proposal was accepted
  */
-public record PrepareAnswer(boolean agreed, String reason) {
-  static PrepareAnswer agree() {
-    return new PrepareAnswer(true, "");
+public record PrepareResponse(boolean agreed, String reason) {
+  static PrepareResponse agree() {
+    return new PrepareResponse(true, "");
   }
 
-  static PrepareAnswer refuse(String reason) {
-    return new PrepareAnswer(false, reason);
+  static PrepareResponse reject(String reason) {
+    return new PrepareResponse(false, reason);
   }
 }

@@ -9,25 +9,25 @@ import java.nio.file.Path;
  * Distinguishes transient I/O errors, caused by a lack of disk space, file descriptors or memory, from disk failures.
  * This class is stateless.
  */
-final class Refusal {
-  private Refusal() {
+final class StorageErrors {
+  private StorageErrors() {
   }
 
   /**
    * Returns the exception to throw for a failed operation that had no effect: a {@link StorageFullException} for a
    * transient error, or {@code failure} itself for a disk failure.
    *
-   * @param what a description of the operation, for the message
-   * @param place a file or directory on the same device
+   * @param operation a description of the operation, for the message
+   * @param path a file or directory on the same device
    */
-  static IOException or(IOException failure, String what, Path place) {
+  static IOException classify(IOException failure, String operation, Path path) {
     if (failure instanceof StorageFullException) {
       return failure;
     }
-    return switch (DiskTrouble.of(failure, place)) {
-      case NO_ROOM -> new StorageFullException("no disk space for " + what, failure);
+    return switch (DiskTrouble.of(failure, path)) {
+      case NO_SPACE -> new StorageFullException("no disk space for " + operation, failure);
       case NO_RESOURCES -> new StorageFullException(
-          "no file descriptor or memory for " + what + " (" + failure.getMessage() + "; check ulimit -n)", failure);
+          "no file descriptor or memory for " + operation + " (" + failure.getMessage() + "; check ulimit -n)", failure);
       case BROKEN -> failure;
     };
   }

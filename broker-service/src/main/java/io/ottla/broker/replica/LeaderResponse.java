@@ -19,6 +19,6 @@ import io.ottla.broker.log.EpochEnd;
  * @param trimmed whether the requested offset is below the leader's log start offset
  * @param batches the record batches; may be empty
  */
-public record FollowerAnswer(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
+public record LeaderResponse(int leaderEpoch, long fetchOffset, int lastFetchedEpoch, long highWatermark,
     long logStartOffset,
     @Nullable EpochEnd diverged, boolean trimmed, ByteBuffer batches) {}

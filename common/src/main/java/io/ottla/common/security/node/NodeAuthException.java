@@ -3,21 +3,21 @@ package io.ottla.common.security.node;
 import java.io.IOException;
 
 /** Thrown when a request from another node fails authentication. The request has not been processed. */
-public final class RefusedCallerException extends IOException {
+public final class NodeAuthException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private final Refusal reason;
+  private final NodeAuthFailure reason;
 
   /**
    * @param reason the reason, which is not revealed to the caller
    */
-  public RefusedCallerException(Refusal reason) {
+  public NodeAuthException(NodeAuthFailure reason) {
     super(reason.toString());
     this.reason = reason;
   }
 
   /** Returns the reason, for logs and metrics. */
-  public Refusal reason() {
+  public NodeAuthFailure reason() {
     return reason;
   }
 }

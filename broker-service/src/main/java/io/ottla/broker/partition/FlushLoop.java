@@ -14,7 +14,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * fast, the {@link EventLoop} flushes its own appends, as leader and as follower. Otherwise this class's platform
  * thread flushes the leaders' appends, and the fetchers flush their own.
  */
-public final class ForceLoop implements AutoCloseable {
+public final class FlushLoop implements AutoCloseable {
   /** A slower flush would keep the event loop from its sockets for longer than a hand-off takes. */
   private static final long QUICK_NANOS = 1_500_000;
   /** The moving average covers about this many flushes. */
@@ -34,14 +34,14 @@ public final class ForceLoop implements AutoCloseable {
    * The event-loop task that flushes a directory. Tasks for the same directory are equal, so each iteration flushes the
    * directory only once.
    */
-  private record InlineFlush(ForceLoop directory, EventLoop loop) implements Runnable {
+  private record InlineFlush(FlushLoop directory, EventLoop loop) implements Runnable {
     @Override
     public void run() {
       directory.flushInline(loop);
     }
   }
 
-  ForceLoop(String directory) {
+  FlushLoop(String directory) {
     this.thread = NodeThreads.loop("ottla-force " + directory, this::run);
   }
 
@@ -53,7 +53,7 @@ public final class ForceLoop implements AutoCloseable {
   public void request(LocalReplica replica, EventLoop loop) {
     boolean inLoop;
     synchronized (this) {
-      inLoop = replica.context().forceBeforeAck() && isQuick() && loop.defer(Phase.FLUSH, new InlineFlush(this, loop));
+      inLoop = replica.context().flushBeforeAck() && isQuick() && loop.defer(Phase.FLUSH, new InlineFlush(this, loop));
       (inLoop ? inline : queued).add(replica);
     }
     if (!inLoop) {
@@ -67,14 +67,14 @@ public final class ForceLoop implements AutoCloseable {
   }
 
   /** Records the duration of a flush. Thread-safe. */
-  void forced(long nanos) {
+  void recordFlushTime(long nanos) {
     averageNanos.updateAndGet(average -> average + (nanos - average) / WINDOW);
   }
 
   private void flushInline(EventLoop loop) {
     inlineFlush.lock();
     try {
-      GroupCommit.force(takeInline(loop.inEventLoop()));
+      GroupCommit.flush(takeInline(loop.inEventLoop()));
     } finally {
       inlineFlush.unlock();
     }
@@ -101,7 +101,7 @@ public final class ForceLoop implements AutoCloseable {
 
   private void run() {
     for (Set<LocalReplica> next = take(); !next.isEmpty(); next = take()) {
-      GroupCommit.force(next);
+      GroupCommit.flush(next);
     }
   }
 

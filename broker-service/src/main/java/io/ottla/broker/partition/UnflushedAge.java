@@ -7,24 +7,24 @@ import io.ottla.broker.log.PartitionLog;
  * flushes. The age is never underestimated, and is overestimated by at most the time between two checks. Not
  * thread-safe.
  */
-final class UnforcedAge {
+final class UnflushedAge {
   private final PartitionLog log;
   private long seenEndOffset;
-  private long lastLookMs;
+  private long lastCheckMs;
   private long sinceMs;
 
-  UnforcedAge(PartitionLog log) {
+  UnflushedAge(PartitionLog log) {
     this.log = log;
   }
 
   /** Returns whether an append has remained unflushed for at least the topic's {@code flush.ms}. */
-  boolean isOver(long nowMs) {
+  boolean isFlushDue(long nowMs) {
     if (log.durableOffset() >= seenEndOffset) {
       // All records seen so far are flushed, so any unflushed record was appended after the previous check.
       seenEndOffset = log.logEndOffset();
-      sinceMs = lastLookMs;
+      sinceMs = lastCheckMs;
     }
-    lastLookMs = nowMs;
-    return log.durableOffset() < seenEndOffset && nowMs - sinceMs >= log.config().flushing().ms();
+    lastCheckMs = nowMs;
+    return log.durableOffset() < seenEndOffset && nowMs - sinceMs >= log.config().flushPolicy().ms();
   }
 }

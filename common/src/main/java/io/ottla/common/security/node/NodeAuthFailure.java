@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /** The reason why a request from another node fails authentication. */
-public enum Refusal {
+public enum NodeAuthFailure {
   /** The request has no credentials, or they are malformed. */
   NO_CREDENTIAL,
   /** The caller has a different secret, or the request was modified in transit. */
@@ -22,5 +22,5 @@ public enum Refusal {
   UNKNOWN_SESSION;
 
   /** The reasons that do not occur in normal operation, which are counted in metrics. */
-  public static final Set<Refusal> COUNTED = Collections.unmodifiableSet(EnumSet.range(NO_CREDENTIAL, ROLE));
+  public static final Set<NodeAuthFailure> COUNTED = Collections.unmodifiableSet(EnumSet.range(NO_CREDENTIAL, ROLE));
 }

@@ -11,7 +11,7 @@ import io.ottla.common.error.ErrorCode;
  * @param offset the end offset of the records that the result depends on
  * @param appended whether this operation itself appended records
  */
-public record Answer<A>(Result<A> result, long offset, boolean appended) {
+public record CoordinatorResult<A>(Result<A> result, long offset, boolean appended) {
   /** The operation's return value or its error. */
   public sealed interface Result<A> {}
 
@@ -24,5 +24,5 @@ public record Answer<A>(Result<A> result, long offset, boolean appended) {
    * @param error the machine-readable reason
    * @param message the human-readable reason
    */
-  public record Refused<A>(ErrorCode error, String message) implements Result<A> {}
+  public record Rejected<A>(ErrorCode error, String message) implements Result<A> {}
 }

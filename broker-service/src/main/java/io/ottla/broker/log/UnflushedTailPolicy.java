@@ -1,7 +1,7 @@
 package io.ottla.broker.log;
 
 /** Determines how recovery handles the tail of a log: records that are readable but not known to have been flushed. */
-public enum Remains {
+public enum UnflushedTailPolicy {
   /**
    * Copies the records to a new segment, so that they reach the disk even if an earlier fsync failed. The tail is small
    * if the log is flushed frequently.
@@ -11,5 +11,5 @@ public enum Remains {
    * Flushes the existing file. This does not guarantee durability after a failed fsync, and is intended for logs that
    * rely on the page cache anyway.
    */
-  FORCE
+  FLUSH
 }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A lazily created index file, which makes new partitions cheaper. Recovery rebuilds a missing index from the batches.
  * The threading rules of {@link SegmentFile} apply.
  */
-final class LateFile implements SegmentFile {
+final class LazyFile implements SegmentFile {
   private final PartitionDirectory directory;
   private String name;
   private volatile @Nullable SegmentFile file;
   private volatile boolean closed;
 
-  LateFile(PartitionDirectory directory, String name) {
+  LazyFile(PartitionDirectory directory, String name) {
     this.directory = directory;
     this.name = name;
   }
@@ -68,10 +68,10 @@ final class LateFile implements SegmentFile {
   }
 
   @Override
-  public void force() throws IOException {
+  public void flush() throws IOException {
     SegmentFile opened = file;
     if (opened != null) {
-      opened.force();
+      opened.flush();
     }
   }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Which thread flushes the appends of the event loop. Each test that needs the flush thread starts it. */
 @Timeout(30)
-class ForceLoopTest {
+class FlushLoopTest {
 
   private final Purgatory purgatory = new Purgatory();
   private final AtomicLong nowMs = new AtomicLong();
@@ -42,16 +42,16 @@ class ForceLoopTest {
     }
   });
   private final Partition partition;
-  private final ForceLoop forces;
+  private final FlushLoop forces;
 
-  ForceLoopTest() {
+  FlushLoopTest() {
     TopicIdPartition id = new TopicIdPartition(new UUID(1, 2), 0);
     MemoryDisk disk = new MemoryDisk();
     LogStore store = new LogStore(disk, LogConfig.DEFAULT);
     store.start();
     PartitionLog log = store.create(new PartitionMetadata(id, "orders", new UUID(3, 4)));
     LogDir dir = new LogDir("dir", new UUID(5, 6), store, new DirectoryState(disk), List.of());
-    forces = dir.forces();
+    forces = dir.flushLoop();
     BrokerClock clock = new BrokerClock(() -> 0, () -> 0, List.of());
     PartitionContext context = new PartitionContext(clock,
         new BrokerSession(1, 600_000, clock, () -> 0, new MetadataCatalog()),
@@ -105,7 +105,7 @@ class ForceLoopTest {
 
   @Test
   void aSlowDiskIsLeftToTheThread() {
-    forces.forced(700_000_000);
+    forces.recordFlushTime(700_000_000);
     CompletableFuture<AppendOutcome> outcome = appendInLoop();
     assertThat(outcome).isNotDone();
     forces.start();
@@ -114,7 +114,7 @@ class ForceLoopTest {
 
   @Test
   void aDiskThatIsQuickAgainCountsAsThat() {
-    forces.forced(700_000_000);
+    forces.recordFlushTime(700_000_000);
     forces.start();
     for (int i = 0; i < 10_000 && !forces.isQuick(); i++) {
       appendInLoop().join();

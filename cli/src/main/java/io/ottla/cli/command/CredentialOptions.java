@@ -1,6 +1,6 @@
 package io.ottla.cli.command;
 
-import io.ottla.cli.security.Login;
+import io.ottla.cli.security.ClientCredentials;
 import io.ottla.cli.security.Pem;
 import io.ottla.cli.security.SecretFile;
 import io.ottla.cli.terminal.CommandFailure;
@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
  * The options for client credentials. They override the corresponding environment variables. Passwords are never passed
  * as arguments, because other users of the machine can read a process's arguments.
  */
-public final class LoginOptions {
+public final class CredentialOptions {
   @Option(names = "--user", paramLabel = "NAME",
       description = "The user name or API key ID to authenticate with. Default: OTTLA_USER.")
   private @Nullable String user;
@@ -39,12 +39,12 @@ public final class LoginOptions {
   private @Nullable Path key;
 
   /** Returns whether any of these options was specified. */
-  public boolean isNamed() {
+  public boolean isSpecified() {
     return user != null || passwordFile != null || tokenFile != null || authorities != null || certificate != null
         || key != null;
   }
 
-  public Login login(Context context) {
+  public ClientCredentials credentials(Context context) {
     Path trusted = or(authorities, path(context, "OTTLA_CA_FILE"));
     Path chain = or(certificate, path(context, "OTTLA_CERT_FILE"));
     Path privateKey = certificate != null ? key : or(key, path(context, "OTTLA_KEY_FILE"));
@@ -52,7 +52,7 @@ public final class LoginOptions {
       throw new IllegalArgumentException("--key names the private key of a client certificate, so it needs --cert");
     }
     try {
-      return new Login(authorization(context),
+      return new ClientCredentials(authorization(context),
           trusted == null && chain == null ? null : Pem.context(trusted, chain, privateKey));
     } catch (IOException e) {
       throw new CommandFailure(ExitCode.USAGE, "cannot read the certificates: " + e.getMessage());
@@ -70,17 +70,17 @@ public final class LoginOptions {
       return "Bearer " + SecretFile.read(token);
     }
     return name == null ? null
-        : Login.basic(name,
+        : ClientCredentials.basic(name,
             password(context, or(passwordFile, path(context, "OTTLA_PASSWORD_FILE")), "Password of " + name));
   }
 
   /** Reads the password from the file, or prompts for it. */
-  public static String password(Context context, @Nullable Path file, String question) {
+  public static String password(Context context, @Nullable Path file, String prompt) {
     if (file != null) {
       return SecretFile.read(file);
     }
     java.io.Console terminal = context.console().terminals().in() ? System.console() : null;
-    char[] typed = terminal == null ? null : terminal.readPassword("%s: ", question);
+    char[] typed = terminal == null ? null : terminal.readPassword("%s: ", prompt);
     if (typed == null) {
       throw new CommandFailure(ExitCode.USAGE, "no password was specified, and there is no terminal to prompt for one",
           "specify a file that contains the password; see --help");

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A delayed operation that waits until any of several partitions has new committed records. */
-public final class DelayedNews extends DelayedAnswer<Boolean> {
-  private DelayedNews(Purgatory purgatory) {
+public final class DelayedPoll extends DelayedOperation<Boolean> {
+  private DelayedPoll(Purgatory purgatory) {
     super(purgatory);
-    purgatory.countRead(answer());
+    purgatory.countRead(result());
   }
 
   /**
@@ -25,21 +25,21 @@ public final class DelayedNews extends DelayedAnswer<Boolean> {
     if (!purgatory.admit()) {
       return null;
     }
-    DelayedNews news = new DelayedNews(purgatory);
+    DelayedPoll poll = new DelayedPoll(purgatory);
     List<Partition> waitingAt = new ArrayList<>(ends.size());
     ends.forEach((partition, end) -> {
-      if (partition.await(news, end)) {
+      if (partition.await(poll, end)) {
         waitingAt.add(partition);
       }
     });
-    news.expireAfter(maxWaitMs, news::tell);
-    news.answer().thenRun(() -> NodeThreads.startVirtual("ottla-read",
-        () -> waitingAt.forEach(partition -> partition.remove(news))));
-    return news.answer();
+    poll.expireAfter(maxWaitMs, poll::wake);
+    poll.result().thenRun(() -> NodeThreads.startVirtual("ottla-read",
+        () -> waitingAt.forEach(partition -> partition.remove(poll))));
+    return poll.result();
   }
 
   /** Ends the wait, so that the consumer reads again. Must not be called under a partition's lock. */
-  void tell() {
+  void wake() {
     complete(true);
   }
 }
