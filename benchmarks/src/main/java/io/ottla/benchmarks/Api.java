@@ -83,7 +83,8 @@ public final class Api {
   }
 
   /** Sends one request to create a topic, without retries. */
-  public Response createTopic(String broker, String clusterId, String topic, int partitions, int replicas, Duration limit)
+  public Response createTopic(String broker, String clusterId, String topic, int partitions, int replicas,
+      Duration limit)
       throws IOException {
     String body = JSON.createObjectNode().put("topic_name", topic).put("partitions_count", partitions)
         .put("replication_factor", replicas).toString();

@@ -125,7 +125,8 @@ public final class Ottla extends CommandGroup {
       case InterruptedException interrupted ->
           report(console, new CommandFailure(ExitCode.FAILED, "interrupted"), json);
       default ->
-          report(console, new CommandFailure(ExitCode.FAILED, "unexpected error: " + failure, "add --debug to print the stack trace"), json);
+          report(console, new CommandFailure(ExitCode.FAILED, "unexpected error: " + failure, "add --debug to print "
+              + "the stack trace"), json);
     };
   }
 

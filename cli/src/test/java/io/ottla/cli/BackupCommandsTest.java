@@ -99,7 +99,8 @@ class BackupCommandsTest {
   void aBackupThatLacksUsersSaysSo() throws IOException {
     Outcome unknown = SERVER.run(new Cli(home), "backup", home.resolve("one").toString());
     assertThat(unknown.exitCode()).isEqualTo(ExitCode.PARTLY_DONE);
-    assertThat(unknown.err()).contains("does not include users, API keys, ACLs and quotas: no controller is known").contains("OTTLA_CONTROLLERS");
+    assertThat(unknown.err()).contains("does not include users, API keys, ACLs and quotas: no controller is "
+        + "known").contains("OTTLA_CONTROLLERS");
     assertThat(Files.readString(home.resolve("one/cluster.json"))).doesNotContain("security");
 
     controllersTell("c2", security("", "", "", ""));
@@ -187,11 +188,13 @@ class BackupCommandsTest {
     new GZIPOutputStream(Files.newOutputStream(Path.of(place, "topics", "t.ndjson.gz"))).close();
     controllersTell("c1", security("", "", "", ""));
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(
-        jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"To raise the level, run: ottla features upgrade.\"}", 400)));
+        jsonResponse("{\"code\":\"UNSUPPORTED_LEVEL\",\"message\":\"To raise the level, run: ottla features "
+            + "upgrade.\"}", 400)));
     Outcome refused = run("restore", place);
     assertThat(refused.exitCode()).isEqualTo(ExitCode.FAILED);
     assertThat(refused.err())
-        .contains("no topic was restored, because users and ACLs cannot be restored: To raise the level, run: ottla features upgrade");
+        .contains("no topic was restored, because users and ACLs cannot be restored: To raise the level, run: ottla "
+            + "features upgrade");
     SERVER.verify(0, postRequestedFor(urlPathEqualTo(StubbedServer.CLUSTER + "/topics")));
 
     SERVER.stubFor(post(urlPathEqualTo(CREDENTIALS)).willReturn(okJson("{}")));

@@ -62,7 +62,8 @@ class RestoreTopicsTest {
     SERVER.stubFor(
         post(urlPathEqualTo("/topics/t")).willReturn(okJson("{\"offsets\":[{\"partition\":0,\"offset\":0}]}")));
     SERVER.stubFor(post(urlPathEqualTo("/topics/t")).withRequestBody(matchingJsonPath("$.records[1]"))
-        .willReturn(jsonResponse("{\"error_code\":413,\"message\":\"A request may contain at most 1 records.\"}", 413)));
+        .willReturn(jsonResponse("{\"error_code\":413,\"message\":\"A request may contain at most 1 "
+            + "records.\"}", 413)));
     SERVER.stubFor(put("/consumers/g/offsets").willReturn(noContent()));
   }
 

@@ -220,7 +220,8 @@ class AlertsIT {
         "true"));
     broker.start();
     cluster.awaitReady(broker);
-    HttpTransport guesser = new HttpTransport(new ClientCredentials(ClientCredentials.basic("admin", "12345678"), null));
+    HttpTransport guesser =
+        new HttpTransport(new ClientCredentials(ClientCredentials.basic("admin", "12345678"), null));
     fires(prometheus, () -> IntStream.range(0, 100).forEach(_ -> {
       try {
         guesser.exchange(URI.create(broker.clientUrl()), HttpTransport.Call.get("/topics", "*/*"), LIMIT);

@@ -52,7 +52,8 @@ class CommandSecretsTest {
    * answer.
    */
   @ParameterizedTest
-  @CsvSource({"'', '', 200", "'', changing, 200", "'', tls, the server requires TLS", "changing, '', 200", "changing, tls, 200",
+  @CsvSource({"'', '', 200", "'', changing, 200", "'', tls, the server requires TLS", "changing, '', 200",
+      "changing, tls, 200",
       "tls, changing, 200", "tls, tls, 200", "tls, '', unrecognized"})
   void commandsShowACertificateWhereNodesTalkTls(String asked, String stage, String expected) throws Exception {
     TestCertificate.of("node").writeTo(place);

@@ -108,7 +108,8 @@ class SecretsIT {
   private static int status(HttpTransport stranger, String listener, String path) {
     try {
       Result result = stranger.exchange(URI.create(listener), Call.get(path, "*/*"), CALL);
-      return result instanceof Result.Responded(var reply) ? reply.status() : result instanceof Result.NotSent ? 401 : 0;
+      return result instanceof Result.Responded(var reply) ? reply.status()
+          : result instanceof Result.NotSent ? 401 : 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(e);

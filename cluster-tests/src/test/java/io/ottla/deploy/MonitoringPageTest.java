@@ -22,8 +22,9 @@ class MonitoringPageTest {
   @Test
   void thePageListsEveryMetric() throws IOException {
     StringBuilder table = new StringBuilder("| Metric | Labels | Description |\n|---|---|---|\n");
-    OwnMetrics.all().forEach((name, metric) -> table.append("| `" + name + "` | " + metric.by() + " | " + metric.description()
-        + (metric.type() == Meter.Type.TIMER ? " (histogram)" : "") + " |\n"));
+    OwnMetrics.all()
+        .forEach((name, metric) -> table.append("| `" + name + "` | " + metric.by() + " | " + metric.description()
+            + (metric.type() == Meter.Type.TIMER ? " (histogram)" : "") + " |\n"));
     requireTable("metrics", table.toString());
   }
 

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
  */
 @Command(name = "broker-loss", mixinStandardHelpOptions = true, description = {
     "Kill a broker that leads a third of many partitions, and measure until all of them have leaders again.",
-    "Fails if a surviving broker takes over more than 1.5 times its share (M30), or if replicas do not rejoin the ISR."})
+    "Fails if a surviving broker takes over more than 1.5 times its share (M30), or if replicas do not rejoin the "
+        + "ISR."})
 public final class BrokerLossCommand implements Callable<Integer> {
   private static final String TOPIC = "many";
   private static final int REPLICAS = 3;
@@ -49,7 +50,8 @@ public final class BrokerLossCommand implements Callable<Integer> {
   @Option(names = "--partitions", defaultValue = "1000",
       description = "Partitions, with three replicas each (default: ${DEFAULT-VALUE}).")
   private int partitions;
-  @Option(names = "--kills", defaultValue = "3", description = "Number of brokers to kill, one at a time (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--kills", defaultValue = "3", description = "Number of brokers to kill, one at a time (default: "
+      + "${DEFAULT-VALUE}).")
   private int kills;
   @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
   private @Nullable Path jsonFile;

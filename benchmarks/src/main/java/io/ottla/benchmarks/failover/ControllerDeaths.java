@@ -80,7 +80,8 @@ final class ControllerDeaths {
           afterWaking.add(client.timeline().longestGapMs(wokenAt));
         }
         result.add(client.timeline());
-        System.err.printf("%s %d/%d, controller %d at %s: %.0f ms without an acknowledgement; %s%n", death.description(),
+        System.err.printf("%s %d/%d, controller %d at %s: %.0f ms without an acknowledgement; %s%n",
+            death.description(),
             round + 1, rounds, victim.id(), when, gaps.getLast(), client.timeline().problems());
       }
       if (death != Death.STOP) {

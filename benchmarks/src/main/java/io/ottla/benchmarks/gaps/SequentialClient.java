@@ -94,8 +94,9 @@ public final class SequentialClient implements AutoCloseable {
         throw failed;
       }
       if (System.nanoTime() > deadline) {
-        throw new BenchmarkFailure("fewer than " + acknowledgements + " acknowledgements within " + limitSeconds + " s; "
-            + timeline.count() + " before, " + timeline.problems());
+        throw new BenchmarkFailure(
+            "fewer than " + acknowledgements + " acknowledgements within " + limitSeconds + " s; "
+                + timeline.count() + " before, " + timeline.problems());
       }
       Api.pause(1);
     }

@@ -90,7 +90,8 @@ public final class RestCommand implements Callable<Integer> {
 
   private static long cpuNanos(List<ProcessHandle> processes) {
     return processes.stream().mapToLong(process -> process.info().totalCpuDuration()
-        .orElseThrow(() -> new BenchmarkFailure("process " + process.pid() + " does not report its CPU time")).toNanos())
+        .orElseThrow(() -> new BenchmarkFailure("process " + process.pid() + " does not report its CPU time"))
+        .toNanos())
         .sum();
   }
 }

@@ -36,7 +36,8 @@ public final class ScaleCommand implements Callable<Integer> {
   private int basePort;
   @Option(names = "--topics", defaultValue = "1000", description = "Topics (default: ${DEFAULT-VALUE}).")
   private int topics;
-  @Option(names = "--partitions", defaultValue = "100", description = "Partitions per topic (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--partitions", defaultValue = "100", description = "Partitions per topic (default: "
+      + "${DEFAULT-VALUE}).")
   private int partitions;
   @Option(names = "--replicas", defaultValue = "3",
       description = "Replicas of each partition (default: ${DEFAULT-VALUE}).")

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 
 /** The {@code topics} benchmark. It measures how long a running cluster takes to create partitions. */
 @Command(name = "topics", mixinStandardHelpOptions = true,
-    description = "Create 100 topics of 10 partitions, then one topic of 1,000 partitions, and write to each of its partitions.")
+    description = "Create 100 topics of 10 partitions, then one topic of 1,000 partitions, and write to each of its "
+        + "partitions.")
 public final class TopicsCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int SMALL_TOPICS = 100;
@@ -55,7 +56,8 @@ public final class TopicsCommand implements Callable<Integer> {
       create(cluster, name, LARGE);
       double created = secondsSince(startNanos);
       writeToEach(name);
-      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f | %.1f |%n", rate, created, secondsSince(startNanos), changes);
+      System.out.printf(Locale.ROOT, "| %.1f | %.2f | %.2f | %.1f |%n", rate, created, secondsSince(startNanos),
+          changes);
       deleteAll(cluster);
     }
     return 0;

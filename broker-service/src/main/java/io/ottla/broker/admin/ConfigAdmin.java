@@ -133,6 +133,7 @@ public final class ConfigAdmin {
     cluster.requireOnCluster(AclOperation.ALTER_CONFIGS);
     List<ConfigEntry> known = ConfigEntry.ofBroker(cluster.image(), new BrokerAdmin(cluster).describe(id));
     names.forEach(name -> find(known, name));
-    throw ErrorCode.INVALID_CONFIG.exception("The settings of a single broker cannot be changed at runtime. Restart the broker with the new values, or change the cluster-wide setting (broker-configs).");
+    throw ErrorCode.INVALID_CONFIG.exception("The settings of a single broker cannot be changed at runtime. Restart "
+        + "the broker with the new values, or change the cluster-wide setting (broker-configs).");
   }
 }

@@ -27,7 +27,8 @@ record ReassignmentStatus(boolean blocked, String text) {
     List<Integer> inactive = missing.stream().filter(id -> !image.isActive(id)).toList();
     if (!inactive.isEmpty()) {
       return new ReassignmentStatus(true,
-          "The target brokers " + inactive + " are not in service; start them, or reassign the partition to other brokers.");
+          "The target brokers " + inactive + " are not in service; start them, or reassign the partition to other "
+              + "brokers.");
     }
     if (!missing.isEmpty()) {
       return new ReassignmentStatus(false, "Brokers " + missing + " are catching up.");
@@ -54,7 +55,8 @@ record ReassignmentStatus(boolean blocked, String text) {
     }
     long staying = state.target().stream().filter(id -> !image.isDecommissioning(id) && !eligible.contains(id)).count();
     return eligible.size() + staying < state.target().size()
-        ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the brokers " + eligible
+        ? new ReassignmentStatus(true, "The partition has " + state.target().size() + " replicas, but only the "
+            + "brokers " + eligible
             + " are in service; start or add a broker, or reassign the partition to fewer replicas.")
         : new ReassignmentStatus(false, "The reassignment is queued.");
   }

@@ -121,7 +121,9 @@ public final class ConcurrencyLimiter {
         muted.putIfAbsent(sharedConnection ? this : connection, new Mute(clock.millis() + waitMs, new ArrayList<>()));
         scheduleCheck();
         return new ThrottledException(ErrorCode.OVERLOADED,
-            "This broker is overloaded and did not process the request. Retry shortly, or send fewer concurrent requests.", waitMs);
+            "This broker is overloaded and did not process the request. Retry shortly, or send fewer concurrent "
+                + "requests.",
+            waitMs);
       }
     }
 

@@ -50,7 +50,8 @@ class ClientAccessWiring {
   private static SecurityImage currentSecurityImage(BrokerView view) {
     if (!view.heardWithin(MAX_SILENCE_MS)) {
       throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE,
-          "Cannot authorize the request: this broker's ACLs may be out of date because it has lost contact with the controllers. Retry the request.");
+          "Cannot authorize the request: this broker's ACLs may be out of date because it has lost contact with the "
+              + "controllers. Retry the request.");
     }
     return view.image().security();
   }
@@ -94,7 +95,9 @@ class ClientAccessWiring {
     List<Listener> open = config.clientListeners().keySet().stream().filter(one -> !one.isLoopback()).toList();
     if (settings.anonymousAllowed() && settings.authorizer() == ClientSecurity.Authorizer.NONE && !open.isEmpty()) {
       LOG.warn(
-          "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write and delete all data\" remedy=\"enable security (docs/reference/security.md), or bind the listeners to 127.0.0.1\"",
+          "event=open_to_everybody listeners={} meaning=\"any client that can reach these addresses can read, write "
+              + "and delete all data\" remedy=\"enable security (docs/reference/security.md), or bind the listeners "
+              + "to 127.0.0.1\"",
           open);
     }
   }

@@ -155,7 +155,8 @@ final class LogDirectories {
       }
     }
     lastFailure = e;
-    LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} reason=\"the directory could not be opened at start-up\"", dir, e);
+    LOG.error("event=alarm kind=LOG_DIRECTORY_OFFLINE directory={} reason=\"the directory could not be opened at "
+        + "start-up\"", dir, e);
   }
 
   private static void rejectCopies(List<Opened> opened) throws ForeignDirectoryException {
@@ -253,7 +254,8 @@ final class LogDirectories {
 
   private StartedDirectory evidence(Started one) {
     LogDir dir = one.dir();
-    boolean intact = dir.manifest().isComplete(dir.found()) && !one.report().isCorrupt() && !dirsWithDuplicates.contains(dir.id());
+    boolean intact =
+        dir.manifest().isComplete(dir.found()) && !one.report().isCorrupt() && !dirsWithDuplicates.contains(dir.id());
     boolean replaced = one.distrusted() && Stream.concat(dir.found().stream(), dir.manifest().replicas().stream())
         .allMatch(id -> isElsewhere(id, one));
     return new StartedDirectory(dir.id(), dir.manifest(), one.machine(),

@@ -149,7 +149,8 @@ public final class MetadataFollower implements AutoCloseable {
     long expected = applied + 1;
     for (MetadataPage.Entry entry : page.entries()) {
       if (entry.index() != expected || entry.index() > page.commitIndex()) {
-        return "received entry " + entry.index() + ", expected " + expected + " with commit index " + page.commitIndex();
+        return "received entry " + entry.index() + ", expected " + expected + " with commit index "
+            + page.commitIndex();
       }
       expected++;
     }
@@ -158,7 +159,8 @@ public final class MetadataFollower implements AutoCloseable {
 
   private @Nullable String clusterMismatch(String theirs) {
     String own = clusterId.get();
-    return own.isEmpty() || own.equals(theirs) ? null : "the controller belongs to cluster " + theirs + ", but this broker to " + own;
+    return own.isEmpty() || own.equals(theirs) ? null
+        : "the controller belongs to cluster " + theirs + ", but this broker to " + own;
   }
 
   private void apply(MetadataPage.Entry entry) {

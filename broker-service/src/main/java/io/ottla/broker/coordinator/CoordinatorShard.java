@@ -392,7 +392,8 @@ final class CoordinatorShard {
   private CoordinatorResult<?> deliver(Deliver deliver, Now now) {
     Map<TopicIdPartition, Delivery> read = new HashMap<>();
     deliver.read().forEach(one -> read.put(one.partition(), new Delivery(one.from(), one.next())));
-    CoordinatorResult<?> decision = groups.polls().deliver(deliver.group(), deliver.member(), deliver.poll(), read, now);
+    CoordinatorResult<?> decision =
+        groups.polls().deliver(deliver.group(), deliver.member(), deliver.poll(), read, now);
     if (decision.result() instanceof Accepted<?>(Set<?> allowed) && !allowed.isEmpty()) {
       unconfirmed.put(new MemberName(deliver.group(), deliver.member()), now.monotonicMs());
     }
@@ -415,7 +416,8 @@ final class CoordinatorShard {
     return new CoordinatorResult<>(new Accepted<>(true), 0, false);
   }
 
-  private static CoordinatorResult<List<OffsetCommit>> committed(CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> decision) {
+  private static CoordinatorResult<List<OffsetCommit>>
+      committed(CoordinatorResult<SortedMap<TopicPartition, CommittedOffset>> decision) {
     CoordinatorResult.Result<List<OffsetCommit>> result = switch (decision.result()) {
       case Accepted(SortedMap<TopicPartition, CommittedOffset> offsets) -> new Accepted<>(offsets.entrySet().stream()
           .map(one -> new OffsetCommit(one.getKey(), one.getValue().position(), one.getValue().metadata(),

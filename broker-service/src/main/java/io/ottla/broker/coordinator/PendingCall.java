@@ -40,7 +40,8 @@ final class PendingCall {
     leadership.committed(decided.offset()).thenAccept(committed -> {
       if (!committed || !(decided.appended() || leadership.isCertain())) {
         fail(decided.appended()
-            ? new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator changed before the request was committed, so the outcome is unknown.")
+            ? new OttlaException(ErrorCode.INDETERMINATE, "The group's coordinator changed before the request was "
+                + "committed, so the outcome is unknown.")
             : new OttlaException(ErrorCode.NOT_COORDINATOR, "This broker may no longer be the group's coordinator."));
         return;
       }

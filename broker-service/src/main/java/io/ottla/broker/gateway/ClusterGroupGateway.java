@@ -48,8 +48,8 @@ public final class ClusterGroupGateway implements GroupGateway {
   /**
    * @param local supplies the coordinators on this broker, or null while the broker starts
    * @param peers returns the coordinators of the broker at an INTERNAL endpoint
-   * @param clientConnected returns whether the client is still connected. A client that has disconnected may have sent a
-   *     newer request, which an older request must not overwrite
+   * @param clientConnected returns whether the client is still connected. A client that has disconnected may have sent
+   *     a newer request, which an older request must not overwrite
    */
   public ClusterGroupGateway(BrokerView view, Supplier<@Nullable GroupCalls> local,
       Function<Endpoint, GroupCalls> peers,
@@ -149,7 +149,8 @@ public final class ClusterGroupGateway implements GroupGateway {
       coordinators.forEach((broker, partitions) -> responses
           .add(coordinator(image, broker).call(new GroupCall.ListGroups(partitions), ATTEMPT_MS)));
       return responses.stream()
-          .flatMap(response -> await(response, ATTEMPT_MS, () -> !coordinators(view.image()).equals(coordinators)).stream())
+          .flatMap(
+              response -> await(response, ATTEMPT_MS, () -> !coordinators(view.image()).equals(coordinators)).stream())
           .sorted(Comparator.comparing(GroupDescription.Summary::group)).toList();
     } catch (OttlaException e) {
       throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE,

@@ -346,7 +346,8 @@ public final class ClusterRecordGateway implements RecordGateway {
    */
   private static OttlaException corruptedInTransit(ReadOutcome.Ok found) {
     return new OttlaException(ErrorCode.STORAGE_ERROR,
-        "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the read.");
+        "The records from offset " + found.startOffset() + " were corrupted in transit from the leader. Retry the "
+            + "read.");
   }
 
   private PartitionBatcher batcher(TopicIdPartition partition) {

@@ -132,7 +132,8 @@ class CoordinatorContext {
   Topics topics() {
     Topics known = topics;
     if (known == null) {
-      throw new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The coordinator has not received the topic metadata yet.");
+      throw new OttlaException(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The coordinator has not received the topic "
+          + "metadata yet.");
     }
     return known;
   }
@@ -148,11 +149,13 @@ class CoordinatorContext {
    */
   <A> CoordinatorResult<A> execute(Supplier<A> call) {
     if (closed) {
-      return new CoordinatorResult<>(new Rejected<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the group."), 0,
+      return new CoordinatorResult<>(new Rejected<>(ErrorCode.NOT_COORDINATOR, "This broker does not coordinate the "
+          + "group."), 0,
           false);
     }
     if (!isServing()) {
-      return new CoordinatorResult<>(new Rejected<>(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator is "
+      return new CoordinatorResult<>(new Rejected<>(ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, "The group's coordinator "
+          + "is "
           + "loading."), 0,
           false);
     }
@@ -232,7 +235,8 @@ class CoordinatorContext {
 
   static Position requireOffset(Position position) {
     if (position.offset() < 0) {
-      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST, "An offset must not be negative, but is " + position.offset() + ".");
+      throw new OttlaException(ErrorCode.INCOMPLETE_REQUEST,
+          "An offset must not be negative, but is " + position.offset() + ".");
     }
     return position;
   }

@@ -260,7 +260,8 @@ public final class GroupCoordinator {
           : context.store().groups().getOrDefault(groupId, new Group(groupId));
       group.members().forEach((id, member) -> {
         if (readable && !member.state().fenced() && !(member.state().subscription() instanceof Subscription.None)) {
-          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "Cannot delete group '" + groupId + "': it has active consumers. Stop them first.");
+          throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
+              "Cannot delete group '" + groupId + "': it has active consumers. Stop them first.");
         }
         entries.add(new OfMember(groupId, id, null));
       });

@@ -39,7 +39,8 @@ public final class GroupMembers {
       }
       int maxMembers = context.settings().maxMembers();
       if (known != null && known.members().size() >= maxMembers) {
-        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE, "The group has reached the limit of " + maxMembers + " members.");
+        throw new OttlaException(ErrorCode.ILLEGAL_GROUP_STATE,
+            "The group has reached the limit of " + maxMembers + " members.");
       }
       context.write(List.of(new OfMember(groupId, memberId, MemberState.created(context.nextEpoch(), settings))));
       Group group = context.group(groupId);

@@ -37,7 +37,8 @@ public final class GroupOffsets {
    *
    * @param epoch the member epoch, if the client specifies it
    */
-  public CoordinatorResult<Boolean> commit(String groupId, String memberId, OptionalLong epoch, List<OffsetCommit> offsets,
+  public CoordinatorResult<Boolean> commit(String groupId, String memberId, OptionalLong epoch,
+      List<OffsetCommit> offsets,
       Now now) {
     return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -77,7 +78,8 @@ public final class GroupOffsets {
    *
    * @param user the authenticated user whose per-user memory limit (half of the total) applies, or null
    */
-  public CoordinatorResult<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user, Now now) {
+  public CoordinatorResult<Boolean> commitForGroup(String groupId, List<OffsetCommit> offsets, @Nullable String user,
+      Now now) {
     return context.execute(() -> {
       CoordinatorContext.requireName(groupId);
       Group known = context.store().group(groupId);

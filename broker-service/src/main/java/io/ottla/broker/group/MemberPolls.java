@@ -50,7 +50,8 @@ public final class MemberPolls {
    * @param received the id of the last poll whose response the client received, 0 for none, or null if the client does
    *     not specify it. The records of a later response are delivered again, not committed
    */
-  public CoordinatorResult<Poll> poll(String groupId, String memberId, long id, long server, long waitMs, @Nullable Long received,
+  public CoordinatorResult<Poll> poll(String groupId, String memberId, long id, long server, long waitMs,
+      @Nullable Long received,
       Now now) {
     return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
@@ -123,7 +124,8 @@ public final class MemberPolls {
   }
 
   /** Sets the member's positions. The whole request fails if the member does not own one of the partitions. */
-  public CoordinatorResult<Assignment> seek(String groupId, String memberId, Map<TopicPartition, Position> positions, Now now) {
+  public CoordinatorResult<Assignment> seek(String groupId, String memberId, Map<TopicPartition, Position> positions,
+      Now now) {
     return context.execute(() -> {
       Group group = context.groupOf(groupId, memberId);
       MemberState state = Ownership.member(group, memberId).state().unfenced();

@@ -84,7 +84,8 @@ final class RecordReader {
   private int length() {
     long length = number();
     if (length < 0 || length > bytes.remaining()) {
-      throw new MalformedGroupRecordException("invalid length " + length + " with " + bytes.remaining() + " bytes left");
+      throw new MalformedGroupRecordException(
+          "invalid length " + length + " with " + bytes.remaining() + " bytes left");
     }
     return (int) length;
   }

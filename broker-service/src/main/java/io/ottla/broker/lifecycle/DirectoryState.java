@@ -159,8 +159,8 @@ public final class DirectoryState {
   }
 
   /**
-   * Persists the time at most once per {@link #TIME_CHECKPOINT_INTERVAL_MS}, so that the next start-up does not have to trust the
-   * wall clock.
+   * Persists the time at most once per {@link #TIME_CHECKPOINT_INTERVAL_MS}, so that the next start-up does not have to
+   * trust the wall clock.
    */
   public synchronized void checkpointTime(long ms) {
     if (Math.abs(ms - checkpointedTime) >= TIME_CHECKPOINT_INTERVAL_MS) {
@@ -209,7 +209,8 @@ public final class DirectoryState {
     try {
       write.run();
     } catch (StorageFullException e) {
-      throw new OttlaException(ErrorCode.STORAGE_FULL, "not enough disk space to write " + name + ": " + e.getMessage());
+      throw new OttlaException(ErrorCode.STORAGE_FULL,
+          "not enough disk space to write " + name + ": " + e.getMessage());
     } catch (IOException e) {
       throw new LogFailedException("cannot write " + name, e);
     }

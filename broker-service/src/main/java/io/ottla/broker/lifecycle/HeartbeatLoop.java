@@ -144,7 +144,8 @@ public final class HeartbeatLoop implements AutoCloseable {
 
   private boolean pause() throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(Math.clamp(lastBeatMs + MIN_INTERVAL_MS - clock.millis(), 0, MIN_INTERVAL_MS));
-    wakeups.tryAcquire(wantsShutdown() ? Math.min(intervalMs, SHUTDOWN_INTERVAL_MS) : intervalMs, TimeUnit.MILLISECONDS);
+    wakeups.tryAcquire(wantsShutdown() ? Math.min(intervalMs, SHUTDOWN_INTERVAL_MS) : intervalMs,
+        TimeUnit.MILLISECONDS);
     wakeups.drainPermits();
     synchronized (monitor) {
       return !closed;

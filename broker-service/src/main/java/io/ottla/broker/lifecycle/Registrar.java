@@ -119,7 +119,8 @@ public final class Registrar {
       RegisterBrokerResponse response) {
     if (clusterId != null && !clusterId.equals(response.clusterId())) {
       throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID,
-          "the controllers belong to cluster " + response.clusterId() + ", but this broker's log directories belong to " + clusterId);
+          "the controllers belong to cluster " + response.clusterId() + ", but this broker's log directories belong "
+              + "to " + clusterId);
     }
     // The registration must be durable before the broker requests to be unfenced.
     for (StartedDirectory directory : directories) {
@@ -174,8 +175,8 @@ public final class Registrar {
    * @param machine identifies the current OS boot and mount, or is empty if unknown
    * @param cleanShutdownEpoch the broker epoch in the clean-shutdown marker, or -1 if there is no marker
    * @param intact whether recovery found no corruption and every replica in the manifest is present
-   * @param affectsRestartClass whether the directory counts towards the restart class; false for a new directory, and for a failed
-   *     directory whose replicas have since been re-created in other directories
+   * @param affectsRestartClass whether the directory counts towards the restart class; false for a new directory, and
+   *     for a failed directory whose replicas have since been re-created in other directories
    */
   public record StartedDirectory(UUID id, DirectoryState manifest, String machine, long cleanShutdownEpoch,
       boolean intact, boolean affectsRestartClass) {}

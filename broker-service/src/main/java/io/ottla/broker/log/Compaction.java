@@ -16,8 +16,9 @@ public record Compaction(double minDirtyRatio, long tombstoneRetentionMs, long m
 
   public Compaction {
     if (!(minDirtyRatio >= 0 && minDirtyRatio <= 1) || tombstoneRetentionMs < 0 || minLagMs < 0 || maxLagMs < 0) {
-      throw new IllegalArgumentException("invalid compaction settings: dirty ratio " + minDirtyRatio + ", tombstone retention "
-          + tombstoneRetentionMs + " ms, lag " + minLagMs + " to " + maxLagMs + " ms");
+      throw new IllegalArgumentException(
+          "invalid compaction settings: dirty ratio " + minDirtyRatio + ", tombstone retention "
+              + tombstoneRetentionMs + " ms, lag " + minLagMs + " to " + maxLagMs + " ms");
     }
   }
 

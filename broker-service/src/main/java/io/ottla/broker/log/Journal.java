@@ -108,7 +108,8 @@ public final class Journal {
     return notJournaled;
   }
 
-  private void copy(Collection<PartitionLog> logs, List<Copied> copied, List<PartitionLog> notJournaled) throws IOException {
+  private void copy(Collection<PartitionLog> logs, List<Copied> copied, List<PartitionLog> notJournaled)
+      throws IOException {
     List<JournalEntry> unwritten = new ArrayList<>();
     int bytes = 0;
     for (PartitionLog log : logs) {

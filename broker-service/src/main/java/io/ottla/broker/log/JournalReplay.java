@@ -82,7 +82,8 @@ final class JournalReplay implements AutoCloseable {
         try {
           replay(replica, all, recoveryPoints.get(replica.metadata().id()), failedBefore);
         } catch (StorageFullException e) {
-          throw new IOException("not enough disk space to restore acknowledged records from the journal; free some space and restart the broker",
+          throw new IOException("not enough disk space to restore acknowledged records from the journal; free some "
+              + "space and restart the broker",
               e);
         } catch (IOException e) {
           if (!failedBefore) {
@@ -158,7 +159,8 @@ final class JournalReplay implements AutoCloseable {
    * Writes the entries' batches to the segment wherever its content differs. Returns the start of the first entry, or
    * null if the segment ends before that entry. {@link Outcome#corruptionsAfter} reports such a gap.
    */
-  private static TailScan.@Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment, List<Found> due)
+  private static TailScan.@Nullable UnflushedTail restore(PartitionDirectory replica, SegmentFile segment,
+      List<Found> due)
       throws IOException {
     TailScan.UnflushedTail from = null;
     long restored = 0;

@@ -90,7 +90,8 @@ public final class LeaderEpochCache {
       return;
     }
     if (epoch < latestEpoch()) {
-      throw new IllegalStateException("cannot start leader epoch " + epoch + ": it is lower than the latest entry " + entries.getLast());
+      throw new IllegalStateException("cannot start leader epoch " + epoch + ": it is lower than the latest "
+          + "entry " + entries.getLast());
     }
     replaceOrDefer(with(entries, epoch, logEndOffset));
   }

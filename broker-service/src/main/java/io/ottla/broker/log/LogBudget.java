@@ -56,8 +56,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the broker has reached its segment limit and a log with {@code logSegments} segments has used up its
-   * share.
+   * Returns whether the broker has reached its segment limit and a log with {@code logSegments} segments has used up
+   * its share.
    */
   boolean isOutOfSegments(int logSegments) {
     return segments.get() >= maxSegments && logSegments >= share(maxSegments, MIN_SEGMENTS_PER_LOG);

@@ -82,8 +82,10 @@ final class LogRecovery {
    * @param knownDurable the recovery point; all records below this offset are known to have been flushed
    */
   static Outcome open(PartitionDirectory directory, LogConfig config, long knownDurable, RecoveryPoint recoveryPoint,
-      Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy) throws IOException {
-    LogRecovery recovery = new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption);
+      Journal journal, FreeSpaceMargin margin, OnCorruption onCorruption, UnflushedTailPolicy tailPolicy)
+      throws IOException {
+    LogRecovery recovery =
+        new LogRecovery(directory, config, knownDurable, recoveryPoint, journal, margin, onCorruption);
     try {
       return recovery.run(onCorruption, tailPolicy);
     } catch (IOException e) {
@@ -115,7 +117,8 @@ final class LogRecovery {
     removeLeftovers();
     if (unflushedTail != null && tailPolicy == UnflushedTailPolicy.COPY && copy(unflushedTail)) {
       closeSegments();
-      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnCorruption.LEAVE, UnflushedTailPolicy.FLUSH);
+      Outcome again = open(directory, config, endOffset, recoveryPoint, journal, margin, OnCorruption.LEAVE,
+          UnflushedTailPolicy.FLUSH);
       return again.log() == null ? again : new Outcome(again.log(), report);
     }
     return new Outcome(truncateAndFlush(bytesTruncated), report);
@@ -210,7 +213,8 @@ final class LogRecovery {
     keep = i;
     findValidEnd(segment);
     if (endOffset != nextBase) {
-      corruption = "the segment at " + segment.baseOffset() + " is valid up to " + endOffset + " instead of " + nextBase;
+      corruption =
+          "the segment at " + segment.baseOffset() + " is valid up to " + endOffset + " instead of " + nextBase;
       return false;
     }
     segment.recovered(segment.size(), endOffset);

@@ -125,11 +125,13 @@ public final class LogStore implements AutoCloseable {
       for (String name : scan.setAside()) {
         LOG.error("directory={} was moved aside: it has no valid metadata that identifies its partition", name);
       }
-      JournalReplay.Outcome replay = JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
+      JournalReplay.Outcome replay =
+          JournalReplay.run(directory, scan.partitions(), recoveryPoints, unreliableReason != null);
       List<RecoveryReport> reports = new ArrayList<>();
       for (PartitionDirectory partition : scan.partitions()) {
         String corruption = unreliableReason == null ? knownCorruption(partition) : unreliableReason;
-        reports.add(corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE) : leaveClosed(partition, corruption));
+        reports.add(
+            corruption == null ? open(partition, LogRecovery.OnCorruption.LEAVE) : leaveClosed(partition, corruption));
       }
       List<String> corruptions = replay.corruptionsAfter(reports);
       recordCorruptions(corruptions);
@@ -455,7 +457,8 @@ public final class LogStore implements AutoCloseable {
       }
       directory.close();
     } catch (StorageFullException e) {
-      LOG.warn("not enough disk space for the clean-shutdown marker; the next startup will run crash recovery ({})", e.getMessage());
+      LOG.warn("not enough disk space for the clean-shutdown marker; the next startup will run crash recovery "
+          + "({})", e.getMessage());
       closeDirectory();
     } catch (IOException e) {
       throw new LogFailedException("cannot shut down cleanly", e);

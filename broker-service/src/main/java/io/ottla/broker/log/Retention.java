@@ -13,8 +13,9 @@ public record Retention(long maxAgeMs, long maxBytes, long deleteDelayMs) {
 
   public Retention {
     if (maxAgeMs < -1 || maxBytes < -1 || deleteDelayMs < 0) {
-      throw new IllegalArgumentException("invalid retention settings: " + maxAgeMs + " ms, " + maxBytes + " bytes, delay "
-          + deleteDelayMs + " ms");
+      throw new IllegalArgumentException(
+          "invalid retention settings: " + maxAgeMs + " ms, " + maxBytes + " bytes, delay "
+              + deleteDelayMs + " ms");
     }
   }
 }

@@ -73,7 +73,8 @@ public final class TailScan {
       problem = BatchValidator.problem(chunk, position - chunkAt, chunk.limit());
     }
     if (problem == null && BatchFormat.baseOffset(chunk, position - chunkAt) != nextOffset) {
-      problem = "batch at offset " + BatchFormat.baseOffset(chunk, position - chunkAt) + " does not start at the expected offset " + nextOffset;
+      problem = "batch at offset " + BatchFormat.baseOffset(chunk, position - chunkAt) + " does not start at the "
+          + "expected offset " + nextOffset;
     }
     if (problem == null && BatchFormat.partitionLeaderEpoch(chunk, position - chunkAt) < epoch) {
       problem = "leader epoch decreases from " + epoch;

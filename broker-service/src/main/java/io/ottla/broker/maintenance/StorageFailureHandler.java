@@ -144,7 +144,8 @@ public final class StorageFailureHandler {
     } catch (TimeoutException e) {
       LOG.warn("event=failure_not_noted directory={} reason=\"the write to the directory timed out\"", dir);
     } catch (ExecutionException e) {
-      throw new IllegalStateException("the future for recording a directory failure unexpectedly completed with an exception", e);
+      throw new IllegalStateException("the future for recording a directory failure unexpectedly completed with an "
+          + "exception", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -42,7 +42,8 @@ public final class BrokerMetrics {
         HealthSource::followerLag);
     status("ottla.metadata.lag.entries", "Committed metadata entries that this broker has not applied yet",
         now -> Math.max(0, now.metadataCommitIndex() - now.appliedMetadataIndex()));
-    status("ottla.metadata.applied.index", "Index of the last applied metadata entry", BrokerStatus::appliedMetadataIndex);
+    status("ottla.metadata.applied.index", "Index of the last applied metadata entry",
+        BrokerStatus::appliedMetadataIndex);
     status("ottla.log.dir.online", "1 if all log directories are online", now -> now.allLogDirsOnline() ? 1 : 0);
     status("ottla.log.dirs.offline", "Log directories that have failed since start-up",
         now -> now.logDirs().values().stream().filter(online -> !online).count());
@@ -62,7 +63,8 @@ public final class BrokerMetrics {
     FunctionCounter.builder("ottla.group.rebalances", source, from -> from.activity().rebalances())
         .description("Member joins, leaves and assignment changes in the groups that this broker coordinates")
         .register(registry);
-    gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no difference is measurable",
+    gauge("ottla.clock.offset.seconds", "How far this broker's clock is ahead of the majority of brokers; 0 if no "
+        + "difference is measurable",
         from -> from.activity().clockAheadMs() / 1_000.0);
     gauge("ottla.producers", "Idempotent producers tracked by this broker's replicas",
         from -> from.producers().remembered());
@@ -87,12 +89,15 @@ public final class BrokerMetrics {
    */
   private void led(Condition condition) {
     Gauge.builder("ottla.replicas", this, from -> from.led.count(from.view.image(), condition))
-        .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas on this broker, by state").register(registry);
+        .tag("state", condition.name().toLowerCase(Locale.ROOT)).description("Replicas on this broker, by "
+            + "state")
+        .register(registry);
   }
 
   private void delayed(String operation, ToDoubleFunction<BrokerActivity> value) {
     Gauge.builder("ottla.parked", source, from -> value.applyAsDouble(from.activity())).tag("operation", operation)
-        .description("Delayed operations in the purgatory: reads and polls waiting for records, and batches waiting for acks")
+        .description("Delayed operations in the purgatory: reads and polls waiting for records, and batches waiting "
+            + "for acks")
         .register(registry);
   }
 

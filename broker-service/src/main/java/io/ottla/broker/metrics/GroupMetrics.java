@@ -101,8 +101,9 @@ public final class GroupMetrics implements AutoCloseable {
     Map<String, Map<Integer, PartitionOffsets>> ranges = new HashMap<>();
     for (String group : coordinators == null ? List.<String>of() : coordinated(coordinators)) {
       try {
-        present.add(new Measurement(Tags.of("group", group), query(coordinators, new GroupCall.DescribeGroup(group)).members()
-            .stream().filter(member -> !member.fenced()).count()));
+        present.add(
+            new Measurement(Tags.of("group", group), query(coordinators, new GroupCall.DescribeGroup(group)).members()
+                .stream().filter(member -> !member.fenced()).count()));
         SortedMap<String, Long> lags = new TreeMap<>();
         for (OffsetCommit one : query(coordinators, new GroupCall.Committed(group, true))) {
           String topic = one.partition().topic();

@@ -22,7 +22,9 @@ public final class MemoryMetrics {
       Gauge.builder("ottla.request.memory.bytes", this, from -> from.memory.used(use)).tag("use", name)
           .description("Memory currently held by requests").register(registry);
       FunctionCounter.builder("ottla.request.memory.refused", this, from -> from.memory.refused(use)).tag("use", name)
-          .description("Times that the memory budget had no space for a request or for a larger page of records").register(registry);
+          .description("Times that the memory budget had no space for a request or for a larger page of "
+              + "records")
+          .register(registry);
     }
   }
 }

@@ -63,7 +63,8 @@ public final class PartitionMetrics implements PartitionObserver {
   private Timer phase(String operation, String phase) {
     return Timer.builder("ottla.request").tag("operation", operation).tag("phase", phase)
         .description(
-            "Latency of a batch by phase: queue (until it is sent to the leader), local (access to the leader's log), remote (until it is flushed and replicated)")
+            "Latency of a batch by phase: queue (until it is sent to the leader), local (access to the leader's log), "
+                + "remote (until it is flushed and replicated)")
         .serviceLevelObjectives(BUCKETS).register(registry);
   }
 

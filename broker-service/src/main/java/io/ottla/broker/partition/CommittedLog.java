@@ -57,7 +57,8 @@ record CommittedLog(PartitionLog log, BrokerSession session, long logStart, long
    */
   private void requireLease() {
     if (!session.leaseValid()) {
-      throw new OttlaException(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
+      throw new OttlaException(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no "
+          + "longer be the leader");
     }
   }
 

@@ -20,7 +20,8 @@ public record FetchedPartition(UUID topicId, int partition, @Nullable ErrorCode 
 
   /** Returns an error result for the requested partition. */
   public static FetchedPartition failed(FetchRequest.Partition requested, ErrorCode code) {
-    return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1, -1, null,
+    return new FetchedPartition(requested.topicId(), requested.partition(), code, requested.currentLeaderEpoch(), -1,
+        -1, null,
         null);
   }
 

@@ -454,7 +454,8 @@ public final class LocalReplica {
   LeaderReplica requireLeader() {
     if (context.session().outdated()) {
       throw new OttlaException(ErrorCode.NOT_LEADER,
-          "broker " + context.session().brokerId() + " has outdated metadata and does not know the current leader of " + id);
+          "broker " + context.session().brokerId() + " has outdated metadata and does not know the current leader "
+              + "of " + id);
     }
     LeaderReplica leader = currentLeader();
     if (leader == null) {

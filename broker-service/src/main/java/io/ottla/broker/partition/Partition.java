@@ -68,7 +68,8 @@ public final class Partition {
       return rejected(ErrorCode.INVALID_REQUEST, "an idempotent producer must use acks=all");
     }
     if (acks != -1 && !context.session().leaseValid()) {
-      return rejected(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be the leader");
+      return rejected(ErrorCode.NOT_LEADER, "this broker has no valid lease from the controllers and may no longer be "
+          + "the leader");
     }
     long startNanos = System.nanoTime();
     long nowMs = context.clock().forRecords();
@@ -106,7 +107,8 @@ public final class Partition {
       case AppendDecision.Appended(long base, long end, int epoch) -> {
         context.observer().appended(replica.topic(), end - base, sent.remaining());
         yield new DelayedProduce(context.purgatory(),
-            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), AssignedTimestamp.ofAppend(sent, batch, nowMs)), end, acks);
+            new AppendOutcome.Ok(base, epoch, log.logStartOffset(), AssignedTimestamp.ofAppend(sent, batch, nowMs)),
+            end, acks);
       }
       case AppendDecision.Duplicate(long base, long end, int epoch) -> {
         context.duplicates().increment();
@@ -163,7 +165,8 @@ public final class Partition {
 
   void expire(DelayedProduce produce) {
     produce.complete(
-        new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "timed out waiting for acknowledgements; the records may commit later"));
+        new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT, "timed out waiting for acknowledgements; the records "
+            + "may commit later"));
     replica.lock().runOrDefer(() -> replica.waiters().remove(produce));
   }
 
@@ -367,7 +370,8 @@ public final class Partition {
           LOG.debug("event=fetch_refused partition={} follower={} code={} reason=\"{}\"", id, request.brokerId(), code,
               message);
           // Include the log start offset in the error. Otherwise the follower would request the deleted offset forever.
-          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null) : FetchedPartition.failed(requested, code);
+          yield code == ErrorCode.OFFSET_TRIMMED ? fetched(leader, code, null)
+              : FetchedPartition.failed(requested, code);
         }
         case FetchDecision.Diverged(EpochEnd end) -> fetched(leader, null, end);
         case FetchDecision.Serve(long from) -> {
@@ -419,7 +423,8 @@ public final class Partition {
    *
    * @param abortAboveBytes if the records to send exceed this size, the method reads nothing and returns null
    */
-  public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes, int abortAboveBytes) {
+  public @Nullable FetchedPartition withRecords(FetchedPartition part, long fromOffset, int maxBytes,
+      int abortAboveBytes) {
     if (!hasRecords(part, fromOffset)) {
       return part;
     }

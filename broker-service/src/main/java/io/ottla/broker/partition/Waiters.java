@@ -122,7 +122,8 @@ final class Waiters {
       case BELOW_MIN_ISR -> new AppendOutcome.Failed(ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
           "in-sync replicas fell below min.insync.replicas after the append; the records may commit later");
       case LEADERSHIP_LOST ->
-          new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the records were acknowledged");
+          new AppendOutcome.Failed(ErrorCode.INDETERMINATE, "the leadership ended before the records were "
+              + "acknowledged");
       case WAITING -> throw new IllegalStateException("still waiting");
     };
   }

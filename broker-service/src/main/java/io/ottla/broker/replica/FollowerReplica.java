@@ -152,7 +152,8 @@ public non-sealed class FollowerReplica implements ReplicaRole {
     highWatermark.limitTo(log.logEndOffset());
     if (log.logEndOffset() == before && log.lastEpoch() == epochBefore) {
       alarms.raise(Kind.DIVERGENCE_WITHOUT_PROGRESS,
-          "truncating to the leader's " + leaderEnd + " left log end " + before + " and epoch " + epochBefore + " unchanged");
+          "truncating to the leader's " + leaderEnd + " left log end " + before + " and epoch " + epochBefore
+              + " unchanged");
       return FollowerStep.BACK_OFF;
     }
     return FollowerStep.TRUNCATED;

@@ -386,7 +386,8 @@ public non-sealed class LeaderReplica implements ReplicaRole {
     List<IsrProposal.Member> members = rejected.newIsr().stream()
         .filter(member -> pending.committed().contains(member.brokerId())).toList();
     return new IsrState.Pending(pending.committed(), pending.counted(),
-        new IsrProposal(rejected.leaderEpoch(), rejected.partitionEpoch(), members, rejected.recovered()), false, false, true);
+        new IsrProposal(rejected.leaderEpoch(), rejected.partitionEpoch(), members, rejected.recovered()), false, false,
+        true);
   }
 
   /**

@@ -120,7 +120,8 @@ final class FetchRounds {
     };
     return writes.isWriting(followed.replica.dir())
         ? retryLater.get()
-        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> addToRequest(followed, parts), retryLater);
+        : followed.replica.lock().unlessStalled(DirectoryIo.SHORT_STALL_MS, () -> addToRequest(followed, parts),
+            retryLater);
   }
 
   private boolean addToRequest(Followed followed, List<FetchRequest.Partition> parts) {

@@ -170,17 +170,20 @@ final class FetchSession {
    * Reads the records and builds the response. A virtual thread must not read files, and the event loop reads only
    * small amounts. Otherwise the reads of all partitions are handed off together to an I/O thread.
    */
-  private CompletableFuture<FetchReply> reply(FetchRequest request, List<PartitionResult> results, boolean sessionContinues,
+  private CompletableFuture<FetchReply> reply(FetchRequest request, List<PartitionResult> results,
+      boolean sessionContinues,
       HeldMemory memory) {
     Partition first = firstWithRecords(results);
     if (first == null) {
-      return CompletableFuture.completedFuture(new FetchReply(results.stream().map(PartitionResult::part).toList(), sessionContinues));
+      return CompletableFuture
+          .completedFuture(new FetchReply(results.stream().map(PartitionResult::part).toList(), sessionContinues));
     }
     List<FetchedPartition> parts = Thread.currentThread().isVirtual()
         ? null
         : read(request, results, memory, loop.inEventLoop() ? EventLoop.MAX_BYTES : Integer.MAX_VALUE);
     return parts == null
-        ? first.replica().dir().io().start(() -> reply(request, results, sessionContinues, memory)).thenCompose(reply -> reply)
+        ? first.replica().dir().io().start(() -> reply(request, results, sessionContinues, memory))
+            .thenCompose(reply -> reply)
         : CompletableFuture.completedFuture(new FetchReply(parts, sessionContinues));
   }
 

@@ -251,7 +251,8 @@ final class FetcherLoop implements AutoCloseable {
         || appended.stream().allMatch(replica -> replica.dir().flushLoop().isQuick());
     if (quick && services.loop().inEventLoop()) {
       appended.forEach(LocalReplica::flushIfDue); // all appends of this iteration share one flush
-      if (services.loop().defer(Phase.FLUSH, () -> step(continuation, () -> flushAndContinue(appended, continuation)))) {
+      if (services.loop().defer(Phase.FLUSH,
+          () -> step(continuation, () -> flushAndContinue(appended, continuation)))) {
         return;
       }
     }

@@ -160,7 +160,8 @@ final class HostedPartitions {
         Optional.ofNullable(directoryOf(id))
             .or(() -> candidates.stream().min(Comparator.comparing(LogDir::isFull)
                 .thenComparingInt(dir -> dir.replicas() + placements.getOrDefault(dir, List.of()).size())))
-            .ifPresentOrElse(dir -> placements.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id), () -> left.add(id));
+            .ifPresentOrElse(dir -> placements.computeIfAbsent(dir, _ -> new ArrayList<>()).add(id),
+                () -> left.add(id));
       }
     }
     placements.forEach((dir, ids) -> {
@@ -190,7 +191,8 @@ final class HostedPartitions {
     }
     if (!opened.isEmpty() && !serve(dir, opened)) {
       Set<TopicIdPartition> created = Set.copyOf(missing);
-      runIfOnline(dir, () -> dir.store().delete(opened.stream().map(LocalReplica::id).filter(created::contains).toList()));
+      runIfOnline(dir,
+          () -> dir.store().delete(opened.stream().map(LocalReplica::id).filter(created::contains).toList()));
     }
   }
 
@@ -427,7 +429,8 @@ final class HostedPartitions {
    */
   private void giveUp(TopicIdPartition id, @Nullable LogDir dir) {
     if (dir != null && dir.isOnline()) {
-      runIfOnline(dir, () -> dir.store().log(id).ifPresent(log -> dir.store().markCorrupt(log, "its replica is offline")));
+      runIfOnline(dir,
+          () -> dir.store().log(id).ifPresent(log -> dir.store().markCorrupt(log, "its replica is offline")));
     }
   }
 
@@ -512,7 +515,8 @@ final class HostedPartitions {
       writeManifest(dir, replicasIn(dir));
     }
     boolean done = runIfOnline(dir, () -> dir.store().delete(ids));
-    partitionsByTopic(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} directory={}"
+    partitionsByTopic(ids).forEach((topic, partitions) -> LOG.info("event=logs_deleted topicId={} partitions={} "
+        + "directory={}"
         + " done={}", topic, partitions, dir, done));
   }
 
@@ -525,7 +529,8 @@ final class HostedPartitions {
     List<TopicIdPartition> strays = dir.found().stream().filter(id -> !mine.contains(id)).toList();
     writeManifest(dir, mine);
     for (TopicIdPartition id : strays) {
-      LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"the metadata does not assign this replica to this broker\"", id, dir);
+      LOG.warn("event=stray_log_set_aside partition={} directory={} reason=\"the metadata does not assign this "
+          + "replica to this broker\"", id, dir);
       runIfOnline(dir, () -> dir.store().setAside(id));
     }
   }

@@ -136,7 +136,8 @@ public final class ReplicaManager implements PartitionService, BrokerStates, Aut
         settings.fetchResponseMaxBytes(), sync, parts.dirs().size() > 1);
     Fetchers threads = new Fetchers(new FetchServices(parts.clock(), session, fetching, parts.leaders(),
         this::internalEndpoint, new AtomicLong(), parts.fatal(), parts.memory(), parts.loop()), FetcherLoop::start);
-    return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()), isrLoop::send,
+    return new Workers(new Purgatory(), replica -> replica.dir().flushLoop().request(replica, parts.loop()),
+        isrLoop::send,
         threads,
         action -> Thread.ofPlatform().name("ottla-storage-failure").daemon().start(action), DirectoryTasks::onThreads,
         PartitionReplica::new);

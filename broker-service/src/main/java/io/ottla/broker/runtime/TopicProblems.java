@@ -45,7 +45,8 @@ final class TopicProblems {
     } catch (RuntimeException e) {
       Problem problem = new Problem(topic, String.valueOf(e));
       if (!problem.equals(replicas.put(id, problem))) {
-        LOG.error("event=metadata_not_applied partition={} topic={} action=\"this replica is stalled; retrying every second\"", id, topic, e);
+        LOG.error("event=metadata_not_applied partition={} topic={} action=\"this replica is stalled; retrying every "
+            + "second\"", id, topic, e);
       }
       return false;
     }

@@ -213,8 +213,10 @@ public final class Authenticator implements AutoCloseable {
     if (!key.matches(secret)) {
       throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "wrong secret for the API key");
     }
-    VerifiedIdentity identity = image.get().user(key.user()).filter(User::enabled).map(user -> VerifiedIdentity.of(user, key)).orElseThrow(
-        () -> new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "user " + key.user() + " is disabled"));
+    VerifiedIdentity identity =
+        image.get().user(key.user()).filter(User::enabled).map(user -> VerifiedIdentity.of(user, key)).orElseThrow(
+            () -> new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(),
+                "user " + key.user() + " is disabled"));
     if (!isValid(identity)) {
       throw new RejectedCredentials(PasswordAuthenticator.WRONG, key.id(), "the API key has expired");
     }

@@ -119,7 +119,8 @@ final class AuthorizedRecords implements RecordGateway {
 
     @Override
     public long untilNextMs(long waitMs) {
-      return Math.min(waitMs, access.enforcesAcls() || access.isAuthenticationEnabled() ? INTERVAL_MS : CONNECTION_CHECK_MS);
+      return Math.min(waitMs,
+          access.enforcesAcls() || access.isAuthenticationEnabled() ? INTERVAL_MS : CONNECTION_CHECK_MS);
     }
 
     @Override

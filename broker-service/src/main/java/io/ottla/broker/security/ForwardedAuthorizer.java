@@ -62,7 +62,8 @@ public final class ForwardedAuthorizer {
     }
     SecurityImage acls = view.image().security();
     clients.forEach(
-        client -> actions.get().forEach(one -> enforcer.require(acls, client, one.operation(), one.type(), one.name())));
+        client -> actions.get()
+            .forEach(one -> enforcer.require(acls, client, one.operation(), one.type(), one.name())));
   }
 
   /** Returns whether this broker's current ACLs allow the operation for all of these clients. Never blocks. */

@@ -24,8 +24,9 @@ final class Passwords implements AutoCloseable {
   /**
    * A dummy hash that is checked for unknown users, so that the response time does not reveal whether a user exists.
    */
-  private static final String DUMMY_VERIFIER = "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
-      + Base64.getEncoder().encodeToString(new byte[32]);
+  private static final String DUMMY_VERIFIER =
+      "pbkdf2-sha256$600000$" + Base64.getEncoder().encodeToString(new byte[16]) + "$"
+          + Base64.getEncoder().encodeToString(new byte[32]);
   private static final int WAITING_PER_THREAD = 8;
   /** The pause after a wrong password, as a multiple of the time that the check took. */
   private static final int FAILURE_PAUSE_FACTOR = 2;

@@ -85,7 +85,8 @@ public final class Throttle {
   private void count(String key, long waitMs) {
     Counter.builder("ottla.throttled.requests").description("Requests that a quota delayed or rejected")
         .tag("quota", key).register(meters).increment(waitMs > 0 ? 1 : 0);
-    Counter.builder("ottla.throttle.seconds").description("Total time that requests were delayed by a quota").tag("quota", key)
+    Counter.builder("ottla.throttle.seconds").description("Total time that requests were delayed by a quota")
+        .tag("quota", key)
         .register(meters).increment(waitMs / 1000.0);
   }
 }

@@ -55,7 +55,8 @@ final class FaultySegmentFile implements SegmentFile {
   private synchronized void write(ByteBuffer source) throws IOException {
     requireOpen();
     if (faults.storage().full()) {
-      throw new StorageFullException("no disk space for writing " + name(), new IOException("No space left on device (fault)"));
+      throw new StorageFullException("no disk space for writing " + name(), new IOException("No space left on device "
+          + "(fault)"));
     }
     if (!faults.storage().dropUnforced()) {
       writeBack();

@@ -27,7 +27,9 @@ final class StorageErrors {
     return switch (DiskTrouble.of(failure, path)) {
       case NO_SPACE -> new StorageFullException("no disk space for " + operation, failure);
       case NO_RESOURCES -> new StorageFullException(
-          "no file descriptor or memory for " + operation + " (" + failure.getMessage() + "; check ulimit -n)", failure);
+          "no file descriptor or memory for " + operation + " (" + failure.getMessage() + "; check ulimit "
+              + "-n)",
+          failure);
       case BROKEN -> failure;
     };
   }

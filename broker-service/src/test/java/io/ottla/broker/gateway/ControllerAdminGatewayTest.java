@@ -166,7 +166,8 @@ class ControllerAdminGatewayTest {
         new Target("t", 0, List.of(1)), new Target("gone", 1, List.of(1)), new Target("t", 2, List.of(1)),
         new Target("t", 3, List.of(1)), new Target("gone", 4, List.of(1)))));
     assertThat(response.answers()).extracting(PartitionResult::partition).containsExactly(0, 1, 2, 3, 4);
-    assertThat(response.answers()).extracting(PartitionResult::error).containsExactly(null, ErrorCode.UNKNOWN_TOPIC, null, null,
+    assertThat(response.answers()).extracting(PartitionResult::error).containsExactly(null, ErrorCode.UNKNOWN_TOPIC,
+        null, null,
         ErrorCode.UNKNOWN_TOPIC);
   }
 

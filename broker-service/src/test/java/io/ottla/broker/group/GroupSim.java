@@ -164,7 +164,8 @@ final class GroupSim {
    * Carries out a call; the answer comes when all that it rests on is committed, or null when that cannot be known any
    * more.
    */
-  <A> void call(Leadership at, Function<GroupCoordinator, CoordinatorResult<A>> call, Consumer<CoordinatorResult.@Nullable Result<A>> then) {
+  <A> void call(Leadership at, Function<GroupCoordinator, CoordinatorResult<A>> call,
+      Consumer<CoordinatorResult.@Nullable Result<A>> then) {
     CoordinatorResult<A> answer = call.apply(at.coordinator);
     at.held.add(new Held(answer.offset(), () -> then.accept(answer.result()), () -> then.accept(null)));
     at.release();

@@ -248,12 +248,14 @@ class LogRecoveryTest {
     assertThat(before).hasSizeGreaterThan(5);
 
     directory.deleteCheckpoint(LeaderEpochCache.FILE);
-    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs()).isEqualTo(before);
+    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs())
+        .isEqualTo(before);
 
     byte[] content = directory.readCheckpoint(LeaderEpochCache.FILE);
     assertThat(content).isNotNull();
     content[content.length / 2] ^= 4;
-    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs()).isEqualTo(before);
+    assertThat(open(recover(directory, batchEnds.getLast(), LogRecovery.OnCorruption.LEAVE)).epochs())
+        .isEqualTo(before);
   }
 
   @Test

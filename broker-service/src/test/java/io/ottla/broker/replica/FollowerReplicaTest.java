@@ -154,10 +154,12 @@ class FollowerReplicaTest {
         records(0, 4, 1)));
     assertThat(fixture.log.logStartOffset()).isEqualTo(2);
     at = follower.position();
-    follower.onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 4, null, false, nothing()));
+    follower
+        .onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 3, 4, null, false, nothing()));
     assertThat(fixture.log.logStartOffset()).isEqualTo(3);
     at = follower.position();
-    follower.onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 4, 1, null, false, nothing()));
+    follower
+        .onFetchResponse(new LeaderResponse(1, at.fetchOffset(), at.lastFetchedEpoch(), 4, 1, null, false, nothing()));
     assertThat(fixture.log.logStartOffset()).as("never back").isEqualTo(3);
   }
 

@@ -692,7 +692,8 @@ final class ReplicationSim {
       });
     }
 
-    private void deliver(LeaderReplica leader, int ofLife, IsrProposal proposal, IsrProposalResult answer, boolean[] answered) {
+    private void deliver(LeaderReplica leader, int ofLife, IsrProposal proposal, IsrProposalResult answer,
+        boolean[] answered) {
       if (life == ofLife && !answered[0] && leader.equals(leader())) {
         answered[0] = true;
         leader.onProposalResult(proposal, answer);

@@ -63,7 +63,8 @@ final class AclOptions {
   /** Returns the ACLs to create. An unspecified host or operation means all hosts or operations. */
   List<ObjectNode> toCreate() {
     if (resources().isEmpty() || (allowed.isEmpty() && denied.isEmpty())) {
-      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster) and a principal (--allow-principal)");
+      throw new IllegalArgumentException("specify a resource (--topic, --group, --cluster) and a principal "
+          + "(--allow-principal)");
     }
     return combined(resources(), principals(), "*", orElse(operations, "ALL"), LITERAL);
   }
@@ -89,7 +90,8 @@ final class AclOptions {
     List<Resource> wanted = resources();
     List<Principal> selectedPrincipals = principals();
     return combined(wanted.isEmpty() ? List.of(new Resource(ANY, null)) : wanted,
-        selectedPrincipals.isEmpty() ? List.of(new Principal(null, ANY, hosts)) : selectedPrincipals, null, orElse(operations, ANY),
+        selectedPrincipals.isEmpty() ? List.of(new Principal(null, ANY, hosts)) : selectedPrincipals, null,
+        orElse(operations, ANY),
         defaultPattern);
   }
 

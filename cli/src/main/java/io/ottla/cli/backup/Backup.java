@@ -108,7 +108,8 @@ public final class Backup {
     } catch (CommandFailure failure) {
       console.printErr("the backup does not include users, API keys, ACLs and quotas: " + failure.text());
       console.printErr(
-          "       " + (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them intentionally");
+          "       " + (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them "
+              + "intentionally");
       return ExitCode.PARTLY_DONE;
     }
   }

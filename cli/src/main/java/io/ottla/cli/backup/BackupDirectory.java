@@ -35,7 +35,8 @@ record BackupDirectory(Path path) {
     Files.createDirectories(path);
     try (Stream<Path> files = Files.list(path)) {
       if (files.findAny().isPresent()) {
-        throw new CommandFailure(ExitCode.CONFLICT, path + " is not empty", "specify an empty or new directory for the backup");
+        throw new CommandFailure(ExitCode.CONFLICT, path + " is not empty", "specify an empty or new directory for "
+            + "the backup");
       }
     }
     Files.createDirectory(path.resolve("topics"));
@@ -93,7 +94,8 @@ record BackupDirectory(Path path) {
     JsonNode cluster = Json.mapper().readTree(clusterFile().toFile());
     int format = cluster.path("format").asInt();
     if (format != FORMAT) {
-      throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version supports only format "
+      throw new CommandFailure(ExitCode.FAILED, clusterFile() + " has format " + format + ", but this version "
+          + "supports only format "
           + FORMAT, "restore it with the version that wrote it, or a newer one");
     }
     return cluster;

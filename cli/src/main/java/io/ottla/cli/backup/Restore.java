@@ -109,7 +109,8 @@ public final class Restore {
       credentials.create(StoredCredentials.acls(missing));
       return missing;
     } catch (CommandFailure failure) {
-      throw new CommandFailure(failure.exitCode(), "no topic was restored, because users and ACLs cannot be restored: " + failure.text(),
+      throw new CommandFailure(failure.exitCode(), "no topic was restored, because users and ACLs cannot be "
+          + "restored: " + failure.text(),
           (failure.hint().isEmpty() ? "" : failure.hint() + "; ") + "add --without-users to exclude them");
     }
   }
@@ -147,14 +148,17 @@ public final class Restore {
     Set<String> missing = new TreeSet<>(only);
     wanted.forEach(topic -> missing.remove(name(topic)));
     if (!missing.isEmpty()) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, "the backup does not contain the topics " + String.join(", ", missing));
+      throw new CommandFailure(ExitCode.NOT_FOUND,
+          "the backup does not contain the topics " + String.join(", ", missing));
     }
     wanted.removeIf(topic -> !only.isEmpty() && !only.contains(name(topic)));
     Set<String> taken = new TreeSet<>(existing.stream().map(Summary::name).toList());
     taken.retainAll(wanted.stream().map(Restore::name).toList());
     if (!taken.isEmpty()) {
       throw new CommandFailure(ExitCode.CONFLICT, "the cluster already has the topics " + String.join(", ", taken)
-          + "; nothing was restored", "restore into a new cluster, select other topics with --topic, or delete the existing topics first");
+          + "; nothing was restored",
+          "restore into a new cluster, select other topics with --topic, or delete the "
+              + "existing topics first");
     }
     return wanted;
   }

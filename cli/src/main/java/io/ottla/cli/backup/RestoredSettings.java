@@ -44,7 +44,8 @@ final class RestoredSettings {
     String minInsync = own.get(MIN_INSYNC_REPLICAS);
     if (minInsync != null && Integer.parseInt(minInsync) > replicationFactor) {
       own.put(MIN_INSYNC_REPLICAS, Integer.toString(replicationFactor));
-      report(MIN_INSYNC_REPLICAS + " is lowered from " + minInsync + " to the replication factor, " + replicationFactor);
+      report(
+          MIN_INSYNC_REPLICAS + " is lowered from " + minInsync + " to the replication factor, " + replicationFactor);
     }
   }
 

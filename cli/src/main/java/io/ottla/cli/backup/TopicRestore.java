@@ -105,7 +105,8 @@ final class TopicRestore {
       }
       if (found.end() > expected) {
         console
-            .printErr("warning: " + mismatch + "; another client is producing to it, so groups may consume records twice");
+            .printErr("warning: " + mismatch + "; another client is producing to it, so groups may consume records "
+                + "twice");
       }
     }
   }

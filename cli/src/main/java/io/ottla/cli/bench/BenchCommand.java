@@ -50,7 +50,8 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
   public Integer call() throws InterruptedException {
     options.check();
     if (where.urls.isEmpty() && credentialOptions.isSpecified()) {
-      throw new IllegalArgumentException("authentication and TLS options require --url: the temporary cluster has no security");
+      throw new IllegalArgumentException("authentication and TLS options require --url: the temporary cluster has no "
+          + "security");
     }
     Map<String, String> setting = Machine.described();
     Path disk = directory;
@@ -59,7 +60,8 @@ public final class BenchCommand extends BaseCommand implements Callable<Integer>
           disk == null ? context().installation().state() : disk)) {
         cluster.start();
         setting.putAll(cluster.described());
-        measure("Ottla", cluster.urls(), ClientCredentials.NONE, setting, () -> Map.of("memory after the load", cluster.memory()));
+        measure("Ottla", cluster.urls(), ClientCredentials.NONE, setting, () -> Map.of("memory after the "
+            + "load", cluster.memory()));
         cluster.finished();
       }
     } else {

@@ -89,7 +89,8 @@ public record BenchReport(String subject, Map<String, String> setting, Sequenced
     lines.add("");
     boolean hasRejections = rows.values().stream().flatMap(List::stream).anyMatch(measured -> measured.refused() > 0);
     lines.add(
-        "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |" + (hasRejections ? " refused/s |" : "")
+        "| work | at once | records/s | min | max | requests/s | p50 ms | p99 ms |"
+            + (hasRejections ? " refused/s |" : "")
             + (other == null ? "" : " " + other.path("subject").asText() + ", records/s | times as fast |"));
     lines.add("|---|---|---|---|---|---|---|---|" + (hasRejections ? "---|" : "") + (other == null ? "" : "---|---|"));
     rows.forEach((work, repetitions) -> {

@@ -41,7 +41,8 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
   /**
    * @param servers the servers of one cluster; connections are spread evenly over them
    */
-  public HttpTarget(List<URI> servers, BenchOptions options, ClientCredentials credentials) throws InterruptedException {
+  public HttpTarget(List<URI> servers, BenchOptions options, ClientCredentials credentials)
+      throws InterruptedException {
     this.options = options;
     this.endpoints = servers.stream().map(server -> Endpoint.of(server, credentials)).toList();
     this.client = new ClusterClient(servers, REQUEST_TIMEOUT, _ -> {}, credentials);
@@ -49,7 +50,8 @@ public final class HttpTarget implements BenchTarget, AutoCloseable {
     this.samples = new SampleRecords(options.valueBytes, options.seed);
     String name = "bench-" + Long.toString(System.currentTimeMillis(), 36);
     this.written = options.topic.isEmpty() ? createTopic(name) : options.topic;
-    this.drained = options.topic.isEmpty() && options.drain > 0 && supportsPartitionReads() ? createTopic(name + "-drain") : "";
+    this.drained =
+        options.topic.isEmpty() && options.drain > 0 && supportsPartitionReads() ? createTopic(name + "-drain") : "";
     this.supportsBatches = !drained.isEmpty() && supportsBatches();
   }
 

@@ -94,7 +94,8 @@ public final class BrokersCommand extends CommandGroup {
       @Nullable
       Quorum quorum = controllers.isEmpty() ? null : quorum(QuorumStatusCommand
           .leader(context().internalTransport(server.dataDirectory()), controllers)
-          .orElseThrow(() -> new ServerUnreachable("the controller quorum has no leader", "`ottla quorum status` shows the state of each controller")));
+          .orElseThrow(() -> new ServerUnreachable("the controller quorum has no leader", "`ottla quorum status` "
+              + "shows the state of each controller")));
       if (broker.isEmpty() && quorum == null) {
         throw new CommandFailure(ExitCode.NOT_FOUND,
             "node " + node + " is not a known broker or controller",
@@ -184,7 +185,8 @@ public final class BrokersCommand extends CommandGroup {
         return ExitCode.OK;
       }
       JsonNode initialState = maintenance.decommission(broker);
-      Optional<JsonNode> state = wait ? drained(maintenance, initialState.path("replicas_left").asInt()) : Optional.of(initialState);
+      Optional<JsonNode> state =
+          wait ? drained(maintenance, initialState.path("replicas_left").asInt()) : Optional.of(initialState);
       report(state, state.map(one -> one.path("message").asText())
           .orElse("broker " + broker + " is not part of the cluster any more"));
       return ExitCode.OK;
@@ -216,7 +218,8 @@ public final class BrokersCommand extends CommandGroup {
       }
       console.print(text);
       state.ifPresent(one -> one.path("blocked")
-          .forEach(blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asText())));
+          .forEach(
+              blocked -> console.printErr(Partition.of(blocked) + " is blocked: " + blocked.path("reason").asText())));
     }
   }
 

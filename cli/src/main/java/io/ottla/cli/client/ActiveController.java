@@ -62,7 +62,8 @@ public final class ActiveController {
       }
     }
     if (controllers.isEmpty()) {
-      throw new ServerUnreachable("no controller is known", "set OTTLA_CONTROLLERS to the controllers' internal listeners");
+      throw new ServerUnreachable("no controller is known", "set OTTLA_CONTROLLERS to the controllers' internal "
+          + "listeners");
     }
     throw new ServerUnreachable("no active controller among "
         + String.join(", ", controllers.stream().map(URI::toString).toList()) + ": "

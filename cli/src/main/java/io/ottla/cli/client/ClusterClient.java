@@ -151,8 +151,8 @@ public final class ClusterClient {
   }
 
   /**
-   * Sends a request to a single server, without failover. {@code serverOffset} selects the server by its position after the
-   * preferred server, so a caller rotates through the servers by incrementing it.
+   * Sends a request to a single server, without failover. {@code serverOffset} selects the server by its position after
+   * the preferred server, so a caller rotates through the servers by incrementing it.
    */
   public Result attempt(Call call, int serverOffset, Duration limit) throws InterruptedException {
     return exchange(call, Math.floorMod(preferred.get() + serverOffset, servers.size()), limit);
@@ -213,7 +213,8 @@ public final class ClusterClient {
     if (reason.contains("certification path")) {
       return "the broker's certificate is not trusted: specify its CA with --ca-file";
     }
-    return "check that the cluster is running: `ottla status` shows the local cluster, `--server URL` selects another cluster"
+    return "check that the cluster is running: `ottla status` shows the local cluster, `--server URL` selects another "
+        + "cluster"
         + (reason.contains("connect timed out") ? ", --connect-timeout sets a longer timeout" : "");
   }
 

@@ -44,7 +44,8 @@ public final class Credentials {
     String controllersClusterId = response.path("clusterId").asText();
     if (!controllersClusterId.equals(clusterId)) {
       throw new CommandFailure(ExitCode.CONFLICT,
-          "the controllers belong to cluster " + controllersClusterId + ", but the brokers belong to cluster " + clusterId,
+          "the controllers belong to cluster " + controllersClusterId + ", but the brokers belong to "
+              + "cluster " + clusterId,
           "set OTTLA_CONTROLLERS to the controllers of the brokers' cluster");
     }
     return response.path("security");
@@ -53,7 +54,8 @@ public final class Credentials {
   private JsonNode read() throws InterruptedException {
     Reply reply = controllers.get().get(PATH);
     if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.FAILED, "the server at the controller address does not provide users and credentials",
+      throw new CommandFailure(ExitCode.FAILED, "the server at the controller address does not provide users and "
+          + "credentials",
           "it may be a controller of an older version, a controller that is still starting, or a broker");
     }
     return checked(reply).json();

@@ -133,7 +133,8 @@ public final class HttpTransport {
   public Result exchange(URI server, Call call, Duration timeout) throws InterruptedException {
     CallerSession known = sessions.get(server.getAuthority());
     if (known == null && !secrets.get().all().isEmpty()) {
-      known = startSession(server, timeout); // Start a session first, because nodes count and report requests without one.
+      // Start a session first, because nodes count and report requests without one.
+      known = startSession(server, timeout);
     }
     Result result = send(server, call, timeout, known);
     if (result instanceof Result.Responded(Reply reply) && reply.status() == 400
@@ -147,7 +148,8 @@ public final class HttpTransport {
     CallerSession newSession = startSession(server, timeout);
     Result again = newSession == null ? result : send(server, call, timeout, newSession);
     return requiresSecret(again)
-        ? new Result.NotSent("the node requires a secret; set OTTLA_CONTROLLER_SECRET_FILE or OTTLA_BROKER_SECRET_FILE to a file with a secret that the node accepts")
+        ? new Result.NotSent("the node requires a secret; set OTTLA_CONTROLLER_SECRET_FILE or "
+            + "OTTLA_BROKER_SECRET_FILE to a file with a secret that the node accepts")
         : again;
   }
 
@@ -208,8 +210,9 @@ public final class HttpTransport {
    */
   private HttpResponse<byte[]> send(URI server, URI uri, HttpRequest.Builder request)
       throws IOException, InterruptedException {
-    NodeCertificate nodeCertificate = certificate == null || !certificate.isFor(server) || plain.contains(server.getAuthority())
-        ? null : certificate;
+    NodeCertificate nodeCertificate =
+        certificate == null || !certificate.isFor(server) || plain.contains(server.getAuthority())
+            ? null : certificate;
     URI url = nodeCertificate == null ? uri : URI.create(uri.toString().replaceFirst("^http:", "https:"));
     try {
       return client.send(request.uri(url).build(), HttpResponse.BodyHandlers.ofByteArray());

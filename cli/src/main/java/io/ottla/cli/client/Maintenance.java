@@ -200,7 +200,8 @@ public final class Maintenance {
 
   private static Reply checkedBroker(Reply reply) {
     if (reply.status() == 404) {
-      throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(), "`ottla brokers list` shows the registered brokers");
+      throw new CommandFailure(ExitCode.NOT_FOUND, reply.errorMessage(), "`ottla brokers list` shows the registered "
+          + "brokers");
     }
     return ClusterClient.checked(reply);
   }

@@ -112,7 +112,8 @@ public final class ClusterStart {
     // Check the ports first, because AOT training takes a while.
     Ports.requireFree(nodes);
     if (!context.environment().containsKey("OTTLA_NO_AOT")) {
-      new AotTraining(distribution, commandLine, message -> context.console().printErr(faint(message))).train(apps(nodes));
+      new AotTraining(distribution, commandLine, message -> context.console().printErr(faint(message)))
+          .train(apps(nodes));
     }
   }
 

@@ -42,7 +42,8 @@ public record Context(Console console, Path home, String java, Map<String, Strin
       NodeSecrets named = SecretFile.nodeSecrets(Stream.of("OTTLA_CONTROLLER_SECRET_FILE", "OTTLA_BROKER_SECRET_FILE")
           .map(name -> environment.getOrDefault(name, "")).filter(file -> !file.isBlank()).map(Path::of).toList());
       return named.all().isEmpty()
-          ? new NodeSecrets(dataDirectories.stream().flatMap(directory -> directory.secrets().all().stream()).toList(), List.of())
+          ? new NodeSecrets(dataDirectories.stream().flatMap(directory -> directory.secrets().all().stream()).toList(),
+              List.of())
           : named;
     }, certificate(dataDirectories));
   }

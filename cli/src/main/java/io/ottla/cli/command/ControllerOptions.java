@@ -34,7 +34,8 @@ public final class ControllerOptions {
       return Arrays.stream(named.split(",")).map(String::trim).map(ServerOptions::url).toList();
     return context.localClusters(chosen).filter(cluster -> chosen != null || cluster.isRunning()).findFirst()
         .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "no local cluster is running",
-            "start one with `ottla up`, or specify the controllers' internal listeners with `--controller HOST:PORT` or OTTLA_CONTROLLERS"))
+            "start one with `ottla up`, or specify the controllers' internal listeners with `--controller HOST:PORT` "
+                + "or OTTLA_CONTROLLERS"))
         .spec().controllers().stream().map(NodeSpec::internalUrl).map(URI::create).toList();
   }
 

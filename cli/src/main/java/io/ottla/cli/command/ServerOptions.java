@@ -54,7 +54,8 @@ public final class ServerOptions {
 
   public ClusterClient client(Context context) {
     List<URI> urls = urls(context);
-    return new ClusterClient(new HttpTransport(credentialOptions.credentials(context), connectTimeout(urls)), urls, timeout(),
+    return new ClusterClient(new HttpTransport(credentialOptions.credentials(context), connectTimeout(urls)), urls,
+        timeout(),
         context.console()::printErr);
   }
 

@@ -59,7 +59,8 @@ public final class ConsumeCommand extends ClientCommand {
     String shared = group;
     if (shared != null) {
       if (atEnd) {
-        console().printErr("resuming at the offsets of group " + shared + "; partitions without an offset start at the end (with --from-beginning: at the first record)");
+        console().printErr("resuming at the offsets of group " + shared + "; partitions without an offset start at "
+            + "the end (with --from-beginning: at the first record)");
       }
       return new GroupRun(console(), client,
           new GroupRun.Request(shared, topicNames, fromBeginning, follow || atEnd, max, values)).run();
@@ -76,7 +77,8 @@ public final class ConsumeCommand extends ClientCommand {
   private void validateOptions() {
     if (group != null && (offset != null || !partitions.isEmpty())) {
       throw new CommandFailure(ExitCode.USAGE,
-          "--group cannot be combined with --partition or --offset, because the group determines the partitions and offsets",
+          "--group cannot be combined with --partition or --offset, because the group determines the partitions and "
+              + "offsets",
           "`ottla groups reset-offsets` changes a group's offsets");
     }
     if (group == null && topicNames.size() > 1) {

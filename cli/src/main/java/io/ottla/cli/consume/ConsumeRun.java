@@ -109,7 +109,8 @@ public final class ConsumeRun {
   private Span span(int partition) {
     Offsets offsets = topics.offsets(request.topic(), partition);
     Long requestedOffset = request.offset();
-    long start = requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : offsets.end();
+    long start =
+        requestedOffset != null ? requestedOffset : request.fromBeginning() ? offsets.beginning() : offsets.end();
     return new Span(partition, start, request.follow() ? Long.MAX_VALUE : offsets.end());
   }
 

@@ -177,15 +177,17 @@ final class GroupConsumer {
     return sendWithRetries("POST", path, body, settings.retryTimeout());
   }
 
-  private Reply sendWithRetries(String method, String path, ObjectNode body, Duration retryTimeout) throws InterruptedException {
+  private Reply sendWithRetries(String method, String path, ObjectNode body, Duration retryTimeout)
+      throws InterruptedException {
     byte[] bytes = body.isEmpty() ? new byte[0] : Json.compact(body).getBytes(StandardCharsets.UTF_8);
     Duration limit = retryTimeout.compareTo(client.timeout()) < 0 ? retryTimeout : client.timeout();
-    return call(new Call(method, path, ClusterClient.V2, ClusterClient.V2, bytes), limit, retryTimeout, true).orElseThrow();
+    return call(new Call(method, path, ClusterClient.V2, ClusterClient.V2, bytes), limit, retryTimeout, true)
+        .orElseThrow();
   }
 
   /**
-   * Sends a request to the brokers in rotation until one responds or {@code retryTimeout} has elapsed. Returns empty if the
-   * response was lost and the request is not {@code retriable}.
+   * Sends a request to the brokers in rotation until one responds or {@code retryTimeout} has elapsed. Returns empty if
+   * the response was lost and the request is not {@code retriable}.
    */
   private Optional<Reply> call(Call call, Duration limit, Duration retryTimeout, boolean retriable)
       throws InterruptedException {

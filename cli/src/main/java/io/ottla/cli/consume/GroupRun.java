@@ -151,7 +151,8 @@ public final class GroupRun {
     try {
       commit(within);
     } catch (CommandFailure e) {
-      throw new CommandFailure(e.exitCode(), "the offset commit failed, so the last records will be consumed again: " + e.text(),
+      throw new CommandFailure(e.exitCode(), "the offset commit failed, so the last records will be consumed "
+          + "again: " + e.text(),
           e.hint());
     }
     consumer.leave(within);

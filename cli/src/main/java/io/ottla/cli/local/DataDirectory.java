@@ -105,7 +105,8 @@ public record DataDirectory(Path root) {
       ClusterSpec spec = Json.mapper().readValue(file.toFile(), ClusterSpec.class);
       if (spec.version() != ClusterSpec.VERSION) {
         throw new CommandFailure(ExitCode.FAILED,
-            file + " has version " + spec.version() + ", but this release of ottla supports only version " + ClusterSpec.VERSION);
+            file + " has version " + spec.version() + ", but this release of ottla supports only version "
+                + ClusterSpec.VERSION);
       }
       return Optional.of(spec);
     } catch (IOException e) {

@@ -106,7 +106,8 @@ public final class Distribution {
           "this installation contains only the command-line tool, so it cannot start nodes",
           "unpack the whole archive, or use `--server URL` with a cluster that runs elsewhere");
     }
-    throw new CommandFailure(ExitCode.FAILED, "no executable jar in " + target, "build it with `mvn -DskipTests package`");
+    throw new CommandFailure(ExitCode.FAILED, "no executable jar in " + target, "build it with `mvn -DskipTests "
+        + "package`");
   }
 
   /**

@@ -19,7 +19,8 @@ public final class Ports {
       for (int port : node.ports()) {
         if (!isFree(port)) {
           throw new CommandFailure(ExitCode.CONFLICT, "port " + port + ", which " + node.title() + " needs, is in use",
-              "`ss -ltnp | grep :" + port + "` shows which process uses it; to use other ports, specify `--base-port P` with a new `--data-dir`");
+              "`ss -ltnp | grep :" + port + "` shows which process uses it; to use other ports, specify `--base-port "
+                  + "P` with a new `--data-dir`");
         }
       }
     }

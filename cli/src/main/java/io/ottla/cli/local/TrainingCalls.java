@@ -96,7 +96,8 @@ final class TrainingCalls {
     call(Call.get(path, accept), serverOffset);
   }
 
-  private void send(String method, String path, String body, String contentType, int serverOffset) throws InterruptedException {
+  private void send(String method, String path, String body, String contentType, int serverOffset)
+      throws InterruptedException {
     call(new Call(method, path, "*/*", contentType, body.getBytes(StandardCharsets.UTF_8)), serverOffset);
   }
 
@@ -105,7 +106,8 @@ final class TrainingCalls {
    * trained.
    */
   private void call(Call call, int serverOffset) throws InterruptedException {
-    if (client.attempt(call, serverOffset, client.timeout()) instanceof Result.Responded(Reply reply) && reply.status() >= 400
+    if (client.attempt(call, serverOffset, client.timeout()) instanceof Result.Responded(Reply reply)
+        && reply.status() >= 400
         && reply.status() < 500) {
       throw new CommandFailure(ExitCode.FAILED, call.method() + " " + call.path() + " was rejected: " + reply.text());
     }

@@ -71,7 +71,8 @@ public final class PartitionsCommand extends CommandGroup {
         console().print(Json.compact(response));
       } else {
         console().print(
-            response.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved already"));
+            response.path("successes").size() + (wait ? " partitions moved" : " partitions are moving or moved "
+                + "already"));
       }
       return exitCode;
     }
@@ -79,7 +80,8 @@ public final class PartitionsCommand extends CommandGroup {
     private static Move move(String text) {
       int equals = text.lastIndexOf('=');
       if (equals < 0) {
-        throw new IllegalArgumentException("invalid reassignment: " + text + " (expected TOPIC:PARTITION=BROKER,BROKER)");
+        throw new IllegalArgumentException("invalid reassignment: " + text + " (expected TOPIC:PARTITION=BROKER,"
+            + "BROKER)");
       }
       try {
         List<Integer> brokers = Arrays.stream(text.substring(equals + 1).split(",", -1)).map(Integer::valueOf).toList();
@@ -167,7 +169,8 @@ public final class PartitionsCommand extends CommandGroup {
       JsonNode response = maintenance.reassign(chosen.stream().map(one -> new Move(one, Optional.empty())).toList());
       int exitCode = report(console(), response, "successes");
       console()
-          .print(json ? Json.compact(response) : response.path("successes").size() + " partitions stay where they were");
+          .print(json ? Json.compact(response) : response.path("successes").size() + " partitions stay where they "
+              + "were");
       return exitCode;
     }
 

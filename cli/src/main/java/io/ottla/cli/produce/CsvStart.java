@@ -75,7 +75,8 @@ record CsvStart(char separator, boolean blankAfter) {
         if (row.cells().size() != header.cells().size())
           return;
         count++;
-        multilineRow = multilineRow == 0 && row.cells().stream().anyMatch(cell -> cell.indexOf('\n') >= 0) ? row.line() : multilineRow;
+        multilineRow = multilineRow == 0 && row.cells().stream().anyMatch(cell -> cell.indexOf('\n') >= 0) ? row.line()
+            : multilineRow;
       }
       if (multilineRow > 0)
         throw new BadLine(multilineRow, "the input looks like CSV with a cell that spans several lines",

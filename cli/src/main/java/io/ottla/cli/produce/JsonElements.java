@@ -63,7 +63,8 @@ final class JsonElements implements RecordSource {
       return;
     if (depth == 0) {
       if (b != '[' || ended)
-        throw new BadLine(lines.number(), ended ? "there is more text after the JSON array" : "it does not start a JSON array");
+        throw new BadLine(lines.number(), ended ? "there is more text after the JSON array" : "it does not start a "
+            + "JSON array");
       depth = 1;
       return;
     }

@@ -137,7 +137,8 @@ final class JsonValues implements RecordSource {
           if (whole.size() > 0)
             lines.pushBack(text);
           throw new BadLine(first,
-              "the JSON value that starts in this line is incomplete, and line " + lines.number() + " does not continue it");
+              "the JSON value that starts in this line is incomplete, and line " + lines.number()
+                  + " does not continue it");
         }
         whole.writeBytes(ended);
         if (parser.getParsingContext().inRoot())

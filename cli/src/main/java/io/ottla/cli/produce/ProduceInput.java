@@ -53,7 +53,8 @@ final class ProduceInput {
   static String remedy(UnreadableText failure) {
     String likely = failure.likelyEncoding();
     return likely == null ? "use --encoding binary to send every line unchanged"
-        : "use --encoding " + likely + ", or convert the input with `iconv -f " + likely.replace("x-MacRoman", "MACINTOSH")
+        : "use --encoding " + likely + ", or convert the input with `iconv -f "
+            + likely.replace("x-MacRoman", "MACINTOSH")
             + " -t UTF-8`";
   }
 
@@ -93,7 +94,8 @@ final class ProduceInput {
       notices.accept(
           "the input is the output of `ottla consume`: keys, values, headers and timestamps are preserved");
     } else if (format == InputFormat.JSON && recognition.isOnlyAnArrayOfObjects()) {
-      notices.accept("the input is one JSON array and becomes one record; use --input array for one record per element");
+      notices.accept("the input is one JSON array and becomes one record; use --input array for one record per "
+          + "element");
     } else if (format == InputFormat.TEXT) {
       CsvStart.warn(head, whole, notices);
     }

@@ -82,7 +82,8 @@ public final class ProduceRun {
     inputProblem = "interrupted";
     try {
       if (!finished.await(FINISH_AFTER_INTERRUPT.toMillis(), TimeUnit.MILLISECONDS)) {
-        console.printErr("ottla: gave up waiting; every line through " + tally.counts().durableThrough() + " is settled");
+        console
+            .printErr("ottla: gave up waiting; every line through " + tally.counts().durableThrough() + " is settled");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -169,13 +170,15 @@ public final class ProduceRun {
           .put("rejected", counts.rejected()).put("unknown", counts.unknown()).put("notWritten", counts.notWritten())
           .put("settledThroughLine", counts.durableThrough()).put("seconds", seconds)));
     } else {
-      console.printErr(String.format(Locale.ROOT, "%,d records acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
-          seconds, counts.acknowledged() / seconds, counts.complete() && problem == null ? ""
-              : "; every line through " + counts.durableThrough() + " is settled"));
+      console
+          .printErr(String.format(Locale.ROOT, "%,d records acknowledged in %.1f s (%,.0f/s)%s", counts.acknowledged(),
+              seconds, counts.acknowledged() / seconds, counts.complete() && problem == null ? ""
+                  : "; every line through " + counts.durableThrough() + " is settled"));
     }
     if (exitCode == ExitCode.UNKNOWN_OUTCOME) {
       console.printErr(
-          "       it is unknown whether the remaining records were written; add --retry-unknown to retry such records (this may create duplicates)");
+          "       it is unknown whether the remaining records were written; add --retry-unknown to retry such records "
+              + "(this may create duplicates)");
     }
     return exitCode;
   }

@@ -60,7 +60,8 @@ final class TextLines implements RecordSource {
     if (text == null)
       return null;
     lines.pushBack(text);
-    throw new BadLine(firstEmpty, "it is empty and has no key separator; empty lines are allowed only at the end of the input");
+    throw new BadLine(firstEmpty, "it is empty and has no key separator; empty lines are allowed only at the end of "
+        + "the input");
   }
 
   private int indexOf(byte[] text) {

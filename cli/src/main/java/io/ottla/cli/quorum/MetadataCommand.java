@@ -68,7 +68,8 @@ public final class MetadataCommand extends CommandGroup {
       Reply reply = ClusterClient.checked(client.read("/cluster/v1/snapshot", "*/*"));
       long index = reply.headers().firstValueAsLong("Ottla-Snapshot-Index").orElseThrow(
           () -> new CommandFailure(ExitCode.FAILED, reply.server() + " sent a snapshot without its index"));
-      console().printErr("the log no longer starts at the requested index: printing the snapshot up to index " + index + ", then the later entries");
+      console().printErr("the log no longer starts at the requested index: printing the snapshot up to "
+          + "index " + index + ", then the later entries");
       reply.text().lines().map(Dump::withoutSecrets).forEach(console()::print);
       return index;
     }

@@ -149,7 +149,8 @@ public final class QuorumCommand extends CommandGroup {
     }
 
     private static OutcomeUnknown lostBefore(String message, String doubt) {
-      return new OutcomeUnknown(message + ". An earlier response was lost: " + doubt + "; check with `ottla quorum status`");
+      return new OutcomeUnknown(message + ". An earlier response was lost: " + doubt + "; check with `ottla quorum "
+          + "status`");
     }
 
     private static String message(Reply reply) {

@@ -123,8 +123,9 @@ public final class QuorumStatusCommand extends BaseCommand implements Callable<I
             end < 0 ? "-" : Math.max(0, end - commit));
         String detail = report.path("detail").asText();
         if (!detail.isEmpty()) {
-          console.printErr("controller " + report.path("nodeId").asText() + " is " + report.path("state").asText() + ": "
-              + detail);
+          console
+              .printErr("controller " + report.path("nodeId").asText() + " is " + report.path("state").asText() + ": "
+                  + detail);
         }
       }
     }

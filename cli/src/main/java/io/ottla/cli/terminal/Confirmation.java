@@ -18,7 +18,8 @@ public final class Confirmation {
    */
   public static void require(Console console, String name, String errorMessage, String warning) {
     if (!console.terminals().in()) {
-      throw new CommandFailure(ExitCode.USAGE, errorMessage + ": confirmation is required, but standard input is not a terminal", "add --yes to skip the confirmation");
+      throw new CommandFailure(ExitCode.USAGE, errorMessage + ": confirmation is required, but standard input is not "
+          + "a terminal", "add --yes to skip the confirmation");
     }
     console.printErr(warning + " Type " + name + " to continue:");
     if (!name.equals(readLine(console))) {

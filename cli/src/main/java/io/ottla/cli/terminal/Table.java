@@ -21,7 +21,8 @@ public final class Table {
       row.add(String.valueOf(cell));
     }
     if (row.size() != rows.getFirst().size()) {
-      throw new IllegalArgumentException("the row has " + row.size() + " cells, but the table has " + rows.getFirst().size() + " columns");
+      throw new IllegalArgumentException(
+          "the row has " + row.size() + " cells, but the table has " + rows.getFirst().size() + " columns");
     }
     rows.add(row);
     return this;

@@ -214,7 +214,8 @@ public final class TopicsCommand extends CommandGroup {
         throw new CommandFailure(ExitCode.USAGE, "nothing to change: specify --partitions, --config or --reset");
       }
       if (changes.isDryRun() && partitions != null) {
-        throw new CommandFailure(ExitCode.USAGE, "--dry-run applies only to settings and cannot be combined with --partitions");
+        throw new CommandFailure(ExitCode.USAGE, "--dry-run applies only to settings and cannot be combined with "
+            + "--partitions");
       }
       Maintenance maintenance = new Maintenance(client());
       if (settings) {

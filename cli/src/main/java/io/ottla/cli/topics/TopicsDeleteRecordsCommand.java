@@ -66,7 +66,8 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     }
     if (!yes) {
       Confirmation.require(console(), topic, "not deleting records of " + topic,
-          "This permanently deletes the " + deletions.stream().mapToLong(Deletion::records).sum() + " oldest records of " + topic
+          "This permanently deletes the " + deletions.stream().mapToLong(Deletion::records).sum()
+              + " oldest records of " + topic
               + ".");
     }
     return delete(new Maintenance(client), deletions);
@@ -98,7 +99,8 @@ final class TopicsDeleteRecordsCommand extends ClientCommand {
     for (String text : limit.partitions) {
       Matcher parts = PARTITION_AND_OFFSET.matcher(text);
       if (!parts.matches()) {
-        throw new IllegalArgumentException("invalid partition and offset: " + text + " (expected PARTITION:OFFSET, such as 0:5000)");
+        throw new IllegalArgumentException("invalid partition and offset: " + text + " (expected PARTITION:OFFSET, "
+            + "such as 0:5000)");
       }
       named.put(Integer.valueOf(parts.group(1)), Long.valueOf(parts.group(2)));
     }

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * The files of a controller that does not run, to be damaged; {@code docs/internals/on-disk-format.md} describes them. Reads them
- * without the product's code, so that it cannot share its mistakes.
+ * The files of a controller that does not run, to be damaged; {@code docs/internals/on-disk-format.md} describes them.
+ * Reads them without the product's code, so that it cannot share its mistakes.
  */
 public final class MetadataFiles {
   /** What happens to a range of bytes. */

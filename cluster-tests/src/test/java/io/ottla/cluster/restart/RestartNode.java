@@ -210,7 +210,8 @@ final class RestartNode {
     switch (decision) {
       case FetchDecision.Rejected(ErrorCode _, String _) -> {
       }
-      case FetchDecision.Diverged(EpochEnd end) -> follower.onFetchResponse(answer(at, leading, end, ByteBuffer.allocate(0)));
+      case FetchDecision.Diverged(EpochEnd end) ->
+          follower.onFetchResponse(answer(at, leading, end, ByteBuffer.allocate(0)));
       case FetchDecision.Serve(long from) -> {
         PartitionLog source = leading.log();
         ByteBuffer batches = from < source.logEndOffset()

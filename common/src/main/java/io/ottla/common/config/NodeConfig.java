@@ -453,7 +453,8 @@ public record NodeConfig(
         "a controller needs both controller.secret.file and broker.secret.file, or neither");
     require(!secrets.optional() || secrets.brokerFile() != null,
         "secret.optional=true without a secret; set broker.secret.file");
-    require(secrets.sslBundle() == null || secrets.brokerFile() != null, "ssl.bundle.internal does not distinguish controllers"
+    require(secrets.sslBundle() == null || secrets.brokerFile() != null, "ssl.bundle.internal does not distinguish "
+        + "controllers"
         + " from brokers; set broker.secret.file, and on controllers controller.secret.file, as well");
     require(secrets.sslBundle() == null || Stream.concat(bootstrapServers().stream(),
         Stream.of(advertised(Listener.INTERNAL))).noneMatch(one -> one.host().contains("_")),

@@ -62,7 +62,8 @@ public final class NodeSettings {
     NodeConfig config = SettingsBinder.bind(ConfigurationPropertySources.get(environment),
         new PropertySourcesPlaceholdersResolver(environment));
     if (config.faults() && !isTest(environment)) {
-      throw new ConfigException("faults.enabled=true lets any caller of the internal listener make this node lose records; remove the setting, or, for a test, add --spring.profiles.active=test");
+      throw new ConfigException("faults.enabled=true lets any caller of the internal listener make this node lose "
+          + "records; remove the setting, or, for a test, add --spring.profiles.active=test");
     }
     return config;
   }

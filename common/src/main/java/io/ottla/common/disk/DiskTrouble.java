@@ -31,7 +31,8 @@ public enum DiskTrouble {
    * {@code LC_ALL=C.UTF-8}, so the messages are in English.
    */
   private static final List<String> NO_SPACE_MESSAGES = List.of("no space left", "quota exceeded");
-  private static final List<String> NO_RESOURCES_MESSAGES = List.of("too many open files", "no file descriptors available",
+  private static final List<String> NO_RESOURCES_MESSAGES = List.of("too many open files", "no file descriptors "
+      + "available",
       "cannot allocate memory", "out of memory", "resource temporarily unavailable", "interrupted system call");
   private static final Path ALWAYS_OPENS = Path.of("/dev/null");
   private static final long SCARCE_BYTES = 1024 * 1024;

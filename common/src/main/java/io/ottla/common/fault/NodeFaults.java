@@ -40,7 +40,8 @@ public final class NodeFaults {
     if (!enabled) {
       return OFF;
     }
-    LOG.warn("event=faults_enabled remedy=\"any client that can reach the internal listener can make this node drop records and requests; unless this is a test, restart the node without faults.enabled\"");
+    LOG.warn("event=faults_enabled remedy=\"any client that can reach the internal listener can make this node drop "
+        + "records and requests; unless this is a test, restart the node without faults.enabled\"");
     return new NodeFaults(true);
   }
 

@@ -72,7 +72,8 @@ final class CallerCheck {
     }
     if (shown == null && !credentials.required()) {
       if (credentials.shouldLog("open " + request.getRemoteAddr())) {
-        LOG.warn("event=node_without_secret peer={} remedy=\"when this warning stops, all nodes have their secrets; then restart them without secret.optional\"", request.getRemoteAddr());
+        LOG.warn("event=node_without_secret peer={} remedy=\"when this warning stops, all nodes have their secrets; "
+            + "then restart them without secret.optional\"", request.getRemoteAddr());
       }
       return response;
     }
@@ -130,7 +131,8 @@ final class CallerCheck {
 
   void reject(HttpServletRequest request, HttpServletResponse response, NodeAuthFailure reason) {
     response.reset();
-    response.setStatus(reason == NodeAuthFailure.ROLE ? HttpServletResponse.SC_FORBIDDEN : HttpServletResponse.SC_UNAUTHORIZED);
+    response.setStatus(
+        reason == NodeAuthFailure.ROLE ? HttpServletResponse.SC_FORBIDDEN : HttpServletResponse.SC_UNAUTHORIZED);
     response.setHeader("WWW-Authenticate", NodeCredentials.HEADER);
     response.setContentLength(0);
     LongAdder counter = refused.get(reason);

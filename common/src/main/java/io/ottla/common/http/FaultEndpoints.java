@@ -69,7 +69,8 @@ public final class FaultEndpoints {
 
   private static List<CallFaults> rules(@Nullable List<CallFaults> given) {
     if (given == null) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "rules are missing; send {\"rules\": []} to remove all rules");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "rules are missing; send {\"rules\": []} to remove all "
+          + "rules");
     }
     return given;
   }

@@ -64,7 +64,8 @@ public final class InternalServer implements AutoCloseable {
       LOG.info("event=internal_listener_started address={}:{}", host, server.port());
       if (!credentials.required() && !InetAddress.getByName(host).isLoopbackAddress()) {
         LOG.warn(
-            "event=internal_listener_open address={}:{} remedy=\"any client that can reach this listener can take over the cluster: {}\"",
+            "event=internal_listener_open address={}:{} remedy=\"any client that can reach this listener can take "
+                + "over the cluster: {}\"",
             host, server.port(), credentials.present()
                 ? "restart this node without secret.optional once all nodes have their secrets"
                 : "give all nodes secrets, see docs/reference/security.md");
@@ -97,11 +98,14 @@ public final class InternalServer implements AutoCloseable {
   public void bindTo(MeterRegistry registry) {
     Gauge.builder("ottla.build.info", () -> 1).tag("version", MetadataLevel.VERSION)
         .tag("level", Integer.toString(MetadataLevel.SUPPORTED.max()))
-        .description("Always 1; the tags give this node's version and the highest metadata level that it supports").register(registry);
+        .description("Always 1; the tags give this node's version and the highest metadata level that it "
+            + "supports")
+        .register(registry);
     for (NodeAuthFailure reason : NodeAuthFailure.COUNTED) {
       FunctionCounter.builder("ottla.node.auth.refused", this, from -> from.refused(reason))
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
-          .description("Requests between nodes that were rejected because of a missing or wrong secret, or another node's certificate")
+          .description("Requests between nodes that were rejected because of a missing or wrong secret, or another "
+              + "node's certificate")
           .register(registry);
     }
     Tls tls = credentials.tls();

@@ -176,7 +176,8 @@ public final class NodeCredentials implements AutoCloseable {
     } catch (ConfigException e) {
       if (!lastReloadError.equals(e.getMessage())) {
         lastReloadError = String.valueOf(e.getMessage());
-        LOG.error("event=node_secrets_unreadable remedy=\"{}; the previously loaded secrets remain in use\"", lastReloadError);
+        LOG.error("event=node_secrets_unreadable remedy=\"{}; the previously loaded secrets remain in use\"",
+            lastReloadError);
       }
     }
   }
@@ -252,14 +253,16 @@ public final class NodeCredentials implements AutoCloseable {
       return true;
     }
     if ((plain || failure instanceof SSLHandshakeException) && shouldLog("handshake " + peer)) {
-      LOG.warn("event=node_tls_failed peer={} reason=\"{}\" remedy=\"compare the certificates and CAs of both nodes, and the host names in the certificates\"", peer, failure.getMessage());
+      LOG.warn("event=node_tls_failed peer={} reason=\"{}\" remedy=\"compare the certificates and CAs of both nodes, "
+          + "and the host names in the certificates\"", peer, failure.getMessage());
     }
     return false;
   }
 
   void warnOfPlain(String peer) {
     if (shouldLog("plain " + peer)) {
-      LOG.warn("event=node_without_tls peer={} remedy=\"when this warning stops, all nodes use TLS; then restart them without ssl.internal.optional\"", peer);
+      LOG.warn("event=node_without_tls peer={} remedy=\"when this warning stops, all nodes use TLS; then restart them "
+          + "without ssl.internal.optional\"", peer);
     }
   }
 
@@ -297,7 +300,8 @@ public final class NodeCredentials implements AutoCloseable {
    * @param responseHeader the value of the session header in the peer's response
    * @throws PeerException if either node cannot authenticate the other
    */
-  public @Nullable CallerSession completeHandshake(CallerSession.Hello hello, String peer, int status, @Nullable String responseHeader)
+  public @Nullable CallerSession completeHandshake(CallerSession.Hello hello, String peer, int status,
+      @Nullable String responseHeader)
       throws PeerException {
     if (status == 404 && !required) {
       return null;

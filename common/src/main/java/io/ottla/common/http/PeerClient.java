@@ -216,7 +216,8 @@ public final class PeerClient implements AutoCloseable {
    */
   private static <T> Mono<T> outliving(Mono<T> exchange, SendState sendState) {
     return Mono.defer(() -> {
-      CompletableFuture<T> reply = exchange.timeout(LATE_TIMEOUT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
+      CompletableFuture<T> reply =
+          exchange.timeout(LATE_TIMEOUT).contextWrite(PeerClient::ignoreLateFailures).toFuture();
       return Mono.fromFuture(reply, true).doOnCancel(sendState::cancel);
     });
   }
@@ -325,7 +326,8 @@ public final class PeerClient implements AutoCloseable {
           ? "no connection to " + baseUrl + " was free in time"
           : baseUrl + " cannot be reached: " + error.getMessage(), error);
     }
-    String what = error instanceof TimeoutException ? "did not respond in time" : "did not complete the request: " + error.getMessage();
+    String what = error instanceof TimeoutException ? "did not respond in time" : "did not complete the "
+        + "request: " + error.getMessage();
     return PeerException.noResponse(baseUrl + " " + what, error);
   }
 

@@ -107,7 +107,8 @@ public final class PeerStream implements AutoCloseable {
       switch (await()) {
         case DataBuffer buffer -> current = buffer;
         case End last -> end = last;
-        case null, default -> throw new IOException("the response was aborted: timed out waiting for more data from the peer");
+        case null, default -> throw new IOException("the response was aborted: timed out waiting for more data from "
+            + "the peer");
       }
     }
 

@@ -136,7 +136,8 @@ public final class Tls implements MeterBinder {
       LOG.info("event=certificate_renewed bundle={} expires={}", bundleName, expiry());
     } catch (GeneralSecurityException | IOException | RuntimeException e) {
       LOG.error(
-          "event=certificate_not_renewed bundle={} reason=\"{}\" remedy=\"correct the files; the previous certificate is used until then\"",
+          "event=certificate_not_renewed bundle={} reason=\"{}\" remedy=\"correct the files; the previous certificate "
+              + "is used until then\"",
           bundleName, e.getMessage());
     }
   }
@@ -190,7 +191,8 @@ public final class Tls implements MeterBinder {
     List<String> uses = certificate.getExtendedKeyUsage();
     if (clientAuth == ClientAuth.NEED && uses != null && !uses.contains(ANY_USE)
         && !uses.containsAll(List.of(FOR_SERVERS, FOR_CLIENTS))) {
-      throw new GeneralSecurityException("the certificate must be valid for both server and client authentication (extended key usage"
+      throw new GeneralSecurityException("the certificate must be valid for both server and client authentication "
+          + "(extended key usage"
           + " serverAuth, clientAuth)");
     }
     return new Current(bundle,

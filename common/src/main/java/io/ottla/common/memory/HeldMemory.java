@@ -157,6 +157,7 @@ public final class HeldMemory implements AutoCloseable {
   /** Returns the error for a request that is rejected for lack of memory. */
   public static OttlaException busy() {
     return new OttlaException(ErrorCode.BUSY,
-        "This broker has no free memory for requests, so the request was not executed. Retry shortly, or send a smaller request.");
+        "This broker has no free memory for requests, so the request was not executed. Retry shortly, or send a "
+            + "smaller request.");
   }
 }

@@ -96,7 +96,8 @@ final class EntryInvariants {
     for (int number = 0; number < topic.partitions().size(); number++) {
       PartitionState state = topic.partitions().get(number);
       if (state.isr().contains(brokerId)) {
-        throw violation("broker " + brokerId + " was fenced or unregistered but is still in the ISR of", topic, number, state);
+        throw violation("broker " + brokerId + " was fenced or unregistered but is still in the ISR of", topic, number,
+            state);
       }
     }
   }

@@ -79,7 +79,8 @@ public final class ImageBuilder {
   }
 
   public void producerIds(long next) {
-    require(next > 0 && nextProducerId == 0, "next producer id " + next + " is not positive or is already set to " + nextProducerId);
+    require(next > 0 && nextProducerId == 0, "next producer id " + next + " is not positive or is already set "
+        + "to " + nextProducerId);
     nextProducerId = next;
   }
 
@@ -115,7 +116,8 @@ public final class ImageBuilder {
         nextProducerId, level, security);
     String actual = image.digest();
     if (!actual.equals(digest)) {
-      throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest is " + digest);
+      throw new IOException("snapshot " + index + ":" + term + " has digest " + actual + ", but its stored digest "
+          + "is " + digest);
     }
     EntryInvariants.checkAll(image);
     return image;

@@ -121,7 +121,8 @@ public record PartitionState(List<Integer> replicas, List<Integer> isr, List<Int
     if (leader != NO_LEADER && !isr.contains(leader)) {
       return "a leader outside the isr";
     }
-    return recovery == LeaderRecoveryState.RECOVERING && isr.size() > 1 ? "more than one isr member while the leader is recovering" : null;
+    return recovery == LeaderRecoveryState.RECOVERING && isr.size() > 1 ? "more than one isr member while the leader "
+        + "is recovering" : null;
   }
 
   /** Returns whether the list has no duplicates. Quadratic time is acceptable because replica lists are short. */

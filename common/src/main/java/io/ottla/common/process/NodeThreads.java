@@ -46,7 +46,8 @@ public final class NodeThreads {
 
   private static void onFatalError(Thread thread, Throwable cause) {
     try {
-      LOG.error("event=thread_lost thread=\"{}\" remedy=\"see the cause; the process will exit\"", thread.getName(), cause);
+      LOG.error("event=thread_lost thread=\"{}\" remedy=\"see the cause; the process will exit\"", thread.getName(),
+          cause);
     } finally {
       end.accept(cause);
     }

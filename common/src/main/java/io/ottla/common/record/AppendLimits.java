@@ -19,7 +19,8 @@ public record AppendLimits(int maxBatchBytes, TimestampRules times, boolean keys
   /** Rejects a size limit that no batch could satisfy. */
   public AppendLimits {
     if (maxBatchBytes < BatchFormat.RECORDS) {
-      throw new IllegalArgumentException("the maximum batch size is smaller than a batch header: " + maxBatchBytes + " bytes");
+      throw new IllegalArgumentException(
+          "the maximum batch size is smaller than a batch header: " + maxBatchBytes + " bytes");
     }
   }
 }

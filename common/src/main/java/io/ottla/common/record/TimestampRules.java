@@ -19,7 +19,8 @@ public record TimestampRules(boolean appendTime, long beforeMaxMs, long afterMax
   /** Rejects negative limits. */
   public TimestampRules {
     if (beforeMaxMs < 0 || afterMaxMs < 0) {
-      throw new IllegalArgumentException("timestamp limits must not be negative: " + beforeMaxMs + " ms, " + afterMaxMs + " ms");
+      throw new IllegalArgumentException(
+          "timestamp limits must not be negative: " + beforeMaxMs + " ms, " + afterMaxMs + " ms");
     }
   }
 

@@ -105,7 +105,8 @@ public final class FrameReader {
     boolean fits = part >= 0 && part <= MAX_PART_BYTES && length >= 0 && part <= length - filled
         && (part > 0 || length == 0) && (message == null || (message.length == length && message.kind == kind));
     if (!fits) {
-      throw new IOException("invalid frame of " + part + " bytes at position " + filled + " of message " + id + ", whose length is " + length);
+      throw new IOException("invalid frame of " + part + " bytes at position " + filled + " of message " + id
+          + ", whose length is " + length);
     }
     if (message == null) {
       message = new Incoming(kind, id, length, receiver.begin(kind, id, length));

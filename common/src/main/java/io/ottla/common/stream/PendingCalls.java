@@ -93,7 +93,8 @@ public final class PendingCalls implements FrameReader.Receiver {
     Call call;
     synchronized (this) {
       if (id <= 0 || id > lastId || (kind != DONE && kind != REJECTED)) {
-        throw new IOException(peer + " sent an invalid response: id " + id + " (last request id " + lastId + "), kind " + kind);
+        throw new IOException(
+            peer + " sent an invalid response: id " + id + " (last request id " + lastId + "), kind " + kind);
       }
       call = calls.get(id);
     }
@@ -169,6 +170,7 @@ public final class PendingCalls implements FrameReader.Receiver {
       left = new ArrayList<>(calls.values());
     }
     queue.close();
-    left.forEach(call -> fail(call, queue.isWhole(call.message), "did not respond before the connection was closed", cause));
+    left.forEach(call -> fail(call, queue.isWhole(call.message), "did not respond before the connection was "
+        + "closed", cause));
   }
 }

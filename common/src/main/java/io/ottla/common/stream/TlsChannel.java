@@ -43,7 +43,8 @@ final class TlsChannel implements ByteChannel {
     try {
       handshake();
     } catch (SSLException e) {
-      throw received.hasRemaining() && received.get(0) == 'H' ? new NotSslRecordException("the peer responded in plain HTTP", e) : e;
+      throw received.hasRemaining() && received.get(0) == 'H' ? new NotSslRecordException("the peer responded in "
+          + "plain HTTP", e) : e;
     }
   }
 

@@ -100,7 +100,8 @@ class NodeCredentialsTest {
     StreamLoop reading = new StreamLoop(NodeFaults.OFF, NodeCredentials.NONE);
     opened.add(reading);
     new StreamServer(MemoryBudget.unlimited(), reading)
-        .route(1, MemoryUse.REPLICATION, 1_000, (call, body, held) -> call.respond(ByteBuffer.wrap(body))).addTo(server);
+        .route(1, MemoryUse.REPLICATION, 1_000, (call, body, held) -> call.respond(ByteBuffer.wrap(body)))
+        .addTo(server);
     return server;
   }
 

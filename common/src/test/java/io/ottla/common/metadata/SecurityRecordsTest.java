@@ -89,6 +89,7 @@ class SecurityRecordsTest {
   @Test
   void recordsOfSecurityNeedTheirLevel() {
     assertThatThrownBy(() -> next(MetadataImage.EMPTY, ALL.getFirst())).isInstanceOf(MetadataReplayException.class)
-        .hasMessageContaining("security records are not supported at metadata level 1").hasMessageNotContaining("pbkdf2");
+        .hasMessageContaining("security records are not supported at metadata level 1")
+        .hasMessageNotContaining("pbkdf2");
   }
 }

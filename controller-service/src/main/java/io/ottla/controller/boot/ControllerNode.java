@@ -175,8 +175,9 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
         ControllerSettings.control(config, identity.clusterId(),
             opened.lastIndex() > 0 || !identity.voters().contains(identity.self())),
         ControllerSettings.snapshots(config.metadataLog()));
-    Controller created = new Controller(identity, settings, storage, transport, observer, new SecureRandomSource(), clock,
-        this::fail);
+    Controller created =
+        new Controller(identity, settings, storage, transport, observer, new SecureRandomSource(), clock,
+            this::fail);
     LeaderWatch leaders = new LeaderWatch(watchers, voter -> internal(transport.address(voter)), leader -> {
       transport.peerGone(leader);
       created.peerGone(leader);
@@ -220,7 +221,8 @@ public final class ControllerNode implements ControllerHost, AutoCloseable {
 
   private void fail(String thread, Throwable cause) {
     boolean unsupportedLevel = cause instanceof UnsupportedLevelException;
-    if (!unsupportedLevel && (cause instanceof StorageCorruptionException || cause instanceof MetadataReplayException)) {
+    if (!unsupportedLevel
+        && (cause instanceof StorageCorruptionException || cause instanceof MetadataReplayException)) {
       quarantine(cause);
       return;
     }

@@ -46,6 +46,7 @@ public record AlterPartitionCommand(int brokerId, long brokerEpoch, List<Proposa
    *     partition
    * @param metadataIndex the index of the entry that contains the result
    */
-  public record ProposalResult(TopicIdPartition id, @Nullable ErrorCode error, @Nullable String message, int leaderEpoch,
+  public record ProposalResult(TopicIdPartition id, @Nullable ErrorCode error, @Nullable String message,
+      int leaderEpoch,
       int partitionEpoch, long metadataIndex) {}
 }

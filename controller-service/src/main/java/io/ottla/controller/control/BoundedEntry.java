@@ -46,7 +46,8 @@ final class BoundedEntry {
   /** Returns the collected records followed by {@code last}. Must not be called if a record has been dropped. */
   List<MetadataRecord> endingWith(MetadataRecord last) {
     if (full) {
-      throw new IllegalStateException("cannot add the final record: the entry is full after " + records.size() + " records");
+      throw new IllegalStateException(
+          "cannot add the final record: the entry is full after " + records.size() + " records");
     }
     List<MetadataRecord> all = new ArrayList<>(records);
     all.add(last);

@@ -49,7 +49,10 @@ final class BrokerControl {
       return Decision.accept(List.of(), new Registered(old.brokerEpoch()), old.brokerEpoch());
     }
     if (!sessions.mayBeReplaced(command.brokerId(), nowMs)) {
-      return Decision.reject(ErrorCode.DUPLICATE_BROKER, "Another live process is registered as broker " + command.brokerId() + "; if that process has exited, the id becomes available after " + settings.sessionTimeoutMs() + " ms.", image.index());
+      return Decision.reject(ErrorCode.DUPLICATE_BROKER,
+          "Another live process is registered as broker " + command.brokerId()
+              + "; if that process has exited, the id becomes available after " + settings.sessionTimeoutMs() + " ms.",
+          image.index());
     }
     Shutdown departure = isUnclean(old, command) ? Shutdown.UNCLEAN : Shutdown.CLEAN;
     BoundedEntry changes = new BoundedEntry(maxEntryRecords);
@@ -71,7 +74,8 @@ final class BrokerControl {
   private static Decision<Registered> partialRegistration(MetadataImage image, BoundedEntry changes) {
     return new Decision<>(changes.records(),
         new Decision.Rejected<>(ErrorCode.BUSY,
-            "The controller is still updating the broker's partitions, which takes several metadata entries. Retry the registration."),
+            "The controller is still updating the broker's partitions, which takes several metadata entries. Retry "
+                + "the registration."),
         image.index());
   }
 
@@ -223,7 +227,8 @@ final class BrokerControl {
    * Returns the next batch of records that transfer leaderships and ISR memberships away from a broker in controlled
    * shutdown. Skips the partition scan if nothing relevant has changed since a scan found nothing.
    */
-  private List<MetadataRecord> transferLeaderships(MetadataImage image, BrokerSessions sessions, BrokerRegistration broker) {
+  private List<MetadataRecord> transferLeaderships(MetadataImage image, BrokerSessions sessions,
+      BrokerRegistration broker) {
     List<MetadataRecord> records = new ArrayList<>();
     if (!broker.inControlledShutdown()) {
       records.add(BrokerChange.shuttingDown(broker.brokerId(), broker.brokerEpoch()));

@@ -72,7 +72,8 @@ public class ClusterControl {
     private MetadataImage speculative;
     private long lastRemovalIndex;
 
-    private ActiveState(BrokerSessions sessions, PeriodicTasks periodicTasks, MetadataImage image, long lastRemovalIndex) {
+    private ActiveState(BrokerSessions sessions, PeriodicTasks periodicTasks, MetadataImage image,
+        long lastRemovalIndex) {
       this.sessions = sessions;
       this.periodicTasks = periodicTasks;
       this.speculative = image;
@@ -128,8 +129,9 @@ public class ClusterControl {
    */
   public void activate(long nowMs) {
     BrokerSessions sessions = BrokerSessions.takeOver(settings, committed, nowMs);
-    activeState = new ActiveState(sessions, new PeriodicTasks(settings, sessions, brokers, maxEntryRecords, nowMs), committed,
-        lastRemovalIndex());
+    activeState =
+        new ActiveState(sessions, new PeriodicTasks(settings, sessions, brokers, maxEntryRecords, nowMs), committed,
+            lastRemovalIndex());
   }
 
   /**

@@ -27,7 +27,8 @@ public record ControlSettings(String clusterId, SortedMap<String, String> cluste
     clusterConfigs = Collections.unmodifiableSortedMap(new TreeMap<>(clusterConfigs));
     if (sessionTimeoutMs <= 0 || stallThresholdMs <= 0 || stallThresholdMs >= sessionTimeoutMs) {
       throw new IllegalArgumentException(
-          "the stall threshold of " + stallThresholdMs + " ms must be positive and less than the session timeout of " + sessionTimeoutMs + " ms");
+          "the stall threshold of " + stallThresholdMs + " ms must be positive and less than the session timeout "
+              + "of " + sessionTimeoutMs + " ms");
     }
   }
 

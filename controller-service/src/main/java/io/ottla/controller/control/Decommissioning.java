@@ -89,7 +89,8 @@ final class Decommissioning {
     }
     int replicas = replicasOf(image, brokerId);
     if (replicas > 0) {
-      throw new OttlaException(ErrorCode.BROKER_IN_USE, "Broker " + brokerId + " is still assigned " + replicas + " replicas; decommission it, which reassigns them to other brokers and then unregisters it.");
+      throw new OttlaException(ErrorCode.BROKER_IN_USE, "Broker " + brokerId + " is still assigned " + replicas
+          + " replicas; decommission it, which reassigns them to other brokers and then unregisters it.");
     }
     return Decision.accept(unregister(image, broker), new UnregisterBrokerResponse(image.index() + 1), image.index());
   }
@@ -133,7 +134,8 @@ final class Decommissioning {
   }
 
   private static void startReassignment(MetadataImage image, Set<Integer> leaving, BoundedEntry entry) {
-    int availableSlots = MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
+    int availableSlots =
+        MAX_CONCURRENT_REASSIGNMENTS - image.topics().stream().mapToInt(topic -> topic.shares().reassigning()).sum();
     Replacements replacements = new Replacements(image);
     for (TopicImage topic : image.topics()) {
       boolean concerned = leaving.stream().anyMatch(id -> topic.shares().of(id).replicas() > 0);

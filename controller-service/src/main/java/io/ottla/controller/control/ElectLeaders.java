@@ -141,6 +141,7 @@ final class ElectLeaders {
     }
     return state.isr().contains(preferred)
         ? Optional.empty()
-        : Optional.of("Broker " + preferred + ", the preferred leader, is not in sync yet; retry when it has joined the ISR.");
+        : Optional.of("Broker " + preferred + ", the preferred leader, is not in sync yet; retry when it has joined "
+            + "the ISR.");
   }
 }

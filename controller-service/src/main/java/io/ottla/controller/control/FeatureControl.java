@@ -74,13 +74,16 @@ final class FeatureControl {
     for (Node node : nodes) {
       FeatureRange levels = node.levels();
       if (levels == null) {
-        throw unsupportedLevel("It is not known whether " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE
-            + " " + wanted + ", because it does not respond. Start it, or remove it from the cluster.");
+        throw unsupportedLevel(
+            "It is not known whether " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE
+                + " " + wanted + ", because it does not respond. Start it, or remove it from the cluster.");
       }
       if (!levels.includes(wanted)) {
-        throw unsupportedLevel("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " " + levels
+        throw unsupportedLevel("The " + node.role() + " " + node.id() + " supports " + MetadataLevel.FEATURE + " "
+            + levels
             + ", not " + wanted
-            + ". Restart it with the newer version (again, if it was upgraded before the controllers), or remove it from the cluster.");
+            + ". Restart it with the newer version (again, if it was upgraded before the controllers), or remove it "
+            + "from the cluster.");
       }
     }
   }

@@ -76,7 +76,8 @@ final class PartitionControl {
   }
 
   private static ProposalResult entryFull(MetadataImage image, Proposal proposal) {
-    return rejection(image, proposal, ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
+    return rejection(image, proposal, ErrorCode.BUSY, "The request has more partitions than fit into one metadata "
+        + "entry. Retry this partition.");
   }
 
   /**
@@ -106,19 +107,25 @@ final class PartitionControl {
   private static Optional<ProposalResult> validate(MetadataImage image, int senderId, Proposal proposal,
       PartitionState current) {
     if (proposal.leaderEpoch() > current.leaderEpoch() || proposal.partitionEpoch() > current.partitionEpoch()) {
-      return rejectedWith(image, proposal, ErrorCode.NOT_CONTROLLER, "The ISR change for " + proposal.id() + " has leader epoch " + proposal.leaderEpoch() + " and partition epoch " + proposal.partitionEpoch() + ", but this controller has " + current.leaderEpoch() + " and " + current.partitionEpoch() + ". It may no longer be the active controller.");
+      return rejectedWith(image, proposal, ErrorCode.NOT_CONTROLLER,
+          "The ISR change for " + proposal.id() + " has leader epoch " + proposal.leaderEpoch()
+              + " and partition epoch " + proposal.partitionEpoch() + ", but this controller has "
+              + current.leaderEpoch() + " and " + current.partitionEpoch()
+              + ". It may no longer be the active controller.");
     }
     if (proposal.leaderEpoch() < current.leaderEpoch()) {
       return rejectedWith(image, proposal, ErrorCode.FENCED_LEADER_EPOCH,
-          "Leader epoch " + proposal.leaderEpoch() + " is stale; the current leader epoch is " + current.leaderEpoch() + ".");
+          "Leader epoch " + proposal.leaderEpoch() + " is stale; the current leader epoch is " + current.leaderEpoch()
+              + ".");
     }
     if (senderId != current.leader()) {
       return rejectedWith(image, proposal, ErrorCode.INVALID_REQUEST,
           "Broker " + senderId + " is not the partition's leader; the leader is broker " + current.leader() + ".");
     }
     if (proposal.partitionEpoch() < current.partitionEpoch()) {
-      return rejectedWith(image, proposal, ErrorCode.INVALID_UPDATE_VERSION, "Partition epoch " + proposal.partitionEpoch()
-          + " is stale; the current partition epoch is " + current.partitionEpoch() + ".");
+      return rejectedWith(image, proposal, ErrorCode.INVALID_UPDATE_VERSION,
+          "Partition epoch " + proposal.partitionEpoch()
+              + " is stale; the current partition epoch is " + current.partitionEpoch() + ".");
     }
     return validateMembers(image, senderId, proposal, current);
   }
@@ -130,7 +137,8 @@ final class PartitionControl {
         && new HashSet<>(newIsr).size() == newIsr.size();
     if (!wellFormed) {
       return rejectedWith(image, proposal, ErrorCode.INVALID_REQUEST,
-          "ISR " + newIsr + " must be a duplicate-free subset of replicas " + current.replicas() + " that includes leader " + senderId + ".");
+          "ISR " + newIsr + " must be a duplicate-free subset of replicas " + current.replicas()
+              + " that includes leader " + senderId + ".");
     }
     boolean recovering = proposal.leaderRecoveryState() == LeaderRecoveryState.RECOVERING;
     if (recovering && (newIsr.size() > 1 || current.leaderRecoveryState() == LeaderRecoveryState.RECOVERED)) {
@@ -139,8 +147,9 @@ final class PartitionControl {
     }
     for (Member member : proposal.newIsr()) {
       if (!eligible(image, member, senderId)) {
-        return rejectedWith(image, proposal, ErrorCode.INELIGIBLE_REPLICA, "Broker " + member.brokerId() + " with epoch "
-            + member.brokerEpoch() + " is fenced, shutting down, or has re-registered.");
+        return rejectedWith(image, proposal, ErrorCode.INELIGIBLE_REPLICA,
+            "Broker " + member.brokerId() + " with epoch "
+                + member.brokerEpoch() + " is fenced, shutting down, or has re-registered.");
       }
     }
     return Optional.empty();
@@ -156,18 +165,21 @@ final class PartitionControl {
         && (!broker.inControlledShutdown() || member.brokerId() == senderId);
   }
 
-  private static Optional<ProposalResult> rejectedWith(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
+  private static Optional<ProposalResult> rejectedWith(MetadataImage image, Proposal proposal, ErrorCode code,
+      String message) {
     return Optional.of(rejection(image, proposal, code, message));
   }
 
   private static ProposalResult rejection(MetadataImage image, Proposal proposal, ErrorCode code, String message) {
     return image.partition(proposal.id().topicId(), proposal.id().partition())
-        .map(current -> new ProposalResult(proposal.id(), code, message, current.leaderEpoch(), current.partitionEpoch(),
-            image.index()))
+        .map(
+            current -> new ProposalResult(proposal.id(), code, message, current.leaderEpoch(), current.partitionEpoch(),
+                image.index()))
         .orElseGet(() -> new ProposalResult(proposal.id(), code, message, -1, -1, image.index()));
   }
 
   private static ProposalResult unknown(MetadataImage image, Proposal proposal, ErrorCode code) {
-    return new ProposalResult(proposal.id(), code, "Partition " + proposal.id() + " does not exist.", -1, -1, image.index());
+    return new ProposalResult(proposal.id(), code, "Partition " + proposal.id() + " does not exist.", -1, -1,
+        image.index());
   }
 }

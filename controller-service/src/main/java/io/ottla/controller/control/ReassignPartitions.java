@@ -43,12 +43,14 @@ final class ReassignPartitions {
     return Decision.accept(entry.records(), new ReassignPartitionsResponse(List.copyOf(results), index), image.index());
   }
 
-  private static PartitionResult evaluate(Target target, Supplier<Optional<PartitionChange>> validatedChange, BoundedEntry entry) {
+  private static PartitionResult evaluate(Target target, Supplier<Optional<PartitionChange>> validatedChange,
+      BoundedEntry entry) {
     try {
       validatedChange.get().ifPresent(change -> {
         entry.offer(change);
         if (entry.isFull()) {
-          throw new OttlaException(ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. Retry this partition.");
+          throw new OttlaException(ErrorCode.BUSY, "The request has more partitions than fit into one metadata entry. "
+              + "Retry this partition.");
         }
       });
       return new PartitionResult(target.topic(), target.partition(), null, null);
@@ -61,7 +63,8 @@ final class ReassignPartitions {
     TopicImage topic = TopicControl.require(image, target.topic());
     PartitionState state = topic.partition(target.partition())
         .orElseThrow(() -> new OttlaException(ErrorCode.UNKNOWN_PARTITION, "Partition " + target.partition()
-            + " of topic '" + target.topic() + "' does not exist; it has " + topic.partitions().size() + " partitions."));
+            + " of topic '" + target.topic() + "' does not exist; it has " + topic.partitions().size()
+            + " partitions."));
     Reassignment reassignment = new Reassignment(state, ElectionRules.of(image, topic));
     List<Integer> replicas = target.replicas();
     if (replicas == null) {
@@ -95,12 +98,14 @@ final class ReassignPartitions {
           "Partition " + target.partition() + " of topic '" + target.topic() + "' is not being reassigned.");
     }
     return reassignment.cancelled()
-        .orElseThrow(() -> unsafe(target, state, "Wait until other replicas are in sync, or let the reassignment complete."));
+        .orElseThrow(() -> unsafe(target, state, "Wait until other replicas are in sync, or let the reassignment "
+            + "complete."));
   }
 
   private static OttlaException unsafe(Target target, PartitionState state, String remedy) {
     return new OttlaException(ErrorCode.WOULD_LOSE_DATA,
-        "The change would remove the only brokers known to hold all committed records of partition " + target.partition()
+        "The change would remove the only brokers known to hold all committed records of partition "
+            + target.partition()
             + " of topic '" + target.topic() + "' (in sync: " + state.isr() + ", being added: " + state.adding() + "). "
             + remedy);
   }

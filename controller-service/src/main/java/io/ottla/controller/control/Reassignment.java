@@ -85,7 +85,8 @@ final class Reassignment {
     boolean hadCompleteReplica = !state.isr().isEmpty() || !state.elr().isEmpty();
     boolean keepsLastKnownLeader = hadCompleteReplica || state.lastKnownLeader() == PartitionState.NO_LEADER
         || replicas.contains(state.lastKnownLeader());
-    boolean safe = (hasCompleteReplica || !hadCompleteReplica) && keepsLastKnownLeader && (after.hasLeader() || !state.hasLeader());
+    boolean safe = (hasCompleteReplica || !hadCompleteReplica) && keepsLastKnownLeader
+        && (after.hasLeader() || !state.hasLeader());
     return safe ? Optional.of(reduced) : Optional.empty();
   }
 

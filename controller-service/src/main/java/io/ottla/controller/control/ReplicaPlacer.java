@@ -120,7 +120,8 @@ final class ReplicaPlacer {
 
   private List<Candidate> placeOne(List<Candidate> usable, int replicationFactor) {
     List<Candidate> chosen = new ArrayList<>(replicationFactor);
-    Candidate leader = pick(usable, broker -> !broker.inactive, List.of(b -> b.leaders, b -> b.allLeaders, b -> b.order));
+    Candidate leader =
+        pick(usable, broker -> !broker.inactive, List.of(b -> b.leaders, b -> b.allLeaders, b -> b.order));
     leader.leaders++;
     leader.allLeaders++;
     take(chosen, leader);
@@ -149,7 +150,8 @@ final class ReplicaPlacer {
 
   private Candidate furtherFollower(List<Candidate> usable, List<Candidate> chosen) {
     return pick(usable, broker -> !chosen.contains(broker),
-        List.of(b -> chosen.stream().filter(c -> c.rack.equals(b.rack)).count(), b -> b.inactive ? 1 : 0, b -> b.replicas,
+        List.of(b -> chosen.stream().filter(c -> c.rack.equals(b.rack)).count(), b -> b.inactive ? 1 : 0,
+            b -> b.replicas,
             b -> b.allReplicas, b -> rackReplicas.getOrDefault(b.rack, 0)));
   }
 

@@ -50,7 +50,8 @@ final class SecurityRules {
   }
 
   static void check(Acl acl) {
-    require(acl.name().matches(RESOURCE), "A resource name must have 1 to 255 characters, none of them control characters.");
+    require(acl.name().matches(RESOURCE), "A resource name must have 1 to 255 characters, none of them control "
+        + "characters.");
     require(acl.principal().matches(PRINCIPAL), "A principal must be User:NAME, Group:NAME, or User:* for all users.");
     require(acl.host().length() <= MAX_ADDRESS && acl.host().matches(HOST),
         "A host must be an IP address, or * for all hosts; host names are not resolved.");
@@ -59,7 +60,8 @@ final class SecurityRules {
         "The cluster resource must have the name " + Acl.CLUSTER_NAME + " and the pattern type LITERAL.");
     Set<AclOperation> known = OPERATIONS.getOrDefault(acl.type(), Set.of());
     require(acl.operation() == AclOperation.ALL || known.contains(acl.operation()),
-        acl.operation() + " is not a valid operation for resource type " + acl.type() + "; use ALL or one of " + known + ".");
+        acl.operation() + " is not a valid operation for resource type " + acl.type() + "; use ALL or one "
+            + "of " + known + ".");
   }
 
   static void check(QuotaChange quota) {
@@ -68,7 +70,8 @@ final class SecurityRules {
         "Quotas can be set for a user or as the default for all users, but not for client ids or IP addresses.");
     require(QUOTAS.contains(quota.key()), "The quota key must be one of " + QUOTAS.stream().sorted().toList() + ".");
     Double value = quota.value();
-    require(value == null || (value > 0 && value < Double.POSITIVE_INFINITY), "A quota must be a finite number greater than 0.");
+    require(value == null || (value > 0 && value < Double.POSITIVE_INFINITY), "A quota must be a finite number "
+        + "greater than 0.");
   }
 
   static void checkSize(String what, int size) {

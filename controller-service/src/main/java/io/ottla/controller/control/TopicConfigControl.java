@@ -42,7 +42,8 @@ final class TopicConfigControl {
     TopicImage found = TopicControl.require(image, request.topic());
     if (image.isInternal(found) && names.stream().anyMatch(FIXED_OFFSETS_TOPIC_CONFIGS::contains)) {
       throw new OttlaException(ErrorCode.INVALID_CONFIG, "Topic '" + request.topic()
-          + "' stores consumer groups, which could be lost if " + String.join(" or ", FIXED_OFFSETS_TOPIC_CONFIGS) + " were changed.");
+          + "' stores consumer groups, which could be lost if " + String.join(" or ", FIXED_OFFSETS_TOPIC_CONFIGS)
+          + " were changed.");
     }
     ConfigResource resource = ConfigResource.topic(request.topic());
     SortedMap<String, String> stored = image.configs(resource);

@@ -66,7 +66,8 @@ final class TopicControl {
       }
       if (request.chosenAtIndex() < removedUpTo) {
         throw new OttlaException(ErrorCode.STALE_TOPIC_ID, "Topic id " + chosen + " was chosen at index "
-            + request.chosenAtIndex() + ", but a topic may have been deleted as late as index " + removedUpTo + "; retry with a new topic id.");
+            + request.chosenAtIndex() + ", but a topic may have been deleted as late as index " + removedUpTo
+            + "; retry with a new topic id.");
       }
     }
     return create(image, request, true);
@@ -259,7 +260,8 @@ final class TopicControl {
     List<BrokerRegistration> usable = image.brokers().values().stream()
         .filter(broker -> ReplicaPlacer.mayTakeReplicas(image, broker)).toList();
     if (usable.stream().noneMatch(BrokerRegistration::active)) {
-      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "No broker is active; retry when a broker is available.");
+      throw new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "No broker is active; retry when a broker is "
+          + "available.");
     }
     if (replicationFactor > usable.size()) {
       throw new OttlaException(ErrorCode.INVALID_REPLICATION_FACTOR,
@@ -278,7 +280,8 @@ final class TopicControl {
     TopicImage topic = require(image, name);
     if (image.isInternal(topic)) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "Topic '" + name + "' is internal: it stores consumer groups, so it cannot be deleted and its partition count cannot be changed.");
+          "Topic '" + name + "' is internal: it stores consumer groups, so it cannot be deleted and its partition "
+              + "count cannot be changed.");
     }
     return topic;
   }
@@ -294,7 +297,8 @@ final class TopicControl {
     if (partitions >= MetadataRecord.MAX_PER_ENTRY) {
       throw new OttlaException(ErrorCode.INVALID_PARTITIONS,
           "Number of partitions must be smaller than " + MetadataRecord.MAX_PER_ENTRY
-              + ": a topic is created atomically, in one entry of the metadata log. Spread the data over several topics.");
+              + ": a topic is created atomically, in one entry of the metadata log. Spread the data over several "
+              + "topics.");
     }
   }
 

@@ -127,7 +127,8 @@ public final class Formation {
           : PrepareResponse.reject("ballot " + proposal.ballot() + " is superseded by ballot " + agreed.ballot());
     }
     if (!proposal.voters().contains(self())) {
-      return PrepareResponse.reject("controller " + nodeId + " has directory " + directoryId + ", not the one proposed");
+      return PrepareResponse
+          .reject("controller " + nodeId + " has directory " + directoryId + ", not the one proposed");
     }
     if (!addresses(proposal.voters()).equals(initialVoters)) {
       return PrepareResponse.reject("controller " + nodeId + " is configured with different initial voters");
@@ -315,7 +316,8 @@ public final class Formation {
         // A new cluster starts at the highest metadata level that its active controller supports, and any initial voter
         // may become the active controller.
         return "controller " + peer.nodeId() + " supports " + MetadataLevel.FEATURE + " " + peer.levels()
-            + ", but controller " + nodeId + " supports " + MetadataLevel.SUPPORTED + "; bootstrap a cluster with the same software version on all controllers";
+            + ", but controller " + nodeId + " supports " + MetadataLevel.SUPPORTED + "; bootstrap a cluster with the "
+            + "same software version on all controllers";
       }
       if (peer != null && peer.configuredClusterId() != null) {
         clusterIds.add(peer.configuredClusterId());
@@ -337,13 +339,15 @@ public final class Formation {
         silent.add(address);
       } else if (!peer.initialVoters().isEmpty() && !peer.initialVoters().equals(initialVoters)) {
         return "controller " + peer.nodeId() + " at " + address + " is configured with different initial voters, "
-            + peer.initialVoters() + "; configure the same initial voters, or none on a controller that is to join the cluster";
+            + peer.initialVoters() + "; configure the same initial voters, or none on a controller that is to join "
+            + "the cluster";
       }
     }
     return silent.isEmpty()
         ? null
         : "waiting for a response from " + String.join(", ", silent) + ", which may already belong to a cluster; "
-            + "if an address does not belong to a current controller, remove it from controller.quorum.bootstrap.servers";
+            + "if an address does not belong to a current controller, remove it from "
+            + "controller.quorum.bootstrap.servers";
   }
 
   private void prepare(Proposal proposal) {
@@ -372,7 +376,8 @@ public final class Formation {
 
   private void requireNoFailure() {
     if (failure != null) {
-      throw new IllegalStateException("controller " + nodeId + " must stop, because an earlier write to its directory failed",
+      throw new IllegalStateException("controller " + nodeId + " must stop, because an earlier write to its directory "
+          + "failed",
           failure);
     }
   }

@@ -76,10 +76,12 @@ public final class QuorumMetrics implements RuntimeObserver {
   public void bind(StatusSource status) {
     for (Role role : Role.values()) {
       Gauge.builder("ottla.raft.role", () -> read(status, one -> one.quorum().role() == role ? 1 : 0))
-          .tag("role", role.name().toLowerCase(Locale.ROOT)).description("1 for this controller's current Raft role, 0 for the other roles")
+          .tag("role", role.name().toLowerCase(Locale.ROOT)).description("1 for this controller's current Raft role, "
+              + "0 for the other roles")
           .register(registry);
     }
-    gauge("ottla.raft.term", "Current Raft term, which increases with each election", status, one -> one.quorum().term());
+    gauge("ottla.raft.term", "Current Raft term, which increases with each election", status,
+        one -> one.quorum().term());
     gauge("ottla.raft.commit.index", "Index of the last metadata log entry known to be committed", status,
         one -> one.quorum().commitIndex());
     gauge("ottla.raft.applied.index", "Index of the last metadata log entry that this controller has applied", status,
@@ -162,7 +164,9 @@ public final class QuorumMetrics implements RuntimeObserver {
         () -> read(status, one -> one.active()
             ? one.image().brokers().values().stream().filter(test).count()
             : Double.NaN))
-        .tag("state", state).description("Number of registered brokers by state; reported by the active controller").register(registry);
+        .tag("state", state).description("Number of registered brokers by state; reported by the active "
+            + "controller")
+        .register(registry);
   }
 
   private void gauge(String name, String description, StatusSource status,

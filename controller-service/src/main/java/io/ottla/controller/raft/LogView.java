@@ -34,7 +34,8 @@ public final class LogView {
     this.termBeforeFirst = log.termAt(firstIndex - 1);
     this.durableIndex = log.lastIndex();
     if (log.durableIndex() != durableIndex) {
-      throw new RaftInvariantException("log opened with durable index " + log.durableIndex() + " but last index " + durableIndex);
+      throw new RaftInvariantException(
+          "log opened with durable index " + log.durableIndex() + " but last index " + durableIndex);
     }
   }
 

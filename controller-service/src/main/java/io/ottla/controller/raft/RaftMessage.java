@@ -120,7 +120,8 @@ public sealed interface RaftMessage {
     public SnapshotRequest {
       if (position < 0 || bytes.length == 0 || position > totalBytes - bytes.length) {
         throw new IllegalArgumentException(
-            "invalid chunk of " + bytes.length + " bytes at position " + position + " of a snapshot of " + totalBytes + " bytes");
+            "invalid chunk of " + bytes.length + " bytes at position " + position + " of a snapshot of " + totalBytes
+                + " bytes");
       }
     }
 

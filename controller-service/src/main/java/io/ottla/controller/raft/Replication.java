@@ -265,7 +265,8 @@ public final class Replication {
     }
     while (peer.nextIndex() <= quorum.log().lastIndex() && peer.hasCapacity(quorum.config())) {
       int maxBytes = peer.availableBytes(quorum.config());
-      send(peer, peer.nextIndex() - 1, quorum.log().read(peer.nextIndex(), quorum.config().maxAppendEntries(), maxBytes));
+      send(peer, peer.nextIndex() - 1,
+          quorum.log().read(peer.nextIndex(), quorum.config().maxAppendEntries(), maxBytes));
     }
   }
 

@@ -16,7 +16,8 @@ public record SnapshotId(long lastIndex, long lastTerm) implements Comparable<Sn
   /** Requires that the snapshot covers at least one entry. */
   public SnapshotId {
     if (lastIndex < 1 || lastTerm < 1) {
-      throw new IllegalArgumentException("snapshot " + lastIndex + ":" + lastTerm + ": index and term must be at least 1");
+      throw new IllegalArgumentException("snapshot " + lastIndex + ":" + lastTerm + ": index and term must be at "
+          + "least 1");
     }
   }
 

@@ -168,14 +168,20 @@ final class ControllerLoop implements RaftListener {
     switch (append(raft, decision.records())) {
       case RaftAccess.Proposed.Appended appended ->
           pending.awaitCommit(appended.proposalId(), decision.result(), future);
-      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) when reason == RaftNotice.RejectionReason.TRANSFERRING ->
+      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) when reason
+          == RaftNotice.RejectionReason.TRANSFERRING ->
           waiting.add(command, raft.nowMs()); // a new leader will be known shortly, or this leader will resume
-      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) -> future.completeExceptionally(switch (reason) {
-        case BUSY -> new OttlaException(ErrorCode.BUSY, "too many metadata changes are in progress; retry the request");
-        case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one metadata log entry");
-        case NOT_LEADER, TRANSFERRING, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP, WOULD_LOSE_QUORUM ->
-            notController();
-      });
+      case RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason) ->
+          future.completeExceptionally(switch (reason) {
+            case BUSY ->
+                new OttlaException(ErrorCode.BUSY, "too many metadata changes are in progress; retry the request");
+            case TOO_LARGE ->
+                new OttlaException(ErrorCode.INVALID_REQUEST, "the change is too large for one metadata log "
+                    + "entry");
+            case NOT_LEADER, TRANSFERRING, CHANGE_PENDING, ALREADY_VOTER, NOT_REMOVABLE, NOT_CAUGHT_UP,
+                WOULD_LOSE_QUORUM ->
+                notController();
+          });
     }
     runPeriodicTasks(raft);
   }
@@ -280,7 +286,8 @@ final class ControllerLoop implements RaftListener {
       }
       case RaftNotice.SnapshotRejected rejected -> snapshots.rejected(raft, rejected);
       case RaftNotice.ConfirmedEntriesLost lost -> LOG.error(
-          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} the peer's disk lost flushed writes; the entries are being resent; replace the disk (docs/guides/recovery.md)",
+          "event=confirmed_entries_lost peer={} confirmed={} missing_from={} the peer's disk lost flushed writes; the "
+              + "entries are being resent; replace the disk (docs/guides/recovery.md)",
           lost.peer(), lost.confirmed(), lost.missing());
       case RaftNotice.ProposalAppended _,RaftNotice.ProposalRejected _ -> {
         // The code that makes a proposal handles these outcomes synchronously.
@@ -367,7 +374,8 @@ final class ControllerLoop implements RaftListener {
       }
       if (append(raft, change.get()) instanceof RaftAccess.Proposed.Rejected(RaftNotice.RejectionReason reason)) {
         if (reason == RaftNotice.RejectionReason.TOO_LARGE) {
-          throw new IllegalStateException("a periodic change of " + change.get().size() + " records is too large for one entry");
+          throw new IllegalStateException("a periodic change of " + change.get().size() + " records is too large for "
+              + "one entry");
         }
         return;
       }

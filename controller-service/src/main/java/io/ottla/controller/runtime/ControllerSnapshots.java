@@ -69,7 +69,8 @@ final class ControllerSnapshots {
   void write(RaftAccess raft, CompletableFuture<WrittenSnapshot> future) {
     if (control.committed().index() == 0 || isLoading()) {
       future.completeExceptionally(
-          new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "cannot write a snapshot: this controller has not loaded the metadata yet; retry the request"));
+          new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "cannot write a snapshot: this controller has not "
+              + "loaded the metadata yet; retry the request"));
       return;
     }
     callers.add(future);
@@ -114,7 +115,8 @@ final class ControllerSnapshots {
    * corrupt. Rewrites are rate-limited, because the fault may be on the follower.
    */
   void rejected(RaftAccess raft, RaftNotice.SnapshotRejected rejected) {
-    LOG.error("event=snapshot_refused peer={} id={} the local file may be corrupt; a new snapshot is written if newer entries have been applied",
+    LOG.error("event=snapshot_refused peer={} id={} the local file may be corrupt; a new snapshot is written if newer "
+        + "entries have been applied",
         rejected.peer(), rejected.id());
     boolean pause = raft.nowMs() - lastMs < REWRITE_MS;
     if (!isLoading() && control.committed().index() > rejected.id().lastIndex() && !pause) {

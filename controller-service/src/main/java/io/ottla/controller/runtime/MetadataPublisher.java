@@ -54,7 +54,8 @@ public final class MetadataPublisher {
     lock.lock();
     try {
       if (index < end()) {
-        throw new IllegalStateException("a snapshot at index " + index + " was installed after entry " + end() + " was published");
+        throw new IllegalStateException(
+            "a snapshot at index " + index + " was installed after entry " + end() + " was published");
       }
       entries.clear();
       startIndex = index + 1;
@@ -126,7 +127,8 @@ public final class MetadataPublisher {
       if (closed && end() < fromIndex) {
         // An empty page would make the reader keep polling this controller, although other controllers have the
         // entries.
-        throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is shutting down; retry at another controller");
+        throw new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "this controller is shutting down; retry at "
+            + "another controller");
       }
       return new Page(fromIndex < startIndex ? List.of() : collect(fromIndex, maxBytes), fromIndex, end(), startIndex);
     } finally {

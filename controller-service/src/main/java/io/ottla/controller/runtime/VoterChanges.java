@@ -24,11 +24,14 @@ final class VoterChanges {
       case CHANGE_PENDING -> new OttlaException(ErrorCode.BUSY,
           "another voter change is not committed yet, and voters change one at a time; retry the request");
       case NOT_CAUGHT_UP -> new OttlaException(ErrorCode.BUSY,
-          replica + " is not a caught-up observer of this leader; start the controller, wait until it has replicated the log, and retry");
+          replica + " is not a caught-up observer of this leader; start the controller, wait until it has replicated "
+              + "the log, and retry");
       case ALREADY_VOTER -> new OttlaException(ErrorCode.INVALID_REQUEST, replica + " is a voter already");
-      case NOT_REMOVABLE -> new OttlaException(ErrorCode.INVALID_REQUEST, replica + " is not a voter, or is the only voter");
+      case NOT_REMOVABLE -> new OttlaException(ErrorCode.INVALID_REQUEST, replica + " is not a voter, or is the only "
+          + "voter");
       case WOULD_LOSE_QUORUM -> new OttlaException(ErrorCode.INVALID_REQUEST,
-          "no majority of the new voter set is responding, so the quorum could not commit after this change; restore the unresponsive voters, or remove them first");
+          "no majority of the new voter set is responding, so the quorum could not commit after this change; restore "
+              + "the unresponsive voters, or remove them first");
       case TOO_LARGE -> new OttlaException(ErrorCode.INVALID_REQUEST, "the voter set is too large for one entry");
     };
   }

@@ -56,7 +56,8 @@ public final class ControllerDirectory implements FormationStore, AutoCloseable 
       boolean held = false;
       try {
         if (!lock(channel)) {
-          throw new ConfigException("metadata.log.dir=" + path + " is in use by another process; stop that process first");
+          throw new ConfigException("metadata.log.dir=" + path + " is in use by another process; stop that process "
+              + "first");
         }
         ControllerDirectory opened = new ControllerDirectory(FaultyDirectory.over(new NioDirectory(path), faults),
             nodeId,

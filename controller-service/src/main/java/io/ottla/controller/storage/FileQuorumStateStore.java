@@ -43,7 +43,8 @@ public final class FileQuorumStateStore implements QuorumStateStore {
   @Override
   public void store(HardState state) {
     if (failed) {
-      throw new UncheckedIOException(new IOException("an earlier write of the term and vote failed; no further writes are allowed"));
+      throw new UncheckedIOException(new IOException("an earlier write of the term and vote failed; no further writes "
+          + "are allowed"));
     }
     SequencedMap<String, String> values = new LinkedHashMap<>();
     values.put("version", "1");

@@ -66,7 +66,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
     return open(directory, segmentBytes, CACHE_BYTES, hasValidSnapshot);
   }
 
-  static FileRaftLog open(Directory directory, int segmentBytes, long cacheBytes, Predicate<SnapshotId> hasValidSnapshot) {
+  static FileRaftLog open(Directory directory, int segmentBytes, long cacheBytes,
+      Predicate<SnapshotId> hasValidSnapshot) {
     RecoveryPoint recoveryPoint = RecoveryPoint.open(directory);
     LogIndex index = new LogIndex(cacheBytes);
     try {
@@ -197,7 +198,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   @Override
   public void dropPrefix(long lastIndex) {
     if (lastIndex > durableIndex) {
-      throw new IllegalArgumentException("cannot drop entries up to " + lastIndex + ": the durable index is " + durableIndex);
+      throw new IllegalArgumentException("cannot drop entries up to " + lastIndex + ": the durable index "
+          + "is " + durableIndex);
     }
     begin();
     // Persist the durable index first, so that recovery does not mistake a shorter log for the result of an interrupted
@@ -217,7 +219,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   @Override
   public void reset(long lastIndex, long lastTerm) {
     if (lastIndex < 1 || lastTerm < 1) {
-      throw new IllegalArgumentException("cannot reset the log to the invalid snapshot id " + lastIndex + ":" + lastTerm);
+      throw new IllegalArgumentException(
+          "cannot reset the log to the invalid snapshot id " + lastIndex + ":" + lastTerm);
     }
     begin();
     SegmentHeader header = new SegmentHeader(lastIndex + 1, lastTerm, 0);
@@ -249,7 +252,8 @@ public final class FileRaftLog implements RaftLog, AutoCloseable {
   /** Marks the log as failed until the calling write succeeds. Throws if an earlier write failed. */
   private void begin() {
     if (failed) {
-      throw new UncheckedIOException(new IOException("an earlier write to the metadata log failed; no further writes are allowed"));
+      throw new UncheckedIOException(new IOException("an earlier write to the metadata log failed; no further writes "
+          + "are allowed"));
     }
     failed = true;
   }

@@ -239,7 +239,8 @@ public final class FileSnapshotStore implements SnapshotStore, AutoCloseable {
 
   private void checkUsable() {
     if (failed) {
-      throw new UncheckedIOException(new IOException("an earlier snapshot write failed; no further writes are allowed"));
+      throw new UncheckedIOException(new IOException("an earlier snapshot write failed; no further writes are "
+          + "allowed"));
     }
   }
 

@@ -24,7 +24,8 @@ final class LogRecovery {
   /**
    * @param hasValidSnapshot tests whether a complete, valid snapshot with the given id exists
    */
-  LogRecovery(Directory directory, RecoveryPoint recoveryPoint, LogIndex index, Predicate<SnapshotId> hasValidSnapshot) {
+  LogRecovery(Directory directory, RecoveryPoint recoveryPoint, LogIndex index,
+      Predicate<SnapshotId> hasValidSnapshot) {
     this.directory = directory;
     this.recoveryPoint = recoveryPoint;
     this.index = index;
@@ -208,7 +209,8 @@ final class LogRecovery {
     long torn = index.lastIndex() + 1;
     if (recoveryPoint.index() >= torn) {
       throw corruptionError(name, end,
-          "index " + torn + " had been flushed to disk (the flush checkpoint is at index " + recoveryPoint.index() + ")");
+          "index " + torn + " had been flushed to disk (the flush checkpoint is at index " + recoveryPoint.index()
+              + ")");
     }
     if (torn <= recoveryPoint.truncatedTo()) {
       checkTailWasNotFlushed(name, bytes, end, torn);
@@ -223,7 +225,8 @@ final class LogRecovery {
       long claimed = bytes.getLong(at + 8);
       Frame later = claimed > torn && claimed < torn + bytes.limit() ? Frame.decode(bytes, at) : null;
       if (later != null && provesFlushed(later, torn)) {
-        throw corruptionError(name, end, "index " + torn + " had been flushed to disk (as recorded in entry " + claimed + ")");
+        throw corruptionError(name, end, "index " + torn + " had been flushed to disk (as recorded in "
+            + "entry " + claimed + ")");
       }
     }
   }

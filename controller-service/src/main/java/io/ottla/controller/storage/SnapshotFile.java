@@ -53,7 +53,8 @@ record SnapshotFile(Snapshot snapshot, String clusterId, long stateStart, long s
     return size - length + start;
   }
 
-  private static long checkDigest(DiskFile file, long end, SnapshotFormat.Footer footer) throws CorruptSnapshotException {
+  private static long checkDigest(DiskFile file, long end, SnapshotFormat.Footer footer)
+      throws CorruptSnapshotException {
     MessageDigest digest = sha256();
     ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     long lines = 0;

@@ -76,7 +76,8 @@ final class SnapshotFormat {
     try {
       HeaderLine header = WireJson.read(line, HeaderLine.class);
       if (header.version() != VERSION) {
-        throw new ConfigException(file + " has format version " + header.version() + ", but this software supports version "
+        throw new ConfigException(file + " has format version " + header.version() + ", but this software supports "
+            + "version "
             + VERSION + " only; run the software version that wrote the file");
       }
       List<Voter> voters = new ArrayList<>();

@@ -13,7 +13,8 @@ public final class StorageCorruptionException extends RuntimeException {
       " Data that this controller acknowledged may be missing, so it must not vote with"
           + " this directory. If a majority of the other controllers is healthy, back up the directory, "
           + "empty it,"
-          + " and restart the node. If the node is its own only initial voter, first list the other controllers in its controller.quorum.bootstrap.servers. The node rejoins as an observer with a new directory id. Then run"
+          + " and restart the node. If the node is its own only initial voter, first list the other controllers in "
+          + "its controller.quorum.bootstrap.servers. The node rejoins as an observer with a new directory id. Then run"
           + " `ottla quorum add-voter <id>`, followed by `ottla quorum remove-voter <id> --directory <old id>`"
           + " (see docs/guides/recovery.md).";
 

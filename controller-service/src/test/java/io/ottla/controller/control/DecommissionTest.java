@@ -185,7 +185,8 @@ class DecommissionTest {
     }
     UUID topic = cluster.topic("many", assignments);
     decommission(3);
-    assertThat(cluster.image().topic(topic).orElseThrow().shares().reassigning()).isEqualTo(Decommissioning.MAX_CONCURRENT_REASSIGNMENTS);
+    assertThat(cluster.image().topic(topic).orElseThrow().shares().reassigning())
+        .isEqualTo(Decommissioning.MAX_CONCURRENT_REASSIGNMENTS);
     catchUp(topic);
     catchUp(topic);
     assertThat(cluster.image().topic(topic).orElseThrow().shares().of(3).replicas()).isZero();

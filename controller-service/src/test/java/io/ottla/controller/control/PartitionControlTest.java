@@ -31,7 +31,8 @@ class PartitionControlTest {
   void anAcceptedShrinkRaisesOnlyThePartitionEpochAndNamesItsEntry() {
     ProposalResult answer = cluster.alter(topic, 0, 1, 2);
 
-    assertThat(answer).isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 1, cluster.log.size()));
+    assertThat(answer)
+        .isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 1, cluster.log.size()));
     assertThat(cluster.partition(topic, 0).isr()).containsExactly(1, 2);
     assertThat(cluster.partition(topic, 0).leaderEpoch()).isZero();
     assertThat(cluster.partition(topic, 0).elr()).as("two of three still suffice").isEmpty();
@@ -122,7 +123,8 @@ class PartitionControlTest {
     Proposal underWay = proposal(0, 1, 1, 2, 3);
 
     ProposalResult answer = cluster.alter(topic, 0, 1, 2);
-    assertThat(answer).isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 2, cluster.log.size()));
+    assertThat(answer)
+        .isEqualTo(new ProposalResult(new TopicIdPartition(topic, 0), null, null, 0, 2, cluster.log.size()));
     assertThat(cluster.partition(topic, 0).isr()).containsExactly(1, 2);
     assertThat(refusal(1, underWay)).isEqualTo(ErrorCode.INVALID_UPDATE_VERSION);
   }

@@ -31,8 +31,9 @@ class ReassignmentTest {
   }
 
   private List<PartitionResult> run(List<Target> targets) {
-    List<PartitionResult> answers = cluster.run(cluster.control.administer(new ReassignPartitionsRequest(targets))).value()
-        .orElseThrow().answers();
+    List<PartitionResult> answers =
+        cluster.run(cluster.control.administer(new ReassignPartitionsRequest(targets))).value()
+            .orElseThrow().answers();
     cluster.periodicTasks();
     return answers;
   }

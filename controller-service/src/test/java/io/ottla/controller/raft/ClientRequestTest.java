@@ -59,7 +59,8 @@ final class ClientRequestTest {
         (long) CoreFixture.CONFIG.maxUncommittedBytes());
     long last = voter.report().lastIndex();
     voter.propose(99, half);
-    assertThat(voter.noticed(ProposalRejected.class)).extracting(ProposalRejected::reason).containsExactly(RejectionReason.BUSY);
+    assertThat(voter.noticed(ProposalRejected.class)).extracting(ProposalRejected::reason)
+        .containsExactly(RejectionReason.BUSY);
     assertThat(voter.report().lastIndex()).isEqualTo(last);
     voter.acknowledge(voter.appendTo(2));
     voter.propose(100, half);

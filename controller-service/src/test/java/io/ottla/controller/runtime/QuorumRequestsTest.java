@@ -170,7 +170,8 @@ final class QuorumRequestsTest {
 
     committed(controller);
     assertThat(refusal(RaftPaths.REMOVE_VOTER, again).message()).contains("no controller with the id 3 is a voter");
-    assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).message()).contains("not a voter, or is already the leader");
+    assertThat(refusal(RaftPaths.TRANSFER, new TransferRequest(3)).message()).contains("not a voter, or is already "
+        + "the leader");
   }
 
   /** As when the answer to the request that added it was lost. */

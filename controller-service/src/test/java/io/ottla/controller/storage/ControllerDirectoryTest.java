@@ -126,7 +126,8 @@ final class ControllerDirectoryTest {
     Files.delete(path.resolve("deep/metadata/quorum-state"));
     assertThatThrownBy(this::open).hasMessageStartingWith(path.resolve("deep/metadata/quorum-state").toString())
         .hasMessageContainingAll("back up the directory, empty it", "restart the node", "observer",
-            "ottla quorum add-voter <id>", "ottla quorum remove-voter <id> --directory <old id>", "docs/guides/recovery.md");
+            "ottla quorum add-voter <id>", "ottla quorum remove-voter <id> --directory <old id>",
+            "docs/guides/recovery.md");
   }
 
   @Test

@@ -139,7 +139,8 @@ final class DamageMatrixTest {
         new Row("older snapshot", Before.BOTH_REACHED, 60, SnapshotName.of(OLDER), -1, List.of(all, all, all, all)),
         new Row("`meta.properties`", Before.BOTH_REACHED, 60, MetaProperties.NAME, -1, List.of(noIdentity, noIdentity,
             noIdentity, refuses("is missing, although the directory holds a term and vote"))),
-        new Row("`durable-hint` (flush checkpoint)", Before.BOTH_REACHED, 60, RecoveryPoint.NAME, 3, List.of(all, all, all, all)));
+        new Row("`durable-hint` (flush checkpoint)", Before.BOTH_REACHED, 60, RecoveryPoint.NAME, 3,
+            List.of(all, all, all, all)));
   }
 
   static Stream<Arguments> cells() {

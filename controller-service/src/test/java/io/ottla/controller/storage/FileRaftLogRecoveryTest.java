@@ -289,7 +289,8 @@ final class FileRaftLogRecoveryTest {
     directory.failForceAfter(0);
     assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class).hasMessageContaining("device error");
     directory.failForceAfter(100);
-    assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class).hasMessageContaining("an earlier write to the metadata log failed");
+    assertThatThrownBy(log::flush).isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("an earlier write to the metadata log failed");
     assertThatThrownBy(() -> log.append(entries(3, 3, 1))).isInstanceOf(UncheckedIOException.class);
     assertThatThrownBy(() -> log.truncateFrom(1)).isInstanceOf(UncheckedIOException.class);
     assertThat(log.durableIndex()).isZero();

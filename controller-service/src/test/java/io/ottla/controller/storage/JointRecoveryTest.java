@@ -183,7 +183,8 @@ final class JointRecoveryTest {
     write(30);
     snapshot(20, 3);
     Segment.create(disk, Segment.name(41) + Segment.REPLACEMENT, new SegmentHeader(41, 5, 0));
-    assertRefused().hasMessageContaining(Segment.name(41) + ".reset marks an unfinished reset of the log to snapshot 40:5");
+    assertRefused().hasMessageContaining(Segment.name(41) + ".reset marks an unfinished reset of the log to snapshot "
+        + "40:5");
     disk.put(file(40, 5), written(40, 5));
     damage(file(40, 5));
     assertRefused().hasMessageContaining("which is missing or corrupt");

@@ -20,7 +20,8 @@ public record NodeSecret(SecretKeySpec key) {
   public static List<NodeSecret> parse(String file) {
     List<String> lines = lines(file);
     if (lines.isEmpty() || lines.size() > MAX_SECRETS) {
-      throw new IllegalArgumentException("has " + lines.size() + " secrets; expected one, or two during a rotation, each on a separate line");
+      throw new IllegalArgumentException("has " + lines.size() + " secrets; expected one, or two during a rotation, "
+          + "each on a separate line");
     }
     if (lines.stream().anyMatch(line -> line.length() < MIN_CHARACTERS)) {
       throw new IllegalArgumentException(

@@ -117,7 +117,8 @@ class TextEncodingTest {
     text[text.length - 3] = ' ';
     text[text.length - 4] = ' ';
     assertThatExceptionOfType(UnreadableText.class).isThrownBy(() -> read(text))
-        .withMessage("line 2 is UTF-8 except for the byte 0xE9").satisfies(e -> assertThat(e.likelyEncoding()).isNull());
+        .withMessage("line 2 is UTF-8 except for the byte 0xE9")
+        .satisfies(e -> assertThat(e.likelyEncoding()).isNull());
   }
 
   @Test

@@ -187,9 +187,11 @@ final class PollCursor {
     return rotated;
   }
 
-  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count, ToLongFunction<PartitionCursor> from) {
+  private static TopicReadCommand command(List<PartitionCursor> topic, int bytes, int count,
+      ToLongFunction<PartitionCursor> from) {
     Part first = topic.getFirst().part;
-    return new TopicReadCommand(first.topic(), topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
+    return new TopicReadCommand(first.topic(),
+        topic.stream().map(cursor -> cursor.at(from.applyAsLong(cursor))).toList(),
         OffsetSpec.latest(), bytes, 1, count, 1, first.id().topicId());
   }
 

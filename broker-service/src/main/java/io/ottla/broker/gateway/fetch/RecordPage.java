@@ -63,7 +63,8 @@ public final class RecordPage {
   private boolean reserve(long wanted, boolean first) {
     if (first) {
       memory.add(wanted);
-    } else if (memory.available() - memory.bytes() < 2 * wanted || !memory.tryHold(memory.bytes() + wanted - reserved)) {
+    } else if (memory.available() - memory.bytes() < 2 * wanted
+        || !memory.tryHold(memory.bytes() + wanted - reserved)) {
       return false;
     }
     reserved = wanted;

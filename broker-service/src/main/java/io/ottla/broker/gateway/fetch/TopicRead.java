@@ -171,7 +171,8 @@ public final class TopicRead {
       if (outcomes.get(read) instanceof ReadOutcome.Failed(ErrorCode code, String _)
           && (code == ErrorCode.OFFSET_TRIMMED || code == ErrorCode.OFFSET_OUT_OF_RANGE)) {
         String known = lost == null ? "" : lost.getMessage() + " ";
-        lost = new OttlaException(code, page.count() == 0 ? known + skipToRange(read, code) : "reported by the next read");
+        lost = new OttlaException(code, page.count() == 0 ? known + skipToRange(read, code) : "reported by the next "
+            + "read");
       }
     }
     for (PartitionRead read : requested) {
@@ -206,7 +207,8 @@ public final class TopicRead {
         continue;
       }
       int share = (int) Math.max(1, bytesLeft * call.reads().size() / reachable);
-      responses.add(call.access().readMany(topicId, call.reads().stream().map(PartitionRead::position).toList(), share, memory));
+      responses.add(
+          call.access().readMany(topicId, call.reads().stream().map(PartitionRead::position).toList(), share, memory));
     }
     CompletableFuture<?> all = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new));
     Futures.await(all, SLOW_LEADER_MS);

@@ -194,7 +194,8 @@ public final class InFlightBatch {
       current.check(nowMs);
     }
     for (PendingProduce one : batch.requests()) {
-      long graceMs = batch.deadlineMs() - one.deadlineMs() <= DEADLINE_TOLERANCE_MS ? 2 * LeaderRouter.RESPONSE_GRACE_MS : 0;
+      long graceMs =
+          batch.deadlineMs() - one.deadlineMs() <= DEADLINE_TOLERANCE_MS ? 2 * LeaderRouter.RESPONSE_GRACE_MS : 0;
       if (nowMs >= one.deadlineMs() + graceMs && !one.outcome().isDone()) {
         one.outliveRequest();
         one.outcome().complete(new AppendOutcome.Failed(ErrorCode.REQUEST_TIMED_OUT,

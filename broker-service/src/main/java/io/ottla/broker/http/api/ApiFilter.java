@@ -112,7 +112,8 @@ public final class ApiFilter implements Filter {
   private void dispatch(HttpServletRequest request, HttpServletResponse response, String path, FilterChain chain)
       throws IOException, ServletException {
     if (ApiPath.hasForbiddenSlash(path)) {
-      ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer group names may contain a slash (%2F)."));
+      ErrorResponseWriter.write(request, response, ErrorCode.INVALID_REQUEST.exception("Only consumer and consumer "
+          + "group names may contain a slash (%2F)."));
       return;
     }
     String normal = ApiPath.normalise(path);

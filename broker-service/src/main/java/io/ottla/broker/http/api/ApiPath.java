@@ -8,7 +8,8 @@ final class ApiPath {
   private static final String V3 = "/v3";
   private static final String MOUNT = "/kafka";
 
-  private static final Pattern GROUP_PATHS = Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
+  private static final Pattern GROUP_PATHS =
+      Pattern.compile("/consumers/|(/kafka)?/v3/clusters/[^/%]+/consumer-groups/");
   private static final Pattern ENCODED_SLASH = Pattern.compile("%2f|%5c", Pattern.CASE_INSENSITIVE);
 
   /** The paths that clients of other REST proxies use. */

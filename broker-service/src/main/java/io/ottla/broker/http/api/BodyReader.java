@@ -94,7 +94,8 @@ public final class BodyReader {
     try (InputStream inflated = HttpTransport.of(request).inflate(FIRST_CHUNK)) {
       return readAll(inflated, memory, -1, limit, heapFactor);
     } catch (ZipException | EOFException e) {
-      throw ErrorCode.MALFORMED_BODY.exception("The request has Content-Encoding gzip, but its body is truncated or not valid gzip.");
+      throw ErrorCode.MALFORMED_BODY.exception("The request has Content-Encoding gzip, but its body is truncated or "
+          + "not valid gzip.");
     }
   }
 

@@ -51,7 +51,8 @@ public final class CrossOriginFilter extends CorsFilter {
       throws ServletException, IOException {
     if (CorsUtils.isPreFlightRequest(request)) {
       if (origins.apply(request.getLocalPort()).isEmpty()) {
-        ErrorResponseWriter.write(request, response, ErrorCode.METHOD_NOT_ALLOWED.exception("HTTP 405 Method Not Allowed"));
+        ErrorResponseWriter.write(request, response, ErrorCode.METHOD_NOT_ALLOWED.exception("HTTP 405 Method Not "
+            + "Allowed"));
         return;
       }
       response.setStatus(HttpServletResponse.SC_NO_CONTENT);

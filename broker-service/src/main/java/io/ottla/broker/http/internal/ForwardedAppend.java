@@ -54,7 +54,8 @@ final class ForwardedAppend {
     boolean acksKnown = header.acks() >= -1 && header.acks() <= 1;
     if (total == 0 || total != batches.remaining() || !acksKnown) {
       throw new OttlaException(ErrorCode.INVALID_REQUEST,
-          "invalid append request: the items total " + total + " bytes, the payload has " + batches.remaining() + " bytes, and acks is " + header.acks());
+          "invalid append request: the items total " + total + " bytes, the payload has " + batches.remaining()
+              + " bytes, and acks is " + header.acks());
     }
   }
 
@@ -125,8 +126,9 @@ final class ForwardedAppend {
 
   private static ForwardAppendResponse.Item wire(AppendOutcome outcome) {
     return switch (outcome) {
-      case AppendOutcome.Ok(long base, int epoch, long _, AssignedTimestamp time) -> new ForwardAppendResponse.Item(null, null,
-          base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
+      case AppendOutcome.Ok(long base, int epoch, long _, AssignedTimestamp time) ->
+          new ForwardAppendResponse.Item(null, null,
+              base, epoch, time == null ? null : time.ms(), time != null && time.toAll(), null);
       case AppendOutcome.Failed(ErrorCode code, String message, List<RecordError> records) ->
           new ForwardAppendResponse.Item(code, message, -1, -1, null, false, records.stream()
               .map(one -> new ForwardAppendResponse.RejectedRecord(one.index(), one.code(), one.message())).toList());

@@ -218,8 +218,9 @@ public final class ReplicaEndpoints {
     requireCluster(delete.clusterId());
     authorizer.require(delete.clients(), AclOperation.DELETE, delete.topicId());
     if (delete.partition() < 0 || delete.offset() < ForwardReadRequest.LATEST) {
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "cannot delete records up to offset " + delete.offset() + " in partition "
-          + delete.partition());
+      throw new OttlaException(ErrorCode.INVALID_REQUEST,
+          "cannot delete records up to offset " + delete.offset() + " in partition "
+              + delete.partition());
     }
     long start = replicas.deleteRecords(new TopicIdPartition(delete.topicId(), delete.partition()), delete.offset());
     call.respond(ByteBuffer.wrap(WireJson.write(new DeleteRecordsResponse(start))));

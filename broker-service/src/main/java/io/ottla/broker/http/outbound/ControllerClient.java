@@ -235,7 +235,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
           break;
         }
         searching = searching || active.trySearch();
-        shouldSend = await(controllerChange, Math.min(searching ? backoffMs : MAY_SEARCH_CHECK_MS, leftMs)) || searching;
+        shouldSend =
+            await(controllerChange, Math.min(searching ? backoffMs : MAY_SEARCH_CHECK_MS, leftMs)) || searching;
       }
     } finally {
       if (searching) {
@@ -243,7 +244,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
       }
     }
     throw progress.uncertain
-        ? new OttlaException(ErrorCode.INDETERMINATE, "no controller responded within " + call.limit().toMillis() + " ms")
+        ? new OttlaException(ErrorCode.INDETERMINATE,
+            "no controller responded within " + call.limit().toMillis() + " ms")
         : new OttlaException(ErrorCode.CONTROLLER_NOT_AVAILABLE, "no active controller could be reached");
   }
 
@@ -366,7 +368,8 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     return PeerClient.await(pendingResponse);
   }
 
-  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange) throws InterruptedException {
+  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange)
+      throws InterruptedException {
     try {
       CompletableFuture.anyOf(pendingResponse, controllerChange).get();
     } catch (ExecutionException e) {
@@ -406,11 +409,13 @@ public final class ControllerClient implements ControllerCalls, AutoCloseable {
     }
     if (error.code() == ErrorCode.STALE_TOPIC_ID && progress.uncertain) {
       throw new OttlaException(ErrorCode.INDETERMINATE,
-          "the controller's response was lost, and a topic has since been deleted; this request may have created that topic");
+          "the controller's response was lost, and a topic has since been deleted; this request may have created that "
+              + "topic");
     }
     if (error.code() == ErrorCode.NOT_AUTHORIZED && progress.uncertain) {
       throw new OttlaException(ErrorCode.INDETERMINATE,
-          "the controller's response was lost, and the retry was not authorized; this request itself may have removed the permission");
+          "the controller's response was lost, and the retry was not authorized; this request itself may have removed "
+              + "the permission");
     }
     throw new OttlaException(error.code(), error.message());
   }

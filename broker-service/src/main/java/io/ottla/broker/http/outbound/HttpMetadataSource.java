@@ -81,7 +81,8 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
       awaitEither(pendingResponse, controllerChange);
       if (!pendingResponse.isDone() && active.isElsewhere(source.address())) {
         pendingResponse.cancel(false);
-        throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be stalled");
+        throw new IOException(source.client().address() + " lost its leadership and has not responded; it may be "
+            + "stalled");
       }
     }
     PeerResponse response = PeerClient.await(pendingResponse);
@@ -94,7 +95,8 @@ public final class HttpMetadataSource implements MetadataSource, AutoCloseable {
     return parsed.page();
   }
 
-  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange) throws InterruptedException {
+  private static void awaitEither(CompletableFuture<?> pendingResponse, CompletableFuture<?> controllerChange)
+      throws InterruptedException {
     try {
       CompletableFuture.anyOf(pendingResponse, controllerChange).get();
     } catch (ExecutionException e) {

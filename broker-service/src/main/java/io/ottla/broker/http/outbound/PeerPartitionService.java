@@ -145,7 +145,8 @@ public final class PeerPartitionService implements PartitionService {
       BinaryFrame frame = BinaryFrame.parse(response.body());
       ForwardReadResponse header = frame.header(ForwardReadResponse.class);
       if (header.recordsLength() != frame.payload().remaining()) {
-        throw new IOException("the read response declares " + header.recordsLength() + " bytes, but contains " + frame.payload().remaining());
+        throw new IOException("the read response declares " + header.recordsLength() + " bytes, but contains "
+            + frame.payload().remaining());
       }
       return new ReadOutcome.Ok(header.startOffset(), frame.payload(), header.highWatermark(), header.logStartOffset(),
           header.leaderEpoch());
@@ -223,7 +224,8 @@ public final class PeerPartitionService implements PartitionService {
       return response.json(DeleteRecordsResponse.class).logStartOffset();
     } catch (ExecutionException | IOException e) {
       throw mayHaveBeenSent(e)
-          ? new OttlaException(ErrorCode.INDETERMINATE, "The leader's response was lost; the records may have been deleted.")
+          ? new OttlaException(ErrorCode.INDETERMINATE, "The leader's response was lost; the records may have been "
+              + "deleted.")
           : new OttlaException(ErrorCode.LEADER_NOT_AVAILABLE, "The leader cannot be reached.");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -24,7 +24,8 @@ public record RetentionPlan(long startOffset, boolean rolled) {
    */
   public static RetentionPlan of(PartitionLog log, long highWatermark, long nowMs) {
     Retention retention = log.config().retention();
-    return log.segments().reading("cannot check for expired segments", view -> of(view, retention, highWatermark, nowMs));
+    return log.segments().reading("cannot check for expired segments",
+        view -> of(view, retention, highWatermark, nowMs));
   }
 
   /**
@@ -59,7 +60,8 @@ public record RetentionPlan(long startOffset, boolean rolled) {
       boolean active = i == segments.length - 1;
       boolean committed = view.endOf(i) <= highWatermark;
       boolean exceedsSize = !active && excess >= view.sizeOf(i);
-      if (!committed || view.sizeOf(i) == 0 || (!exceedsSize && !isTooOld(segments[i], view.sizeOf(i), retention, nowMs))) {
+      if (!committed || view.sizeOf(i) == 0
+          || (!exceedsSize && !isTooOld(segments[i], view.sizeOf(i), retention, nowMs))) {
         return new RetentionPlan(start, false);
       }
       excess -= view.sizeOf(i);

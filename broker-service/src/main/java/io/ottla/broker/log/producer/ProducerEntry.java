@@ -46,15 +46,18 @@ public record ProducerEntry(short epoch, List<ProducerBatch> batches) {
    */
   void check(long producerId, ProducerHeader header) {
     if (header.epoch() < epoch) {
-      throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "producer " + producerId + " sent epoch " + header.epoch() + ", which is older than its current epoch " + epoch);
+      throw new OttlaException(ErrorCode.INVALID_PRODUCER_EPOCH, "producer " + producerId + " sent epoch "
+          + header.epoch() + ", which is older than its current epoch " + epoch);
     }
     int expected = header.epoch() > epoch ? 0 : Sequence.plus(last().lastSequence(), 1);
     if (header.firstSequence() == expected) {
       return;
     }
     if (header.epoch() == epoch && !Sequence.isAfter(header.lastSequence(), last().lastSequence())) {
-      throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " has already written sequences "
-          + header.firstSequence() + " to " + header.lastSequence() + ", and their offsets are no longer known; its last sequence is "
+      throw new OttlaException(ErrorCode.DUPLICATE_SEQUENCE, "producer " + producerId + " has already written "
+          + "sequences "
+          + header.firstSequence() + " to " + header.lastSequence() + ", and their offsets are no longer known; its "
+          + "last sequence is "
           + last().lastSequence());
     }
     throw new OttlaException(ErrorCode.OUT_OF_ORDER_SEQUENCE, "producer " + producerId + " sent sequence "

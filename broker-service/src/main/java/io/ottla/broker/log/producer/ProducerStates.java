@@ -24,8 +24,8 @@ import org.pcollections.HashTreePMap;
  *
  * <p>A producer expires when it has been idle for {@link #EXPIRY_MS} on the <i>producer clock</i>, which is the largest
  * timestamp that any idempotent producer has written so far. This clock never goes back, so a producer that writes old
- * timestamps does not appear idle. At most {@link #MAX_CLOCK_JUMP_MS} of a forward jump counts toward expiry; otherwise a
- * timestamp in the future or a jump of the leader's clock would expire all producers at once.
+ * timestamps does not appear idle. At most {@link #MAX_CLOCK_JUMP_MS} of a forward jump counts toward expiry; otherwise
+ * a timestamp in the future or a jump of the leader's clock would expire all producers at once.
  *
  * <p>A replica can also {@linkplain #limitedTo evict} producers to bound its memory, so replicas can differ in which
  * producers they retain. A replica cannot distinguish an evicted producer's retry from a new batch, so it rejects every

@@ -39,7 +39,9 @@ public final class RetiredSegments {
     }
   }
 
-  /** Takes ownership of a segment whose files have been renamed. Call {@link #deleteConflicting} before renaming them. */
+  /**
+   * Takes ownership of a segment whose files have been renamed. Call {@link #deleteConflicting} before renaming them.
+   */
   public synchronized void add(Segment segment) {
     waiting.put(segment.baseOffset(), new Retired(segment));
     count = waiting.size();

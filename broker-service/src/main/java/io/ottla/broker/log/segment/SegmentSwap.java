@@ -61,7 +61,8 @@ public final class SegmentSwap {
       directory.flush();
       return true;
     } catch (StorageFullException e) {
-      LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}; flushing it in place instead: {}",
+      LOG.warn("partition={} has no disk space to copy its unflushed tail from offset {}; flushing it in place "
+          + "instead: {}",
           directory.metadata().id(), from.offset(), e.getMessage());
       directory.delete(name + SegmentNames.CLEANED_SUFFIX);
       return false;
@@ -71,7 +72,8 @@ public final class SegmentSwap {
   /** Completes the committed swaps that a crash interrupted, and deletes the files of uncommitted swaps. */
   public static void recover(PartitionDirectory directory, int indexIntervalBytes) throws IOException {
     boolean changed = remove(directory, SegmentNames.CLEANED_SUFFIX);
-    long[] pendingSwaps = SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX + SegmentNames.SWAP_SUFFIX);
+    long[] pendingSwaps =
+        SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX + SegmentNames.SWAP_SUFFIX);
     if (pendingSwaps.length > 0) {
       // The process may have died before it flushed the rename. Flush it before the old files are deleted.
       directory.flush();
@@ -97,7 +99,8 @@ public final class SegmentSwap {
     return any;
   }
 
-  private static void truncatePrecedingSegment(PartitionDirectory directory, long base, int indexIntervalBytes) throws IOException {
+  private static void truncatePrecedingSegment(PartitionDirectory directory, long base, int indexIntervalBytes)
+      throws IOException {
     long before = -1;
     for (long old : SegmentNames.baseOffsets(directory.list(), SegmentNames.LOG_SUFFIX)) {
       before = old < base ? old : before;

@@ -54,7 +54,8 @@ final class ClosedServer implements AutoCloseable {
     Map<String, String> settings = new HashMap<>(Map.of("ssl.bundle.client", "web", "authentication.mechanisms",
         "basic", "authorizer", "acl", "super.users", "User:admin"));
     settings.putAll(more);
-    cluster = new FakeCluster(MemberOwner.readAuthorizer(new AclEnforcer(ApiServer.config(settings).security(), _ -> {})));
+    cluster =
+        new FakeCluster(MemberOwner.readAuthorizer(new AclEnforcer(ApiServer.config(settings).security(), _ -> {})));
     reset();
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--spring.ssl.bundle.pem.web.keystore.certificate=" + directory.resolve("tls.crt"));

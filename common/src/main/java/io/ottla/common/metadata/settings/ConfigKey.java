@@ -101,7 +101,8 @@ public record ConfigKey(String name, String clusterName, String defaultValue, St
 
   static ConfigKey choices(String name, String clusterName, String defaultValue, String meaning, String... choices) {
     List<String> allowed = List.of(choices);
-    return new ConfigKey(name, clusterName, defaultValue, "one or more of " + described(allowed) + ", separated by commas",
+    return new ConfigKey(name, clusterName, defaultValue,
+        "one or more of " + described(allowed) + ", separated by commas",
         meaning, null, value -> {
           Set<String> parts = new LinkedHashSet<>(Arrays.stream(value.split(",", -1)).map(String::strip).toList());
           return allowed.containsAll(parts) ? String.join(",", parts) : null;

@@ -112,7 +112,8 @@ public final class TopicConfigs {
     }
     if (COUNTS.contains(plain)) {
       return unknown
-          + " The partition count and replication factor are not topic settings: specify them when you create the topic, or change them later.";
+          + " The partition count and replication factor are not topic settings: specify them when you create the "
+          + "topic, or change them later.";
     }
     if (plain.length() > MAX_LENGTH_FOR_SUGGESTION) {
       return unknown;
@@ -169,25 +170,31 @@ public final class TopicConfigs {
     TreeMap<String, ConfigKey> keys = new TreeMap<>();
     List.of(
         ConfigKey.choices(CLEANUP_POLICY, "log.cleanup.policy", DELETE,
-            "`delete` removes old segments according to `retention.ms` and `retention.bytes`. `compact` retains the latest record for each key.",
+            "`delete` removes old segments according to `retention.ms` and `retention.bytes`. `compact` retains the "
+                + "latest record for each key.",
             DELETE, COMPACT),
         ConfigKey.choice(COMPRESSION_TYPE, "compression.type", "producer",
-            "The compression of stored record batches. `producer` keeps the producer's compression. `none` and `uncompressed` are equivalent.",
+            "The compression of stored record batches. `producer` keeps the producer's compression. `none` and "
+                + "`uncompressed` are equivalent.",
             "producer", "uncompressed", "none", "gzip", "snappy", "lz4", "zstd"),
         ConfigKey.number(DELETE_RETENTION_MS, "log.cleaner.delete.retention.ms", DAY_MS, 0, MAX, MILLIS,
             "How long a compacted topic retains a tombstone (a key without a value) for consumers."),
         ConfigKey.number(FILE_DELETE_DELAY_MS, "log.segment.delete.delay.ms", 60_000, 0, MAX, MILLIS,
             "How long the files of deleted segments remain on disk, so that reads in progress can finish."),
         ConfigKey.number(FLUSH_MESSAGES, "log.flush.interval.messages", MAX, 1, MAX, "records",
-            "With `durability=interval` or `os`, the number of unflushed records that triggers a flush (fsync). With `sync`, records are always flushed before they are acknowledged."),
+            "With `durability=interval` or `os`, the number of unflushed records that triggers a flush (fsync). With "
+                + "`sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(FLUSH_MS, "log.flush.scheduler.interval.ms", MAX, 0, MAX, MILLIS,
-            "With `durability=interval` or `os`, the maximum time before records are flushed (fsync), checked once per second. With `sync`, records are always flushed before they are acknowledged."),
+            "With `durability=interval` or `os`, the maximum time before records are flushed (fsync), checked once "
+                + "per second. With `sync`, records are always flushed before they are acknowledged."),
         ConfigKey.number(INDEX_INTERVAL_BYTES, "log.index.interval.bytes", 4096, 0, MAX_INT, BYTES,
             "The number of log bytes between two entries of the offset index."),
         ConfigKey.number(MAX_COMPACTION_LAG_MS, "log.cleaner.max.compaction.lag.ms", MAX, 1, MAX, MILLIS,
-            "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted regardless of its dirty ratio."),
+            "The maximum time that a record remains uncompacted. When a record reaches this age, the log is compacted "
+                + "regardless of its dirty ratio."),
         ConfigKey.number(MAX_MESSAGE_BYTES, "message.max.bytes", 1_048_588, LEAST_MAX_MESSAGE_BYTES, MAX_INT,
-            "bytes; a record without key and value takes " + LEAST_MAX_MESSAGE_BYTES, "The maximum size of a record batch."),
+            "bytes; a record without key and value takes " + LEAST_MAX_MESSAGE_BYTES, "The maximum size of a record "
+                + "batch."),
         ConfigKey.number(MESSAGE_TIMESTAMP_AFTER_MAX_MS, "log.message.timestamp.after.max.ms", 3_600_000, 0, MAX,
             MILLIS, "The maximum time by which a record's timestamp may be ahead of the broker's clock."),
         ConfigKey.number(MESSAGE_TIMESTAMP_BEFORE_MAX_MS, "log.message.timestamp.before.max.ms", MAX, 0, MAX, MILLIS,
@@ -200,11 +207,13 @@ public final class TopicConfigs {
         ConfigKey.number(MIN_COMPACTION_LAG_MS, "log.cleaner.min.compaction.lag.ms", 0, 0, MAX, MILLIS,
             "The minimum age of a record before it can be compacted. Takes precedence over `max.compaction.lag.ms`."),
         ConfigKey.number(MIN_INSYNC_REPLICAS, ClusterConfigs.MIN_INSYNC_REPLICAS, 2, 1, MAX_INT,
-            "replicas", "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed the replication factor."),
+            "replicas", "The minimum number of in-sync replicas that an `acks=all` write requires. Must not exceed "
+                + "the replication factor."),
         ConfigKey.flag(PREALLOCATE, "log.preallocate", "Whether a new segment file is preallocated at its full size.")
             .withoutEffect("files grow as records are written"),
         ConfigKey.number(RETENTION_BYTES, "log.retention.bytes", -1, -1, MAX, "bytes; -1 for no limit",
-            "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least this size."),
+            "The size limit of a partition. The oldest segment is deleted if the remaining segments total at least "
+                + "this size."),
         ConfigKey.number(RETENTION_MS, "log.retention.ms", 7 * DAY_MS, -1, MAX, "milliseconds; -1 for no limit",
             "The retention time. A segment is deleted when all of its records are older than this."),
         ConfigKey.number(SEGMENT_BYTES, "log.segment.bytes", 1 << 30, 1024, MAX_INT, BYTES,
@@ -218,7 +227,8 @@ public final class TopicConfigs {
         ConfigKey.flag(UNCLEAN_LEADER_ELECTION_ENABLE, UNCLEAN_LEADER_ELECTION_ENABLE,
             "Whether a replica that may lack acknowledged records can be elected leader as a last resort."),
         ConfigKey.choice(UNCLEAN_RECOVERY, UNCLEAN_RECOVERY, "",
-            "Whether the last known leader can be elected when no replica is known to hold all committed records. An empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
+            "Whether the last known leader can be elected when no replica is known to hold all committed records. An "
+                + "empty value means `none` with `durability=sync`, and `last-known-leader` otherwise.",
             "", UNCLEAN_RECOVERY_NONE, UNCLEAN_RECOVERY_LAST_KNOWN_LEADER))
         .forEach(key -> keys.put(key.name(), key));
     return Collections.unmodifiableSortedMap(keys);

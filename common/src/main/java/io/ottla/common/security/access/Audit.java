@@ -34,13 +34,15 @@ public final class Audit {
 
   /** Logs that a client has authenticated for the first time with this password, API key, token or certificate. */
   public static void authenticated(Caller caller, String mechanism) {
-    limited(AUTHENTICATIONS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}", clean(caller.principal()),
+    limited(AUTHENTICATIONS, "login", caller.host(), "principal=\"{}\" source={} mechanism={}",
+        clean(caller.principal()),
         clean(caller.host()), clean(mechanism));
   }
 
   /** Logs a failed authentication attempt. */
   public static void authenticationFailed(String name, String host, String mechanism, String reason) {
-    limited(FAILED_AUTHENTICATIONS, "login_refused", host, "name=\"{}\" source={} mechanism={} reason=\"{}\"", clean(name),
+    limited(FAILED_AUTHENTICATIONS, "login_refused", host, "name=\"{}\" source={} mechanism={} "
+        + "reason=\"{}\"", clean(name),
         clean(host), clean(mechanism), clean(reason, MAX_REASON));
   }
 

@@ -16,7 +16,8 @@ class TopicSettingsPageTest {
   void thePageListsEveryTopicSetting() throws IOException {
     String root = System.getProperty("ottla.root");
     Path page = Path.of(root == null ? ".." : root).resolve("docs/reference/settings.md");
-    StringBuilder table = new StringBuilder(START + "\n| Setting | Default | Values | Description |\n|---|---|---|---|\n");
+    StringBuilder table = new StringBuilder(START + "\n| Setting | Default | Values | Description "
+        + "|\n|---|---|---|---|\n");
     TopicConfigs.all().values().forEach(key -> table.append(row(key)));
     table.append(END);
     String text = Files.readString(page);

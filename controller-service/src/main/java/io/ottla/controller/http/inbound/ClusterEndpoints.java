@@ -89,7 +89,8 @@ final class ClusterEndpoints {
       int brokerId) {
     String own = controller.identity().clusterId();
     if (!own.equals(clusterId)) {
-      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID, "this controller belongs to cluster " + own + ", not " + clusterId);
+      throw new OttlaException(ErrorCode.INVALID_CLUSTER_ID,
+          "this controller belongs to cluster " + own + ", not " + clusterId);
     }
     caller.require(own, Role.BROKER, brokerId);
   }

@@ -98,7 +98,8 @@ public final class ControllerRoutes {
     try {
       return decision.get(DECISION_TIMEOUT_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new OttlaException(ErrorCode.INDETERMINATE, "the request was not committed in time; it may or may not take effect");
+      throw new OttlaException(ErrorCode.INDETERMINATE, "the request was not committed in time; it may or may not "
+          + "take effect");
     } catch (ExecutionException e) {
       if (e.getCause() instanceof OttlaException rejection) {
         throw rejection;

@@ -107,7 +107,8 @@ final class QuorumEndpoints {
 
   private static TransferResponse moved(ReplicaKey leader, long term, @Nullable Integer wanted) {
     if (wanted != null && leader.nodeId() != wanted) {
-      throw new OttlaException(ErrorCode.BUSY, "controller " + leader.nodeId() + " became the leader in term " + term + " instead of controller " + wanted + "; retry the transfer");
+      throw new OttlaException(ErrorCode.BUSY, "controller " + leader.nodeId() + " became the leader in "
+          + "term " + term + " instead of controller " + wanted + "; retry the transfer");
     }
     return new TransferResponse(leader.nodeId(), term);
   }
@@ -116,7 +117,8 @@ final class QuorumEndpoints {
     return leader == null
         ? new OttlaException(ErrorCode.INDETERMINATE,
             "this controller has resigned leadership but does not know the new leader yet")
-        : new OttlaException(ErrorCode.BUSY, "this controller is still the leader: the chosen voter did not win the election, or another leadership transfer was in progress; retry the transfer");
+        : new OttlaException(ErrorCode.BUSY, "this controller is still the leader: the chosen voter did not win the "
+            + "election, or another leadership transfer was in progress; retry the transfer");
   }
 
   private static Object snapshot(Controller controller) throws InterruptedException {

@@ -115,7 +115,8 @@ final class RaftEndpoints {
     Proposal proposal = proposal(quorum);
     return quorum.hasLevelsOf(MetadataLevel.SUPPORTED)
         ? formation().onPrepare(proposal).orElseThrow(RaftEndpoints::stopping)
-        : new PrepareResponse(false, "the coordinator runs a different version; bootstrap the cluster with the same version on all controllers");
+        : new PrepareResponse(false, "the coordinator runs a different version; bootstrap the cluster with the same "
+            + "version on all controllers");
   }
 
   private FormationWire.Committed commit(FormationWire.Quorum quorum) throws InterruptedException {

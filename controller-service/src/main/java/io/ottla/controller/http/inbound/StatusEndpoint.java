@@ -58,7 +58,8 @@ final class StatusEndpoint {
     LeaderAddress leaderAddress = status.leaderAddress().orElse(null);
     return new QuorumStatusResponse(identity.nodeId(), identity.directoryId(), identity.clusterId(),
         state.stage().name(), state.detail(), quorum.role().name(), status.active(), quorum.term(),
-        leader == null ? -1 : leader.nodeId(), leaderAddress, quorum.commitIndex(), status.appliedIndex(), quorum.lastIndex(),
+        leader == null ? -1 : leader.nodeId(), leaderAddress, quorum.commitIndex(), status.appliedIndex(),
+        quorum.lastIndex(),
         quorum.durableIndex(), quorum.firstIndex(), snapshot == null ? 0 : snapshot.id().lastIndex(),
         snapshot == null ? 0 : snapshot.sizeInBytes(), requestedImage.map(MetadataImage::index).orElse(-1L),
         requestedImage.map(this::digestOf).orElse(null), quorum.sinceLeaderContactMs(),

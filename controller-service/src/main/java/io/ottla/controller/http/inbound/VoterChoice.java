@@ -97,7 +97,8 @@ final class VoterChoice {
         .map(QuorumReport.Peer::key);
     if (target.isEmpty()) {
       requireNoPendingChange(report);
-      throw new OttlaException(ErrorCode.INVALID_REQUEST, "controller " + nodeId + " is not a voter, or is already the leader");
+      throw new OttlaException(ErrorCode.INVALID_REQUEST, "controller " + nodeId + " is not a voter, or is already "
+          + "the leader");
     }
     return target.get();
   }

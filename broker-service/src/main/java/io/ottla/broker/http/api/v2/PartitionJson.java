@@ -76,8 +76,9 @@ final class PartitionJson {
       problem = (key < 0 ? "key" : "value") + " deserialization error for format " + format.shortName();
       return false;
     }
-    length += opening.length + key + VALUE.length + value + beforeOffset.length + JsonBytes.numberLength(records.offset(i))
-        + TIMESTAMP.length + JsonBytes.numberLength(records.timestamp(i)) + 1;
+    length +=
+        opening.length + key + VALUE.length + value + beforeOffset.length + JsonBytes.numberLength(records.offset(i))
+            + TIMESTAMP.length + JsonBytes.numberLength(records.timestamp(i)) + 1;
     if (!records.headers(i).isEmpty()) {
       JsonBytes counter = new JsonBytes(0, OutputStream.nullOutputStream());
       headers(counter, records.headers(i));

@@ -68,7 +68,8 @@ final class ProduceParser {
       @Nullable Integer urlPartition, boolean allowsRepeatedPartition, int maxRecords, HeldMemory memory) {
     long parsing = CostliestRecord.in(body);
     if (memory.bytes() + parsing > memory.largest()) {
-      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory budget.");
+      throw ErrorCode.REQUEST_TOO_LARGE.exception("A record in the request is too large for this broker's memory "
+          + "budget.");
     }
     memory.add(parsing);
     List<ProducerRecord> records = JsonInput.read(body,
@@ -110,7 +111,8 @@ final class ProduceParser {
   private static void requireNoSchema(JsonParser json, JsonToken token, String name) throws IOException {
     if (token != JsonToken.VALUE_NULL) {
       json.skipChildren();
-      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires a schema registry, which is not supported.");
+      throw ErrorCode.INCOMPLETE_REQUEST.exception("'" + name + "' requires a schema registry, which is not "
+          + "supported.");
     }
   }
 
@@ -125,7 +127,8 @@ final class ProduceParser {
       }
       if (index == maxRecords) {
         throw ErrorCode.REQUEST_TOO_LARGE.exception(
-            "A request may contain at most " + maxRecords + " records. Split the request, or raise the setting http.max.records.");
+            "A request may contain at most " + maxRecords + " records. Split the request, or raise the setting "
+                + "http.max.records.");
       }
       record(json, records);
       index++;

@@ -120,7 +120,8 @@ public final class RecordsController {
   private ReadCommand command(String topic, int partition, HttpServletRequest request) {
     ReadParameters query = ReadParameters.of(request, limits);
     if (query.time() != null && query.offset() != null) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' are mutually exclusive.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'offset' and 'timestamp' are mutually "
+          + "exclusive.");
     }
     return new ReadCommand(topic, partition, query.time() == null ? offset(query.offset()) : query.time(),
         query.maxBytes(), query.minBytes(), query.maxRecords(), query.timeoutMs(), query.topicId());

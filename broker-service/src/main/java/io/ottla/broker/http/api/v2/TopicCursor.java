@@ -59,7 +59,8 @@ record TopicCursor(List<ReadPosition> positions, UUID topicId) {
   }
 
   private static OttlaException malformed() {
-    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'cursor' must be the value of the Next-Cursor header of a previous response.");
+    return ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter 'cursor' must be the value of the Next-Cursor "
+        + "header of a previous response.");
   }
 
   /**

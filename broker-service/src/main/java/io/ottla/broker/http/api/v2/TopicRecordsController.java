@@ -111,7 +111,8 @@ public final class TopicRecordsController {
           + "topics.");
     }
     if (Stream.of(cursor, query.time(), query.offset()).filter(Objects::nonNull).count() > 1) {
-      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' are mutually exclusive.");
+      throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameters 'cursor', 'offset' and 'timestamp' are "
+          + "mutually exclusive.");
     }
     // The start position applies to the partitions that the cursor does not list. If there is a cursor, those
     // partitions are new, so they are read from their first record.
@@ -125,7 +126,8 @@ public final class TopicRecordsController {
       case "earliest" -> OffsetSpec.earliest();
       case "latest" -> OffsetSpec.latest();
       default -> throw ErrorCode.INVALID_QUERY_PARAMETER.exception(
-          "Query parameter 'offset' must be earliest or latest when all partitions are read; use 'cursor' to specify offsets.");
+          "Query parameter 'offset' must be earliest or latest when all partitions are read; use 'cursor' to specify "
+              + "offsets.");
     };
   }
 

@@ -188,7 +188,8 @@ final class RecordStream {
       return false;
     }
     if (producer.isStopping()) {
-      write(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; continue on another broker.", "refused")));
+      write(List.of(new RecordReport.Failed(null, 50302, "This broker is stopping; continue on another "
+          + "broker.", "refused")));
       return false;
     }
     if (services.clock().millis() >= endMs) {

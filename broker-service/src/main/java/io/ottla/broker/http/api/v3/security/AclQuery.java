@@ -57,7 +57,8 @@ final class AclQuery {
   static AclFilter toDeleteFilter(Map<String, String> query) {
     for (String name : List.of("resource_type", "pattern_type", "operation", "permission")) {
       if (!query.containsKey(name)) {
-        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' is missing; use ANY to match all values.");
+        throw ErrorCode.INVALID_QUERY_PARAMETER.exception("Query parameter '" + name + "' is missing; use ANY to "
+            + "match all values.");
       }
     }
     return toFilter(query);

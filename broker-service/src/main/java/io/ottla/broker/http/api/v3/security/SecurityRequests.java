@@ -87,7 +87,8 @@ final class SecurityRequests {
       @Size(max = 255, message = "'description' must have at most 255 characters.")
       @Schema(description = "The purpose of the key.") @Nullable String description,
       @Positive(message = "'lifetime_ms' must be greater than 0.")
-      @Max(value = CENTURY_MS, message = "'lifetime_ms' must be at most a century; omit it for a key that never expires.")
+      @Max(value = CENTURY_MS, message = "'lifetime_ms' must be at most a century; omit it for a key that never "
+          + "expires.")
       @Schema(description = "Milliseconds until the key expires; null or absent for never.")
       @Nullable Long lifetimeMs) {}
 

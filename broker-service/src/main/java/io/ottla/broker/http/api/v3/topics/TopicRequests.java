@@ -43,7 +43,8 @@ public final class TopicRequests {
           throw new OttlaException(ErrorCode.INVALID_CONFIG, "Configuration " + config.name + " has no value.");
         }
         if (settings.put(config.name, config.value) != null) {
-          throw new OttlaException(ErrorCode.INVALID_CONFIG, "Configuration " + config.name + " is specified more than once.");
+          throw new OttlaException(ErrorCode.INVALID_CONFIG, "Configuration " + config.name + " is specified more "
+              + "than once.");
         }
       }
       return new CreateTopicRequest(topicName, count(partitionsCount), count(replicationFactor), assignments(),
