@@ -84,8 +84,6 @@
     <unit.tags>!extended</unit.tags>
     <it.tags>smoke</it.tags>
     <ottla.sim.seeds>10</ottla.sim.seeds>
-    <!-- The number of test JVMs in the modules that Maven builds while no other module can be built. -->
-    <test.forks>2</test.forks>
     <!-- The test classes that the `check` profile leaves out; large modules add to them. -->
     <check.excludes>**/*ArchitectureTest.java</check.excludes>
     <java.lints>-Xlint:all,-processing,-serial,-classfile,-this-escape</java.lints>
@@ -308,7 +306,6 @@
       <properties>
         <unit.tags>extended | simulation</unit.tags>
         <it.tags>!smoke &amp; !slow</it.tags>
-        <test.forks>1</test.forks>
         <ottla.sim.seeds>300</ottla.sim.seeds>
       </properties>
     </profile>
@@ -318,14 +315,7 @@
       <properties>
         <unit.tags>slow</unit.tags>
         <it.tags>slow</it.tags>
-        <test.forks>1</test.forks>
       </properties>
-    </profile>
-    <profile>
-      <!-- Several tests update the same page, so they must not run concurrently. -->
-      <id>golden</id>
-      <activation><property><name>ottla.golden</name></property></activation>
-      <properties><test.forks>1</test.forks></properties>
     </profile>
     <profile>
       <!-- A test that is named with -Dtest runs in full, whatever its tags are. -->
@@ -333,7 +323,6 @@
       <activation><property><name>test</name></property></activation>
       <properties>
         <unit.tags>any() | none()</unit.tags>
-        <test.forks>1</test.forks>
         <ottla.sim.seeds>300</ottla.sim.seeds>
       </properties>
     </profile>
@@ -341,10 +330,7 @@
       <!-- `mvn verify -Dit.test=BackupIT` runs that integration test, whatever its tags are, and no unit tests. -->
       <id>named-integration-test</id>
       <activation><property><name>it.test</name></property></activation>
-      <properties>
-        <it.tags>any() | none()</it.tags>
-        <test.forks>1</test.forks>
-      </properties>
+      <properties><it.tags>any() | none()</it.tags></properties>
       <build>
         <plugins>
           <plugin>

@@ -10,7 +10,6 @@
   <name>Ottla :: cluster-tests</name>
   <description>Simulation kernel, cluster simulations, black-box tests on real processes, deployment manifests.</description>
   <properties>
-    <forkCount>${test.forks}</forkCount>
     <!-- Simulations run for minutes, so they benefit from the optimising JIT compiler. -->
     <test.compiler.level>4</test.compiler.level>
     <!-- This module contains only tests, so target/classes, which is on their class path, does not exist. -->

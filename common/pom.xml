@@ -11,7 +11,6 @@
   <description>Code shared by both services: IDs, errors, port interfaces, record batches, metadata, wire records and HTTP support.</description>
 
   <properties>
-    <forkCount>${test.forks}</forkCount>
     <check.excludes>
       **/*ArchitectureTest.java, **/boot/**, **/config/**, **/http/**
     </check.excludes>

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Broker 1 has two log directories, and writes to the first one block as on a frozen file system. Broker 2 is healthy.
  */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 class HungDiskTest {
   private static final UUID HUNG = new UUID(2, 1);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -313,7 +314,6 @@ class HungDiskTest {
   }
 
   @Test
-  @Tag("extended")
   void aCleanerThatHangsDoesNotStopCompactionInTheOtherDirectory() {
     createTopic(1, 1);
     TopicIdPartition blocked = in(first).getFirst();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Process handling against real processes that do nothing but answer probes. */
+@Tag("extended")
 class LocalClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
   private static final Duration SHORT = Duration.ofSeconds(2);
@@ -167,7 +168,6 @@ class LocalClusterTest {
   }
 
   @Test
-  @Tag("extended")
   void brokersThatDoNotSeeEachOtherAreNotAClusterThatServes() {
     use(Map.of("fake.brokers", "101"));
     cluster.start(cluster.spec().nodes(), this::command, heard);
@@ -184,7 +184,6 @@ class LocalClusterTest {
   }
 
   @Test
-  @Tag("extended")
   void soAreBrokersWhoseCertificateIsNotTrustedHere() throws Exception {
     use(Map.of("fake.brokers", "", "ssl.bundle.client", "web"));
     startAll();
@@ -205,7 +204,6 @@ class LocalClusterTest {
   }
 
   @Test
-  @Tag("extended")
   void aNodeThatDoesNotStopIsKilledAndThatIsSaid() throws InterruptedException {
     use(Map.of("mode", "stubborn", "fake.brokers", "101,102"));
     startAll();

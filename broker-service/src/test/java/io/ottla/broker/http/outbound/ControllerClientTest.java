@@ -49,11 +49,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Calls to controllers that are slow, broken, gone, or not the active one. */
+@Tag("extended")
 class ControllerClientTest {
   private static final String HEARTBEAT = "/cluster/v1/brokers/heartbeat";
   private static final Duration PATIENCE = Duration.ofSeconds(30);

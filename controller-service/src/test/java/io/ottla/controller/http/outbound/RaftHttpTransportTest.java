@@ -53,6 +53,7 @@ import org.slf4j.LoggerFactory;
  * Messages to slow, refusing, lying, broken and half-open peers: each is lost, once, in time, and nothing else happens
  * (Q9, Q50).
  */
+@Tag("extended")
 final class RaftHttpTransportTest {
   private static final ReplicaKey SELF = new ReplicaKey(1, new UUID(1, 1));
   private static final ReplicaKey PEER = new ReplicaKey(2, new UUID(2, 2));
@@ -241,7 +242,6 @@ final class RaftHttpTransportTest {
   }
 
   @Test
-  @Tag("extended")
   void heartbeatDoesNotWaitBehindAppendsThatHang() throws Exception {
     RaftMessage.AppendRequest heartbeat = append(100, 0);
     server.resetAll();
@@ -260,7 +260,6 @@ final class RaftHttpTransportTest {
   }
 
   @Test
-  @Tag("extended")
   void halfOpenConnectionsAreReplacedAfterThreeTimeouts() throws Exception {
     List<Socket> accepted = Collections.synchronizedList(new ArrayList<>());
     ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
