@@ -71,7 +71,7 @@ class SecurityCommandsTest {
     assertThat(run("users", "delete", "a b")).isEqualTo("deleted a b\n");
     Outcome nobodyThere = SERVER.run(new Cli(home), "users", "create", "b");
     assertThat(nobodyThere.exitCode()).isEqualTo(ExitCode.USAGE);
-    assertThat(nobodyThere.err()).contains("confirmation is required, but standard input is not a terminal");
+    assertThat(nobodyThere.err()).contains("there is no terminal to prompt for one");
   }
 
   @Test
